@@ -6,11 +6,11 @@ export type Address = number;
 
 export const ADDRESS_MAX = 0x7fffffff;
 
-/** Maximum number of clients, not counting `c0`. */
+/** The maximum number of simulated clients, in addition to the first one, `c0`. */
 export const CLIENTS_MAX = 1000;
 /**
- * The address of `c0`. It lies above all node addresses, so client addresses do not depend on the
- * cluster size.
+ * The address of the first client, `c0`. It is higher than the address of every simulated node, so
+ * client addresses do not depend on the cluster size.
  */
 const FIRST_CLIENT = 0x80_0000;
 
@@ -38,7 +38,7 @@ export function isClient(address: Address): boolean {
   return address >= FIRST_CLIENT && address <= FIRST_CLIENT + CLIENTS_MAX;
 }
 
-/** Formats an address for the course's stdout, such as `3:0`. */
+/** Formats an address as id and port, such as `3:0`, for the course-compatible output. */
 export function formatIdAndPort(address: Address): string {
   return `${address}:0`;
 }

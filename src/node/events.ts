@@ -1,7 +1,7 @@
 /**
  * The event log of a run. Each event has an id (1, 2, ...), a time, a node and a cause, which is
- * the event that was being handled when it occurred. Every event is added to the fingerprint and
- * passed to the sinks that subscribed to its kind.
+ * the event that was being handled when it occurred. Every event is hashed into the run's
+ * fingerprint and passed to the subscribers of its kind.
  */
 
 import { Fingerprint } from './fingerprint';
@@ -9,40 +9,49 @@ import type { Catalog } from './message';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
-  /** A node started; a = boot, b = storageId. */
+  /** A node started. Field `a` is its boot number, and `b` its storage id. */
   started: 1,
-  /** A node crashed; a = boot. */
+  /** A node crashed. Field `a` is its boot number. */
   crashed: 2,
-  /** A message was sent; a = receiver, b = bytes, c = type, data = the message. */
+  /**
+   * A message was sent. Field `a` is the receiver, `b` the size in bytes, `c` the message type, and
+   * `data` the message.
+   */
   sent: 3,
-  /** A message was delivered; a = sender, b = id of its `sent` event, c = type. */
+  /**
+   * A message was delivered. Field `a` is the sender, `b` the id of its `sent` event, and `c` the
+   * message type.
+   */
   delivered: 4,
   /**
-   * A message was lost, at random or by a fault; a = receiver, b = id of its `sent` event, c =
-   * type.
+   * A message was lost, at random or by an injected fault. Field `a` is the receiver, `b` the id of
+   * its `sent` event, and `c` the message type.
    */
   lost: 5,
-  /** A message was dropped; a = receiver, b = index into DROP_REASONS, c = type. */
+  /**
+   * A message was dropped. Field `a` is the receiver, `b` an index into DROP_REASONS, and `c` the
+   * message type.
+   */
   dropped: 6,
-  /** A timer fired; data = its name, a = its number. */
+  /** A timer fired. Field `data` is its name, and `a` the number that it was set with. */
   timer: 7,
-  /** A storage operation was acknowledged; a = token. */
+  /** A disk operation completed. Field `a` is the token that identifies the operation. */
   stored: 8,
-  /** A client's request reached a node; data = the request. */
+  /** A client's request reached a node. Field `data` is the request. */
   command: 9,
-  /** An annotation that no node caused; data = `{ text }`. */
+  /** A line of application output or another annotation. Field `data` is `{ text }`. */
   note: 10,
-  /** A node was paused; a = boot. */
+  /** A node was paused. Field `a` is its boot number. */
   paused: 11,
-  /** A paused node resumed; a = boot. */
+  /** A paused node resumed. Field `a` is its boot number. */
   resumed: 12,
-  /** A node stopped gracefully; a = boot. */
+  /** A node stopped gracefully. Field `a` is its boot number. */
   stopped: 13,
-  /** A fault step changed the environment in some other way; data = `{ step, text }`. */
+  /** Fault injection changed the network, a clock or a disk. Field `data` is `{ step, text }`. */
   changed: 14,
-  /** A client or standalone coordinator started; a = boot. */
+  /** A client or standalone coordinator started. Field `a` is its boot number. */
   clientStarted: 17,
-  /** A client or standalone coordinator crashed; a = boot. */
+  /** A client or standalone coordinator crashed. Field `a` is its boot number. */
   clientCrashed: 18,
 } as const;
 
@@ -67,7 +76,8 @@ export const DROP_REASONS = [
 export type DropReason = (typeof DROP_REASONS)[number];
 
 /**
- * An event as passed to a sink. The object is reused, so do not retain it; `data` may be retained.
+ * An event as passed to a subscriber. The object is reused, so do not retain it; `data` may be
+ * retained.
  */
 export interface EventView {
   readonly id: number;
@@ -87,8 +97,8 @@ export interface EventView {
    */
   readonly data: unknown;
   /**
-   * The catalog for describing messages. Undefined if the event did not come from an event log that
-   * has one.
+   * The message declarations needed to format this event's message as text, if the event log has
+   * them.
    */
   readonly messages?: Catalog;
 }
@@ -157,7 +167,9 @@ export class EventLog {
     return this.lastId;
   }
 
-  /** Passes all later events of the sink's kinds to the sink. Throws if a kind is unknown. */
+  /**
+   * Subscribes to all future events of the kinds that `sink` lists. Throws if a kind is unknown.
+   */
   subscribe(sink: EventSink): void {
     for (const kind of sink.kinds) {
       const number = this.names.indexOf(RENAMED_EVENTS[kind] ?? kind);
@@ -166,7 +178,10 @@ export class EventLog {
     }
   }
 
-  /** Emits an event and returns its id. The digest covers any content that is not in a, b and c. */
+  /**
+   * Emits an event and returns its id. The digest must cover any content that is not in the numeric
+   * fields `a`, `b` and `c`.
+   */
   emit(
     kind: number,
     node: number,

@@ -8,8 +8,8 @@ import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 const { imul } = Math;
 
 /**
- * An incremental, non-cryptographic hash with two 32-bit lanes. Changing one word always changes a
- * lane.
+ * An incremental, non-cryptographic 64-bit hash, kept as two 32-bit halves. Changing one input word
+ * always changes the hash.
  */
 export class Digest {
   low = 0;
@@ -34,7 +34,10 @@ export class Digest {
     this.add(Math.floor(value / 0x1_0000_0000));
   }
 
-  /** Adds 32-bit words using four independent chains, at one multiplication per word. */
+  /**
+   * Hashes an array of 32-bit words. For speed, it uses four independent accumulators and one
+   * multiplication per word.
+   */
   addWords(words: Int32Array, start: number, end: number): void {
     let a = end - start;
     let b = 0;
@@ -59,7 +62,8 @@ export class Digest {
   }
 
   /**
-   * Adds a string's length and code units. Strings dominate hashing time, so the loop uses locals.
+   * Hashes a string's length and UTF-16 code units. This is a hot path, so the loop keeps its state
+   * in local variables.
    */
   addText(text: string): void {
     this.add(text.length);
@@ -122,7 +126,7 @@ export class ByteWriter {
     this.position += text.length;
   }
 
-  /** Throws a RangeError for a lone surrogate. */
+  /** Writes a string as UTF-8. Throws a RangeError if it contains a lone surrogate. */
   utf8(text: string): void {
     const bytes = utf8Bytes(text);
     this.content.set(bytes, this.position);

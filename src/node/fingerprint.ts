@@ -29,9 +29,9 @@ export class Fingerprint {
   private points: FingerprintCheckpoint[] = [];
 
   /**
-   * Adds one event. Its words are multiplied independently, so that the CPU can overlap the work.
-   * The two digest halves go into different sums, so that they cannot cancel each other. Each lane
-   * is chained across events, so that the hash depends on their order.
+   * Hashes one event into the fingerprint. Its words are multiplied independently, so that the CPU
+   * can overlap the work. The two halves of its digest go into different sums, so that they cannot
+   * cancel each other. Both sums are chained across events, so the result depends on event order.
    */
   add(
     kindAndNode: number,
@@ -66,7 +66,7 @@ export class Fingerprint {
     return this.added;
   }
 
-  /** The low 32 bits, for cheap comparison after every event. */
+  /** The low 32 bits of the fingerprint, for a cheap comparison after every event. */
   get low32(): number {
     return this.low;
   }

@@ -6,14 +6,17 @@
 
 import { murmur3 } from './ring/placement/murmur3';
 
-/** A leaf splits above this size. It is small because all leaves fill up at about the same time. */
+/**
+ * A leaf with more keys than this splits. The limit is small to keep pauses short, because all
+ * leaves fill up at about the same time.
+ */
 const KEYS_MAX = 1_024;
 const HASH_BITS = 32;
 const BITS = 4;
 const FAN_OUT = 1 << BITS;
 
 interface TrieNode<V> {
-  /** Empty once this node has split. */
+  /** The entries of a leaf. Empty once this trie node has split into children. */
   readonly entries: Map<string, V>;
   children: readonly TrieNode<V>[] | undefined;
 }
@@ -42,7 +45,7 @@ export class HashTrie<V> {
     if (entries.size > KEYS_MAX) this.splitLeaf(key);
   }
 
-  /** Returns false if the key was not present. */
+  /** Deletes a key. Returns false if it was not present. */
   delete(key: string): boolean {
     const isDeleted = this.entriesFor(key).delete(key);
     if (isDeleted) this.count--;
@@ -107,7 +110,8 @@ function* entriesOf<V>(part: TrieNode<V>): Generator<readonly [string, V], void>
     yield entry;
   }
   if (part.children === undefined) return;
-  // If the leaf split during iteration, repeating its keys could double the size of a snapshot.
+  // The leaf may have split during iteration. Skip the keys already visited, because repeating them
+  // could double the size of a snapshot.
   const skipped = new Set(visited);
   for (const each of part.children) {
     for (const entry of entriesOf(each)) if (!skipped.has(entry[0])) yield entry;

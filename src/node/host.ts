@@ -4,7 +4,10 @@ import type { Address } from './address';
 import type { Message, RecordedEvent } from './message';
 import type { StoredRecord } from './store/record';
 
-/** The two layers of a node. Within a tick, all membership timers fire before any store timer. */
+/**
+ * The component that a timer belongs to. Within a tick, all membership timers fire before any store
+ * timer.
+ */
 export type Layer = 'membership' | 'store';
 
 /** A type of timer. Declare each kind once, as a constant next to its handler. */

@@ -36,7 +36,7 @@ interface AnyDeclaration {
   readonly isDivisible?: boolean;
 }
 
-/** A declared kind. */
+/** The name and wire number of a declared message or event kind. */
 export interface KindId {
   readonly name: string;
   readonly number: number;
@@ -73,7 +73,8 @@ export class Catalog {
   }
 
   /**
-   * Declares the kinds of the union U. Numbers range from 1 to 255 and must never be reassigned.
+   * Creates a catalog that declares each message or event kind in the union U. Kind numbers range
+   * from 1 to 255 and must never be reassigned.
    */
   static of<U extends Kinded>(declarations: Declarations<U>): Catalog {
     return new Catalog(

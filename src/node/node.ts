@@ -35,18 +35,25 @@ export interface NodeStatus {
   readonly members: readonly NodeName[];
   readonly ring?: RingStatus | undefined;
   readonly store?: StoreStatus | undefined;
-  /** Undefined without the clock guard. */
+  /**
+   * The result of comparing this node's clock with its peers'; undefined if that check is disabled.
+   */
   readonly clock?: ClockStatus | undefined;
 }
 
 export interface NodeOptions {
   readonly membership: MembershipOptions;
-  /** Undefined for a node that runs only the membership protocol. */
+  /**
+   * The key-value store's settings; undefined for a node that runs only the membership protocol.
+   */
   readonly store: (StoreOptions & ReplicaRuntimeOptions) | undefined;
   /** The storage engine. By default, records are kept in memory. */
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
-  /** Whether a peer runs a version without the clock guard. By default none does. */
+  /**
+   * Whether a peer runs an older release that does not answer clock probes. By default, no peer
+   * does.
+   */
   readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
 }
 
@@ -75,7 +82,10 @@ export class Node implements Program {
   private readonly ring: RingPolicy | undefined;
   private readonly store: Store | undefined;
   private readonly clockGuard: ClockGuard | undefined;
-  /** Members that are neither suspected nor removed. This affects routing, but not ownership. */
+  /**
+   * Members that are neither suspected nor removed. This set affects request routing, but not token
+   * ownership.
+   */
   private readonly believedUp = new Set<Address>();
 
   /** @param views the view storage shared by the nodes of a simulated cluster */
@@ -174,7 +184,7 @@ export class Node implements Program {
     return this.membership.prefetch?.() ?? this.membership.glance?.() ?? 0;
   }
 
-  /** The cost does not depend on the amount of stored data. */
+  /** Returns the node's status. The cost does not depend on the amount of stored data. */
   status(): NodeStatus {
     return {
       members: [...this.membership.view.members()].sort((a, b) => a - b).map(nodeName),
@@ -184,7 +194,10 @@ export class Node implements Program {
     };
   }
 
-  /** Input for the ring's diagnosis; undefined without `reportsHealth`. */
+  /**
+   * Returns the information needed to diagnose ring problems, or undefined if `reportsHealth` is
+   * off.
+   */
   ringFacts(): RingFacts | undefined {
     return this.ring?.facts?.();
   }
@@ -199,22 +212,25 @@ export class Node implements Program {
     return this.store!.writerOf(key);
   }
 
-  /** The version and TTL of a client's write; see `Store.writeOptions`. */
+  /** Returns the version and TTL for a client's write; see `Store.writeOptions`. */
   writeOptions(key: string, expiresAt: number | undefined, above?: Version): OperationOptions {
     return this.store!.writeOptions(key, expiresAt, above);
   }
 
-  /** False while the clock guard distrusts the wall clock: client writes must be rejected. */
+  /**
+   * Whether this node trusts its wall clock enough to timestamp writes. If not, client writes must
+   * be rejected.
+   */
   canStamp(): boolean {
     return this.clockGuard?.isTrusted() ?? true;
   }
 
-  /** True from boot until the clock guard reaches its first verdict. */
+  /** Whether the node is still waiting for the first comparison of its clock with its peers'. */
   isCheckingClock(): boolean {
     return this.clockGuard?.currentState() === 'unchecked';
   }
 
-  /** Whether membership believes that a node is up. */
+  /** Whether the failure detector considers a node up. */
   isUp(node: Address): boolean {
     return node === this.host.self || this.believedUp.has(node);
   }
@@ -241,7 +257,10 @@ export class Node implements Program {
     });
   }
 
-  /** Undefined while this node may only seem to be alone, because it lacks its stored ring. */
+  /**
+   * Returns the other ring owners. Returns undefined if the ring may be incomplete because this
+   * node is still recovering or rebuilding it.
+   */
   private otherOwners(): Address[] | undefined {
     const { isRecovered, isRebuilding } = this.store!.status();
     const owners = this.ring!.current.owners.map(({ address }) => address);
@@ -249,7 +268,10 @@ export class Node implements Program {
     return !isRecovered || (isRebuilding && others.length === 0) ? undefined : others;
   }
 
-  /** Reports a converged initial view to the ring. All of its members are on their first boot. */
+  /**
+   * Reports the members that this node started with to the ring policy. All of them are on their
+   * first boot.
+   */
   private reportInitialView(ring: RingPolicy): void {
     const { view } = this.membership;
     if (view.size <= 1) return;

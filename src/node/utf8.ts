@@ -2,7 +2,7 @@
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** A safe number of arguments for a single function call. */
+/** The maximum number of arguments to pass in one function call, to avoid a stack overflow. */
 const ARGUMENTS_MAX = 4096;
 const FAST_ENCODE_MAX = 64;
 const FAST_DECODE_MAX = 32;
@@ -27,7 +27,7 @@ function asciiBytes(text: string): Uint8Array | undefined {
 }
 
 function encodeNative(text: string): Uint8Array {
-  // TextEncoder would silently substitute U+FFFD.
+  // Reject lone surrogates, which TextEncoder would silently replace with U+FFFD.
   if (/\p{Surrogate}/u.test(text))
     throw new RangeError('string contains a lone surrogate, which UTF-8 cannot encode');
   return encoder.encode(text);
@@ -69,7 +69,7 @@ function asciiText(bytes: Uint8Array): string | undefined {
 }
 
 function isAscii(bytes: Uint8Array): boolean {
-  // An iterator is ten times slower on large values.
+  // Use an indexed loop, because an iterator is ten times slower on large values.
   for (let i = bytes.length - 1; i >= 0; i--) if (bytes[i]! > 0x7f) return false;
   return true;
 }

@@ -8,13 +8,17 @@ import { type ByteReader, type Field, requireUnsigned } from './fields';
 import { utf8Length } from './utf8';
 
 /**
- * Length value that marks the long header, in which a 1-byte encoding and a 4-byte length follow.
+ * A reserved value of the 2-byte length field. It signals that a 1-byte encoding type and a 4-byte
+ * length follow.
  */
 const LONG = 0xffff;
 const LONG_HEADER_BYTES = 7;
 const NARROW = 0;
 const WIDE = 1;
-/** V8 rejects a one-byte string against this pattern without scanning it. */
+/**
+ * Matches any character outside Latin-1. The test is fast, because V8 does not scan strings that it
+ * stores with one byte per character.
+ */
 const WIDE_CHARACTER = /[\u0100-\uffff]/;
 
 /** The encoded size of a value in bytes, excluding the header. */
@@ -54,7 +58,7 @@ export function byteText(maxBytes: number): Field<string> {
   };
 }
 
-/** Returns undefined unless the input is the canonical encoding of a value. */
+/** Decodes a value. Returns undefined unless the input is in canonical form. */
 function readValue(reader: ByteReader, maxBytes: number): string | undefined {
   const short = reader.u16();
   const form = short === LONG ? reader.u8() : NARROW;

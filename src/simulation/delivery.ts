@@ -10,7 +10,9 @@ import type { MutationDetector } from './mutation-detector';
 import type { World } from './simulated-host';
 
 export class Delivery {
-  /** @param sent present if messages are checked for mutation */
+  /**
+   * @param sent detects messages that are modified after being sent; undefined if that check is off
+   */
   constructor(
     private readonly world: World,
     private readonly context: ExecutionContext,
@@ -28,7 +30,8 @@ export class Delivery {
     const { net, programs, boots } = this.world;
     const slot = this.world.slotOf(to);
     const program = programs[slot];
-    // As in the course, a message sent before the node's first start can reach its first boot.
+    // Drop a message if the receiver has restarted since it was sent. A message sent before the
+    // receiver's first start is still delivered.
     const isStale = boot !== 0 && boots[slot] !== boot;
     if (program === undefined || isStale) {
       net.purge(from, to, type, sentId, 'nobody there');

@@ -75,7 +75,7 @@ export class SimulatedDisk {
   slowTicks = 0;
   /** Extra latency of every sync, in ticks, on top of `slowTicks`. */
   slowSyncTicks = 0;
-  /** While true, record writes fail and file writes store only a prefix. */
+  /** Whether the disk is full. If so, record writes fail and file writes store only a prefix. */
   isFull = false;
   /** The operations that currently fail. */
   errors: readonly DiskError[] = [];
@@ -86,7 +86,7 @@ export class SimulatedDisk {
   constructor(
     private readonly node: number,
     private readonly options: DiskOptions,
-    /** Picks the length of partial writes. */
+    /** The source of randomness for the length of partial writes. */
     private readonly draws: RandomSource = { below: () => 0 },
   ) {}
 
@@ -101,7 +101,9 @@ export class SimulatedDisk {
     return this.latencyTicks + (isSync ? syncTicks : 0);
   }
 
-  /** Unique to the node, and changes with every wipe. */
+  /**
+   * Identifies the disk's contents. It is unique to the node, and changes when the disk is wiped.
+   */
   get storageId(): number {
     return storageIdOf(this.node, this.wipes);
   }
@@ -129,12 +131,12 @@ export class SimulatedDisk {
     }
   }
 
-  /** Discards unsynced writes, or all but a random prefix of them. */
+  /** Simulates a power failure: discards unsynced writes, or all but a random prefix of them. */
   losePower(unsynced: Unsynced, draws: RandomSource): void {
     this.files.losePower(unsynced, draws);
   }
 
-  /** Flips a random bit; see `Files.rot`. */
+  /** Simulates bit rot by flipping a random bit of a file; see `Files.rot`. */
   rot(file: string, range: readonly [number, number], draws: RandomSource): number | undefined {
     return this.files.rot(file, range, draws);
   }
@@ -144,7 +146,10 @@ export class SimulatedDisk {
     return { records: new Map(this.records), files: this.files.copy() };
   }
 
-  /** Durably replaces the content. The node must be down. Does not change `storageId`. */
+  /**
+   * Durably replaces the disk's content with a backup. The node must be down. Does not change
+   * `storageId`.
+   */
   restore({ records, files }: DiskImage): void {
     this.records = new Map(records);
     this.files = new Files();

@@ -18,11 +18,11 @@ export class Aborted extends Error {
 }
 
 export class ExecutionContext {
-  /** 0 when no node is running. */
+  /** The node whose handler is running, or 0 if there is none. */
   private node: Address = 0;
 
   /**
-   * @param sent present if messages are checked for mutation
+   * @param sent detects messages that are modified after being sent; undefined if that check is off
    * @param takeDown stops a node that has aborted
    */
   constructor(
@@ -42,7 +42,7 @@ export class ExecutionContext {
     this.node = 0;
   }
 
-  /** Calls into a node from outside the event loop, during or between calls of `advance`. */
+  /** Runs `act` as a handler of `node`, for calls that do not come from the event queue. */
   run(node: Address, event: number, act: () => void): void {
     const before = this.log.cause;
     this.enter(node, event);

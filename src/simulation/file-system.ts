@@ -25,7 +25,7 @@ type Names = ReadonlyMap<string, SimulatedFile>;
 
 /** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
 const UNSYNCED_BYTES_MAX = 4_194_304;
-/** With more unsynced directory changes than this, the oldest is flushed. */
+/** If more directory changes than this are unsynced, the oldest is flushed automatically. */
 const UNSYNCED_NAMES_MAX = 64;
 
 export class Files {
@@ -46,7 +46,7 @@ export class Files {
     file.append(bytes);
   }
 
-  /** Returns undefined if the file does not exist. */
+  /** Reads a file or a byte range of it. Returns undefined if the file does not exist. */
   read(name: string, range?: ByteRange): Uint8Array | undefined {
     return this.file(name)?.read(range);
   }
@@ -64,14 +64,17 @@ export class Files {
     this.file(name)?.sync();
   }
 
-  /** Unsynced data stays readable but never becomes durable, even if a later sync succeeds. */
+  /**
+   * Simulates a failed fsync. The file's unsynced data stays readable but never becomes durable,
+   * even if a later fsync succeeds.
+   */
   failToSync(name: string): void {
     this.file(name)?.failToSync();
   }
 
   /**
-   * Rewrites the visible content, so that the next sync persists data that an earlier sync failed
-   * to.
+   * Rewrites a file's visible content, so that the next fsync also persists data from before a
+   * failed fsync.
    */
   writeAgain(name: string): void {
     this.file(name)?.writeAgain();
@@ -81,7 +84,7 @@ export class Files {
     this.file(name)?.truncate(size);
   }
 
-  /** Atomically replaces the target. */
+  /** Renames a file, atomically replacing any existing file with the new name. */
   rename(from: string, to: string): void {
     const file = this.file(from);
     if (file === undefined) return;
@@ -95,12 +98,15 @@ export class Files {
     this.changeNames((names) => names.delete(name));
   }
 
-  /** An fsync of the directory. */
+  /** Fsyncs the directory, which makes all file creations, renames and deletions durable. */
   syncDirectory(): void {
     this.states = [this.names];
   }
 
-  /** The directory and each file are torn independently. */
+  /**
+   * Simulates a power failure. The directory and each file lose their unsynced changes
+   * independently.
+   */
   losePower(unsynced: Unsynced, draws: RandomSource): void {
     const kept = unsynced === 'torn' ? draws.below(this.states.length) : 0;
     const names = this.states[kept]!;
@@ -140,18 +146,18 @@ export class Files {
   }
 }
 
-/** Bytes to append, or a size to truncate to. */
+/** A change to a file: bytes to append, or a size to truncate to. */
 type Change = Uint8Array | number;
 
 const NO_BYTES = new Uint8Array(0);
 
 class SimulatedFile {
-  /** The durable content is the first `size` bytes. */
+  /** A buffer whose first `size` bytes are the file's durable content. */
   private disk = NO_BYTES;
   private size = 0;
   /** Unsynced changes, in order. */
   private changes: Change[] = [];
-  /** Changes whose sync failed. They become zeros on disk. */
+  /** Changes whose fsync failed. Their bytes become zeros on disk. */
   private readonly failed = new Set<Change>();
   private weight = 0;
 
@@ -185,7 +191,8 @@ class SimulatedFile {
     const seen = new Uint8Array(Math.max(0, Math.min(length, this.visibleSize - offset)));
     let size = 0;
     for (const change of [this.disk.subarray(0, this.size), ...this.changes]) {
-      // Truncated bytes are either past the end or overwritten by a later append.
+      // Truncations can be ignored here, because truncated bytes are either past the end of the
+      // file or overwritten by a later append.
       const at = size - offset;
       if (typeof change !== 'number' && at < seen.length) {
         seen.set(change.subarray(Math.max(0, -at), seen.length - at), Math.max(0, at));
@@ -221,7 +228,8 @@ class SimulatedFile {
   }
 
   /**
-   * Keeps a prefix of an append. The file size may already have been extended, which leaves zeros.
+   * Simulates a torn write by keeping only a prefix of an append. The file may still grow past that
+   * prefix, in which case the rest reads as zeros.
    */
   private tear(bytes: Uint8Array, keptBytes: number, draws: RandomSource): void {
     this.add(bytes.subarray(0, keptBytes));
@@ -264,7 +272,10 @@ class SimulatedFile {
   }
 }
 
-/** An append can be torn at any byte, whereas a truncation is atomic. */
+/**
+ * Returns the number of points at which a power failure can interrupt a change. An append can be
+ * torn at any byte, whereas a truncation is atomic.
+ */
 function weightOf(change: Change): number {
   return typeof change === 'number' ? 1 : change.length;
 }

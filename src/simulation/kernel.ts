@@ -1,6 +1,7 @@
 /**
- * The simulation kernel: runs nodes on a virtual clock with a network and disks. It knows no
- * protocol. It dispatches due events to the nodes' programs, and records them.
+ * The simulation kernel. It runs nodes on a virtual clock with a simulated network and disks,
+ * dispatches due events to the nodes' programs, and records those events. It is independent of the
+ * protocols that the nodes run.
  */
 
 import { type Address, clientNumber, isClient } from '../node/address';
@@ -33,23 +34,24 @@ export interface KernelOptions {
   /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
   readonly nodes: number;
   /**
-   * Number of clients in addition to `c0`. Clients run programs and have links, but `upNodes` omits
-   * them. If undefined, not even `c0` exists.
+   * The number of clients in addition to the first one, `c0`. If undefined, there are no clients at
+   * all. Clients run programs and use the network like nodes, but `upNodes` omits them.
    */
   readonly clients?: number;
   /**
-   * The order of nodes within a lane: first come, first served, or the course's highest node first.
+   * The order in which nodes run within each execution phase of a tick: in the order their events
+   * were scheduled (`arrival`), or highest address first as in the course (`falling`).
    */
   readonly nodeOrder: 'arrival' | 'falling';
   /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
-  /** False skips the fingerprint, which is faster. */
+  /** Whether to compute the run's fingerprint, a hash of all events. Turning it off is faster. */
   readonly hasFingerprint?: boolean;
 }
 
-/** Used when the fingerprint is off. */
+/** A placeholder digest for runs that compute no fingerprint. */
 const NO_DIGEST = new Digest();
-/** Maximum entries queued for a paused node. Further messages are dropped. */
+/** The maximum number of events queued for a paused node. Further messages are dropped. */
 const DEFERRED_MAX = 10_000;
 /** Maximum client commands queued for a paused node. Further commands are dropped. */
 const DEFERRED_COMMANDS_MAX = 10_000;
@@ -61,10 +63,10 @@ export class Kernel {
   readonly log: EventLog;
   readonly net: EmulNet;
   readonly random: RandomRoot;
-  /** Commands dropped because a paused node's queue was full. */
+  /** The number of client commands dropped because a paused node's queue was full. */
   commandsDropped = 0;
   private readonly scheduler: Scheduler;
-  /** Indexed by slot, and created on first use. */
+  /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
   private readonly world: World;
   private readonly context: ExecutionContext;
@@ -105,7 +107,7 @@ export class Kernel {
       programs: new Array<Program | undefined>(slots).fill(undefined),
       paused: new Set(),
       slotOf: (address) => (isClient(address) ? nodes + 1 + clientNumber(address) : address),
-      // Clients come after all nodes.
+      // Within an execution phase, clients run after all nodes.
       rankOf: falling ? (node) => (isClient(node) ? nodes : nodes - node) : () => 0,
     };
     this.delivery = new Delivery(this.world, this.context, sent);
@@ -171,7 +173,7 @@ export class Kernel {
     this.context.run(node, this.log.cause, () => {
       program.leave();
     });
-    // The handler may have aborted.
+    // The node is already down if its leave handler aborted.
     if (host.program !== undefined) this.takeDown(host, KERNEL_EVENTS.stopped);
   }
 
@@ -185,8 +187,8 @@ export class Kernel {
   }
 
   /**
-   * Runs a paused node's deferred events in this tick, each in its lane and in their original
-   * order.
+   * Resumes a paused node. Its deferred events run in the current tick, each in its usual execution
+   * phase and in their original order.
    */
   resume(node: Address): void {
     const host = this.host(node);
@@ -210,7 +212,7 @@ export class Kernel {
     return { clock, disk: storage };
   }
 
-  /** Records a change made by a plan step. `node` is 0 for changes to the network. */
+  /** Records a change made by fault injection. `node` is 0 for changes to the network. */
   changed(node: Address, step: string, text: string): void {
     this.digest.reset();
     this.digest.addText(step);
@@ -266,7 +268,10 @@ export class Kernel {
     this.log.emit(KERNEL_EVENTS.note, node, 0, 0, 0, { text }, low, high);
   }
 
-  /** Schedules an action in the faults lane of a tick, or in its final lane. */
+  /**
+   * Schedules an action for a tick. It runs in the fault injection phase or in the application
+   * phase, which is the last.
+   */
   at(time: number, lane: 'faults' | 'application', action: () => void): void {
     this.scheduler.schedule(time, LANE[lane], 0, ENTRY.action, 0, 0, 0, 0, 0, action);
   }
@@ -282,8 +287,9 @@ export class Kernel {
   }
 
   /**
-   * Processes events up to and including tick `limit`, with the leak guard on, or stops after about
-   * `maxEvents`. Returns true if it reached the limit.
+   * Processes events up to and including tick `limit`, or stops after about `maxEvents`. Returns
+   * true if it reached the limit. Nondeterministic globals, such as `Date.now`, throw while it
+   * runs.
    */
   advance(limit: number, maxEvents = Infinity): boolean {
     if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);
@@ -361,7 +367,7 @@ export class Kernel {
     }
   }
 
-  /** Queues an entry for a paused node. Messages beyond the limit are dropped. */
+  /** Queues an event until a paused node resumes. Messages are dropped if the queue is full. */
   private defer(
     host: SimulatedHost,
     tag: number,

@@ -7,7 +7,10 @@
  * `process.env`, `process.pid`, and the locale methods of arrays and big integers.
  */
 
-/** Thrown by a guarded global. The message names the global and its caller. */
+/**
+ * Thrown when simulated code uses a nondeterministic global. The message names the global and its
+ * caller.
+ */
 export class LeakError extends Error {
   override readonly name = 'LeakError';
 }
@@ -37,7 +40,7 @@ const APPROXIMATED = [
   'tanh',
 ];
 
-/** Global objects, for which any access throws. */
+/** Nondeterministic global objects. Any access to them throws during a simulation. */
 const OBJECTS = ['crypto', 'Intl', 'performance'];
 const CALLS = [
   'Date',
@@ -59,7 +62,7 @@ interface Saved {
   readonly own: PropertyDescriptor | undefined;
 }
 
-/** Runs `slice` with the guard installed, and always removes the guard afterwards. */
+/** Runs a function while nondeterministic globals throw, and always restores them afterward. */
 export function withLeakGuard<T>(slice: () => T): T {
   const saved: Saved[] = [];
   const forbidAll = (owner: object, ownerName: string, names: readonly string[]) => {
@@ -93,7 +96,9 @@ function forbid(owner: object, name: string, shown: string): Saved {
   return { owner, name, own };
 }
 
-/** Also guards static methods, such as `Date.now` and `Promise.all`. */
+/**
+ * Makes the static methods of a forbidden global throw too, such as `Date.now` and `Promise.all`.
+ */
 function forbidStatics(stub: () => never, original: object, shown: string): void {
   for (const key of Object.getOwnPropertyNames(original)) {
     if (typeof Reflect.get(original, key) !== 'function') continue;
@@ -110,7 +115,7 @@ function throwingStub(shown: string): () => never {
   return stub;
 }
 
-/** ` by FUNCTION (FILE:LINE:COLUMN)`, from the stack above the guarded global. */
+/** Describes the code that used a forbidden global, as ` by FUNCTION (FILE:LINE:COLUMN)`. */
 function caller(guard: () => never): string {
   const place = { stack: '' };
   Error.captureStackTrace(place, guard);

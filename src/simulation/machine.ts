@@ -8,7 +8,7 @@ import { type DiskOptions, SimulatedDisk } from './disk';
 import type { RandomSource } from './file-system';
 import { NodeClock } from './node-clock';
 
-/** A scheduler entry that became due while its node was paused. */
+/** An event that became due while its node was paused. */
 export interface Deferred {
   readonly tag: number;
   readonly lane: number;
@@ -17,7 +17,7 @@ export interface Deferred {
   readonly data: number;
   readonly cause: number;
   readonly ref: unknown;
-  /** The entry's original scheduler handle. */
+  /** The handle that the event had in the scheduler before it was deferred. */
   readonly handle: number;
 }
 
@@ -29,16 +29,19 @@ export class Machine {
   diskTokens = 0;
   /** Completion time of the latest disk operation. Operations complete in order. */
   diskBusyUntil = 0;
-  /** Number of bits flipped so far. */
+  /** The number of bits flipped so far by simulated disk corruption. */
   flippedBits = 0;
-  /** Entries waiting for the node to resume; undefined unless it is paused. */
+  /** Events waiting for the node to resume; undefined unless it is paused. */
   deferred: Deferred[] | undefined;
   /** Number of client commands in `deferred`. */
   deferredCommands = 0;
-  /** Maps the program's id of a timer rescheduled after a pause to its new handle. */
+  /**
+   * For timers that were rescheduled after a pause, maps the id that the program knows to the new
+   * scheduler handle.
+   */
   readonly rescheduledTimers = new Map<TimerId, TimerId>();
 
-  /** @param draws picks the length of partial writes */
+  /** @param draws the source of randomness for the length of partial disk writes */
   constructor(
     node: number,
     options: DiskOptions,
@@ -49,7 +52,7 @@ export class Machine {
     this.disk = { submit };
   }
 
-  /** Forgets the previous boot's pending disk operations and timers. */
+  /** Discards the previous boot's pending disk operations and timers. */
   reboot(): void {
     this.diskTokens = 0;
     this.diskBusyUntil = 0;

@@ -17,7 +17,7 @@ export class MutationDetector {
 
   constructor(private readonly messages: Catalog) {}
 
-  /** Records a send. The digest from the first send is the reference. */
+  /** Records a message's digest when it is first sent, for later comparison. */
   onSend(message: Message, low: number, high: number): void {
     if (!this.digests.has(message)) this.digests.set(message, { low, high });
     this.held.push(message);
@@ -29,7 +29,10 @@ export class MutationDetector {
     this.held.push(message);
   }
 
-  /** Call when a handler returns. Throws if it changed a message. */
+  /**
+   * Call this when a handler returns. Throws if the handler modified a message that it sent or
+   * received.
+   */
   release(): void {
     const { held } = this;
     if (held.length === 0) return;

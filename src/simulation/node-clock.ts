@@ -11,7 +11,7 @@ export class NodeClock {
   /** Offset of the wall clock from the monotonic clock, in ticks. */
   private ahead = 0;
 
-  /** Never decreases. */
+  /** Returns the node's monotonic clock at simulation time `now`. It never decreases. */
   monotonic(now: number): number {
     if (this.driftPpm === 0 && this.reading === this.readingAt * MILLION) return now;
     return Math.floor(this.millionths(now) / MILLION);

@@ -4,14 +4,20 @@
  * the CPU can prefetch the data that later pairs refer to.
  */
 
-/** Cached because global lookups are slow in a jest sandbox. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { clz32, min } = Math;
 
 const NONE = -1;
-/** A chunk's first word points to the next chunk, and its second word is unused. */
+/**
+ * The size of a chunk in 32-bit words. The first word points to the next chunk, the second is
+ * unused, and the rest hold pairs.
+ */
 const CHUNK_WORDS = 32;
 const FIRST_PAIR = 2;
-/** A list header holds its first and last chunk, and the start and end offsets. */
+/**
+ * The size of a list's header in words. It holds the first and last chunk, and the start and end
+ * offsets.
+ */
 const LIST_WORDS = 4;
 const [HEAD, BEGIN, TAIL, END] = [0, 1, 2, 3] as const;
 
@@ -19,7 +25,7 @@ export class PairLists {
   /** The second number of the pair that `shift` last removed. */
   second = 0;
   private readonly lists: Int32Array;
-  /** One bit per nonempty list. */
+  /** A bitmap that marks the nonempty lists. */
   private readonly filled: Int32Array;
   private chunks = new Int32Array(CHUNK_WORDS * 64);
   /** Offset of the first chunk that has never been allocated. */
@@ -41,7 +47,10 @@ export class PairLists {
     return end;
   }
 
-  /** The second number of the first pair. The list must not be empty. */
+  /**
+   * Returns the second number of a list's first pair without removing it. The list must not be
+   * empty.
+   */
   nextSecond(list: number): number {
     return this.chunks[this.lists[list * LIST_WORDS + BEGIN]! + 1]!;
   }

@@ -1,4 +1,7 @@
-/** Wraps messages in parcels. Consecutive sends of one message reuse its size and digest. */
+/**
+ * Attaches the size, digest and type that the simulated network needs to each message. Consecutive
+ * sends of one message reuse them.
+ */
 
 import { Digest } from '../node/fields';
 import type { Catalog, Message } from '../node/message';
@@ -10,7 +13,9 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class ParcelMaker {
   private readonly digest = new Digest();
   private readonly isDigested: boolean;
-  /** Reused for every message; the network does not retain it. */
+  /**
+   * One wrapper object that is reused for every message, because the network does not retain it.
+   */
   private readonly parcel: Mutable<Parcel> = {
     kind: '',
     isDivisible: false,
@@ -24,7 +29,7 @@ export class ParcelMaker {
 
   /**
    * @param hasFingerprint whether the run needs message digests
-   * @param sent present if messages are checked for mutation
+   * @param sent detects messages that are modified after being sent; undefined if that check is off
    */
   constructor(
     private readonly messages: Catalog,
@@ -35,7 +40,7 @@ export class ParcelMaker {
     this.isDigested = hasFingerprint || sent !== undefined;
   }
 
-  /** The result is valid until the next call. */
+  /** Wraps a message with its size, digest and type. The result is valid until the next call. */
   of(message: Message): Parcel {
     const { parcel, digest } = this;
     if (parcel.content === message) return parcel;

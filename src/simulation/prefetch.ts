@@ -7,9 +7,15 @@
 import type { Scheduler } from './scheduler';
 import type { SimulatedHost, World } from './simulated-host';
 
-/** Roughly the number of outstanding cache misses that a CPU supports. */
+/**
+ * The number of events to prefetch at once: roughly the number of outstanding cache misses that a
+ * CPU supports.
+ */
 const EVENTS = 16;
-/** With fewer pending entries, the working set already fits in the cache. */
+/**
+ * Prefetching is skipped with fewer pending events than this, because the working set then fits in
+ * the CPU cache.
+ */
 const PENDING_MIN = 5_000;
 
 export class Prefetcher {
@@ -24,7 +30,10 @@ export class Prefetcher {
     private readonly hosts: readonly (SimulatedHost | undefined)[],
   ) {}
 
-  /** Call before each event. */
+  /**
+   * Call this before each event. It periodically prefetches the memory for the next batch of
+   * events.
+   */
   step(): void {
     if (--this.untilNext > 0 || this.scheduler.pending < PENDING_MIN) return;
     this.untilNext = EVENTS;
@@ -35,7 +44,7 @@ export class Prefetcher {
     for (let i = 0; i < count; i++) {
       const entry = entries[i]!;
       const node = scheduler.node(entry);
-      // `typeof` loads the object's first word.
+      // `typeof` reads the object's header, which loads it into the CPU cache.
       if (typeof scheduler.refOf(entry) === 'object') seen++;
       if (typeof programs[node] === 'object') seen++;
       if (hosts[node]?.self === node) seen += boots[node]!;

@@ -6,7 +6,7 @@
 
 import seedrandom from 'seedrandom';
 
-/** Cached because global lookups are slow in a jest sandbox. */
+/** Cached because global lookups are slow in Jest's sandbox. */
 const { imul } = Math;
 
 /** One round of a 32-bit mixer with low bias (Wellons, "hash prospector", lowbias32). */
@@ -35,7 +35,7 @@ export class RandomRoot {
     return new KeyedRandom(...this.keys(name));
   }
 
-  /** Derives the two hash keys for a name. */
+  /** Derives two hash keys from the seed and the name of a random stream. */
   keys(name: string): [number, number] {
     let [a, b] = [this.words[0], this.words[1]];
     for (let i = 0; i < name.length; i++) {
@@ -48,8 +48,9 @@ export class RandomRoot {
 }
 
 /**
- * ARC4 repeats its key and uses only the low byte of each character, so `1` and `11` would be the
- * same seed. A length prefix and four hex digits per code unit give each seed a distinct key.
+ * Encodes a seed string for seedrandom, so that different seeds give different ARC4 keys. ARC4
+ * repeats its key and uses only the low byte of each character, so `1` and `11` would otherwise be
+ * the same seed.
  */
 function encodeSeed(seed: string): string {
   const units = Array.from({ length: seed.length }, (_, i) =>
@@ -106,7 +107,7 @@ export class KeyedRandom {
     return round(((x ^ order) + (this.key1 | 0)) | 0) >>> 0;
   }
 
-  /** True for a fraction `probability` of all keys. */
+  /** Returns true with the given probability. The same arguments always give the same result. */
   chance(probability: number, a: number, b: number, time: number, order: number): boolean {
     return this.of(a, b, time, order) < probability * 0x1_0000_0000;
   }

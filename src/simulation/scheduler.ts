@@ -18,19 +18,26 @@
 
 import { PairLists } from './pair-lists';
 
-/** Ticks per window. Windows are aligned, and the clock is always inside the current one. */
+/**
+ * The number of ticks that the timing wheel covers. This window is aligned to its size and always
+ * contains the current time.
+ */
 const WINDOW = 0x8000_0000;
 const LEVELS = 4;
 const SLOTS = 256;
 const FEW_BUCKETS = 8;
-/** Handles are generation * CAPACITY_MAX + entry. */
+/**
+ * The maximum number of queued entries. A handle is generation * CAPACITY_MAX + the entry's index.
+ */
 const CAPACITY_MAX = 0x400_0000;
 const GENERATION_MAX = 0x3ff_ffff;
 const NONE = -1;
-/** Cancelled entries are swept when they outnumber both this value and the queued entries. */
+/**
+ * Canceled entries are freed in bulk when they outnumber both this value and the queued entries.
+ */
 const SWEEP_FROM = 1024;
 
-/** Record size in 32-bit words. The first four words hold two 64-bit floats. */
+/** The size of an entry's record in 32-bit words. The first four words hold two 64-bit floats. */
 const RECORD_WORDS = 10;
 const RECORD_DOUBLES = RECORD_WORDS / 2;
 const [DATA, CAUSE] = [0, 1] as const;
@@ -40,9 +47,9 @@ const [NODE, X, Y, TAG, BUCKET, GENERATION] = [4, 5, 6, 7, 8, 9] as const;
 export type Handle = number;
 
 export interface Order {
-  /** Number of lanes per tick. */
+  /** The number of execution phases (lanes) within a tick. Lower phases run first. */
   readonly lanes: number;
-  /** Number of ranks per lane. */
+  /** The number of priority levels (ranks) within an execution phase. Lower ranks run first. */
   readonly ranks: number;
 }
 
@@ -61,18 +68,21 @@ export class Scheduler {
   /** A stack of free entries, with `freed` elements. */
   private free = new Int32Array(0);
   private freed = 0;
-  /** Number of cancelled entries still in a list or the heap. */
+  /** The number of canceled entries that are still in a list or in the overflow heap. */
   private cancelled = 0;
 
   private windowStart = 0;
-  /** One list per bucket of each near tick, followed by one per wheel slot. */
+  /**
+   * The queues of entries. Imminent ticks have one queue per execution phase and priority, followed
+   * by one queue per slot of the timing wheel.
+   */
   private readonly lists: PairLists;
   private readonly overflow = new OverflowHeap();
   private readonly buckets: number;
-  /** Size of the aligned range of near ticks. */
+  /** The number of imminent ticks whose entries are kept outside the timing wheel, ready to run. */
   private readonly nearTicks: number;
   private readonly nearLists: number;
-  /** Invariant: all lists before this one are empty. */
+  /** The index at which to start searching for the next entry. All earlier lists are empty. */
   private firstList = 0;
 
   constructor(private readonly order: Order) {
@@ -150,7 +160,10 @@ export class Scheduler {
     return this.refs[entry];
   }
 
-  /** Returns a dequeued entry's reference, and clears it for garbage collection. */
+  /**
+   * Returns the object attached to a dequeued entry, and clears the reference so that it can be
+   * garbage-collected.
+   */
   takeRef(entry: number): unknown {
     const ref = this.refs[entry];
     this.refs[entry] = undefined;
@@ -169,13 +182,13 @@ export class Scheduler {
     return isQueued(generation) && handle === generation * CAPACITY_MAX + entry;
   }
 
-  /** Returns false if the entry is no longer queued. */
+  /** Cancels a queued entry. Returns false if it is no longer queued. */
   cancel(handle: Handle): boolean {
     if (!this.has(handle)) return false;
     const entry = entryOf(handle);
     this.endGeneration(entry);
     this.refs[entry] = undefined;
-    // The entry is freed lazily, when its list reaches it.
+    // A canceled entry is freed lazily, when it reaches the head of its list.
     this.cancelled++;
     if (this.cancelled > SWEEP_FROM && this.cancelled > this.pending) this.sweep();
     return true;
@@ -208,7 +221,10 @@ export class Scheduler {
     }
   }
 
-  /** Fills `entries` with the next entries of the current tick and lane, and returns the count. */
+  /**
+   * Fills `entries` with the next entries of the current tick and execution phase, and returns
+   * their count.
+   */
   peek(entries: Int32Array): number {
     return this.firstList === this.nearLists ? 0 : this.lists.peek(this.firstList, entries);
   }
@@ -221,8 +237,8 @@ export class Scheduler {
   }
 
   /**
-   * With no near entries left, advances the clock toward the next entry. Returns false if that is
-   * past the limit.
+   * Advances the clock toward the next entry, once the imminent ticks have none left. Returns false
+   * if that entry is past the limit.
    */
   private moveClock(limit: number): boolean {
     if (limit <= this.now) return false;
@@ -245,8 +261,8 @@ export class Scheduler {
   }
 
   /**
-   * Advances the clock toward the limit when nothing is due. Returns true if it entered a new
-   * window.
+   * Advances the clock toward the limit when nothing is due. Returns true if the clock entered a
+   * new 2^31-tick window of the timing wheel.
    */
   private stopAt(limit: number): boolean {
     if (limit >= this.windowStart + WINDOW) {
@@ -258,8 +274,8 @@ export class Scheduler {
   }
 
   /**
-   * Moves the new window's entries out of the heap at once, so that later insertions queue behind
-   * them.
+   * Advances the timing wheel to a new window. All of the window's entries leave the overflow heap
+   * at once, so that later insertions queue behind them.
    */
   private enterWindow(start: number): void {
     this.windowStart = start;
@@ -271,7 +287,10 @@ export class Scheduler {
     }
   }
 
-  /** Reinserts a slot's entries in order. Each moves down at least one level. */
+  /**
+   * Moves the entries of one timing wheel slot to lower levels of the wheel, preserving their
+   * order.
+   */
   private cascade(list: number): void {
     const { lists } = this;
     for (let entry = lists.shift(list); entry !== NONE; entry = lists.shift(list)) {
@@ -284,7 +303,10 @@ export class Scheduler {
     else this.placeInWindow(time - this.windowStart, entry);
   }
 
-  /** @param low the entry's time relative to the window start */
+  /**
+   * Appends an entry to the list for its due time.
+   * @param low the entry's time, relative to the start of the timing wheel's window
+   */
   private placeInWindow(low: number, entry: number): void {
     const list = this.listFor(low, entry);
     if (list < this.firstList) this.firstList = list;
@@ -319,7 +341,10 @@ export class Scheduler {
     return this.allocated++;
   }
 
-  /** The entry must already have been removed from its list. */
+  /**
+   * Frees an entry if it was canceled, and returns whether it was. The entry must already have been
+   * removed from its list.
+   */
   private freeIfCancelled(entry: number): boolean {
     if (isQueued(this.generation(entry))) return false;
     this.free[this.freed++] = entry;
@@ -327,7 +352,7 @@ export class Scheduler {
     return true;
   }
 
-  /** Frees all cancelled entries, which bounds their memory by that of the queued ones. */
+  /** Frees all canceled entries, so that they cannot use much more memory than the queued ones. */
   private sweep(): void {
     const { lists } = this;
     const end = this.nearLists + LEVELS * SLOTS;
@@ -371,7 +396,10 @@ function entryOf(handle: Handle): number {
   return handle & (CAPACITY_MAX - 1);
 }
 
-/** The generation increases on both enqueue and dequeue, so it is odd while the entry is queued. */
+/**
+ * Whether an entry is queued. Its generation counter increases on both enqueue and dequeue, so it
+ * is odd while queued.
+ */
 function isQueued(generation: number): boolean {
   return (generation & 1) === 1;
 }
@@ -381,7 +409,7 @@ class OverflowHeap {
   private readonly items: { time: number; sequence: number; entry: number }[] = [];
   private sequence = 0;
 
-  /** Infinity if the heap is empty. */
+  /** Returns the time of the earliest entry, or Infinity if the heap is empty. */
   firstTime(): number {
     return this.items[0]?.time ?? Infinity;
   }

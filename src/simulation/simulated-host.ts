@@ -44,7 +44,7 @@ export const LANE = {
   application: 5,
 } as const;
 
-/** Tags of scheduler entries. */
+/** The types of events in the scheduler's queue. */
 export const ENTRY = { delivery: 1, timer: 2, disk: 3, action: 4 } as const;
 
 /** Describes a node program: its factory, messages and events. */
@@ -67,20 +67,23 @@ export interface World {
   readonly parcels: ParcelMaker;
   readonly eventDigest: Digest;
   readonly maxMessageBytes: number;
-  /** Boot number by slot; 0 if the node has never started. */
+  /** Each node's boot number, indexed by `slotOf`; 0 if the node has never started. */
   readonly boots: Int32Array;
-  /** By slot: the running program, undefined while the node is down. */
+  /** Each node's running program, indexed by `slotOf`; undefined while the node is down. */
   readonly programs: (Program | undefined)[];
   readonly paused: Set<Address>;
-  /** An address's index in per-host arrays. Nodes use their address, and clients follow. */
+  /**
+   * Returns the index of an address in per-host arrays. A node's index is its address, and clients
+   * come after the nodes.
+   */
   slotOf(address: Address): number;
-  /** The rank of a node within a lane. */
+  /** Returns a node's priority within an execution phase of a tick. Lower values run first. */
   rankOf(node: Address): number;
 }
 
 /**
- * A run may have a million hosts, so each is a single object that doubles as its random stream.
- * Optional state is created on demand.
+ * The simulated environment of one node. A run may have a million hosts, so to save memory each
+ * host is also its own random number generator, and optional state is created on demand.
  */
 export class SimulatedHost extends Stream implements Host {
   private machineIfAny: Machine | undefined;
@@ -124,7 +127,7 @@ export class SimulatedHost extends Stream implements Host {
     return this.machine.disk;
   }
 
-  /** Entries waiting for the node to resume; undefined unless it is paused. */
+  /** Events waiting for the node to resume; undefined unless it is paused. */
   get deferred(): Deferred[] | undefined {
     return this.machineIfAny?.deferred;
   }
@@ -191,7 +194,10 @@ export class SimulatedHost extends Stream implements Host {
     }
   }
 
-  /** Reschedules the deferred entries for the current tick, in their lanes and original order. */
+  /**
+   * Reschedules the events deferred by a pause for the current tick, keeping their execution phases
+   * and order.
+   */
   resume(): void {
     const { scheduler } = this.world;
     const { machine } = this;
@@ -218,7 +224,10 @@ export class SimulatedHost extends Stream implements Host {
     log.emit(kind.number, this.self, 0, 0, 0, event, low, high);
   }
 
-  /** Starts the next boot. Events addressed to earlier boots are no longer delivered. */
+  /**
+   * Starts the node's program with a new boot number. Events for earlier boots are no longer
+   * delivered.
+   */
   startProgram(): Program {
     this.world.boots[this.slot]!++;
     this.machineIfAny?.reboot();
@@ -227,7 +236,7 @@ export class SimulatedHost extends Stream implements Host {
     return program;
   }
 
-  /** Stops the node, and returns any entries deferred by a pause. */
+  /** Stops the node, and returns any events that were deferred by a pause. */
   stopProgram(): readonly Deferred[] {
     const { deferred = [] } = this;
     this.world.programs[this.slot] = undefined;

@@ -4,11 +4,14 @@ import { Digest } from '../node/fields';
 
 export class TimerDigests {
   private readonly ofNames = new Map<string, Digest>();
-  /** The most recent name, which usually repeats. */
+  /**
+   * Caches the digest of the most recently used timer name, because consecutive timers usually
+   * share a name.
+   */
   private latest: { readonly name: string; readonly digest: Digest } | undefined;
   private readonly digest = new Digest();
 
-  /** The result is valid until the next call. */
+  /** Returns the digest of a timer event. The result is valid until the next call. */
   of(name: string, data: number): Digest {
     const { digest } = this;
     if (this.latest?.name !== name) this.latest = { name, digest: this.ofName(name) };

@@ -6,8 +6,9 @@
 
 const REQUESTS_PER_BOOT = 0x1_0000_0000;
 
-/** The number of a client's first request in a boot. */
+/** Returns the first request number that a client uses in the given boot. */
 export function firstRequestOf(boot: number): number {
-  // Special-case the first boot: V8 represents the product as a double even when it is 0.
+  // Return a literal for the first boot, because V8 would compute the general formula as a slower
+  // floating-point number.
   return boot === 1 ? 1 : (boot - 1) * REQUESTS_PER_BOOT + 1;
 }

@@ -39,7 +39,7 @@ export class StandaloneCoordinator implements Program {
     const persist: OperatorOptions['persist'] = (_, then) => {
       then(true);
     };
-    // It has no failure detector, so it assumes that all nodes are up.
+    // A standalone coordinator has no failure detector, so it assumes that all nodes are up.
     const isUp = () => true;
     const options = { initial, pending, replicas, retryTicks, members, isUp, persist };
     this.ring = new OperatorRing(host, options, () => undefined);
@@ -78,7 +78,10 @@ export class StandaloneCoordinator implements Program {
     return true;
   }
 
-  /** @param requester the recipient of the response */
+  /**
+   * Starts coordinating a client operation.
+   * @param requester the recipient of the response
+   */
   onOperation(operation: Operation, requester: Address): void {
     this.coordinator.onOperation(operation, requester);
   }

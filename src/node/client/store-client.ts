@@ -32,11 +32,14 @@ export interface ClientOptions {
   /** The delay before the first retry; may be 0. Doubles with each retry. */
   readonly backoffTicks: number;
   /**
-   * Whether the client assigns each write one version for all attempts. Otherwise coordinators
-   * assign versions.
+   * Whether the client assigns the version of each write, so that all retries carry the same
+   * version. Otherwise the coordinator assigns it.
    */
   readonly stamps: boolean;
-  /** Whether requests carry the newest timestamp seen, so that hybrid clocks assign a later one. */
+  /**
+   * Whether requests carry the newest timestamp that the client has seen, so that the coordinator's
+   * hybrid logical clock assigns a later one.
+   */
   readonly tellsSeen: boolean;
   /** Set for a smart client, which coordinates its own operations. */
   readonly coordinator?: StandaloneCoordinatorOptions | undefined;
@@ -44,9 +47,12 @@ export interface ClientOptions {
 
 const TIMEOUT: TimerKind = { name: 'silence', layer: 'store' };
 export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
-/** A node that failed a request is skipped for this many timeouts. */
+/** How long the client avoids a node after a failed request, as a multiple of the timeout. */
 const SKIP_FOR_TIMEOUTS = 10;
-/** Added to a client's id in its versions, so that it cannot collide with a node's storage id. */
+/**
+ * Added to a client's id to form the writer id in the versions that it assigns, so that it cannot
+ * collide with a node's writer id.
+ */
 const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
 /** An operation in progress, across all of its attempts. */
@@ -62,11 +68,11 @@ interface Pending {
 
 export class StoreClient implements Program {
   private readonly coordinator: StandaloneCoordinator | undefined;
-  /** Keyed by request number. */
+  /** The operations in progress, keyed by request number. */
   private readonly pending = new Map<number, Pending>();
   /** The monotonic time until which each failed node is skipped. */
   private readonly skippedUntil = new Map<Address, number>();
-  /** The newest timestamp in any response. */
+  /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
   constructor(
@@ -87,7 +93,7 @@ export class StoreClient implements Program {
     return;
   }
 
-  /** Starts an operation for the application. */
+  /** Starts a read or write that the application has submitted to this client. */
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
     const operation = this.withClientOptions(command as Operation);
@@ -153,7 +159,10 @@ export class StoreClient implements Program {
     else host.send(node, operation);
   }
 
-  /** @param last the node of the previous attempt, which is avoided if possible */
+  /**
+   * Selects the node for the next attempt.
+   * @param last the node of the previous attempt, which is avoided if possible
+   */
   private chooseContact(last: Address | undefined): Address {
     const { contacts, first } = this.options;
     const now = this.host.monotonicNow();
@@ -181,7 +190,10 @@ export class StoreClient implements Program {
     this.end(pending, { outcome: isCertain ? outcome : 'unknown', value, reason });
   }
 
-  /** Marks the last node as failed, then schedules a retry or ends with the outcome `unknown`. */
+  /**
+   * Marks the node of the last attempt as failed, then schedules a retry. If no retries are left,
+   * ends the operation with the outcome `unknown`.
+   */
   private retryOrGiveUp(pending: Pending, reason: OperationResponse['reason'] = ''): void {
     const { host, options } = this;
     const { operation, attempts, asked, backoffTicks, timer } = pending;

@@ -1,4 +1,7 @@
-/** An admitted node: membership and store, plus the router and scan that serve its clients. */
+/**
+ * A node that has passed its startup checks. It runs the membership protocol and the store, and
+ * routes client requests and key scans.
+ */
 
 import { type Address, nodeName, parseAddress } from '../address';
 import type { Host, TimerKind } from '../host';
@@ -15,13 +18,19 @@ import { Ownership } from './ownership';
 import { type ProgressMessage, progressMessages, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
 
-/** All messages between active nodes. */
+/** The catalog of all messages that running cluster nodes exchange. */
 export const peerMessages = Catalog.union(nodeMessages, scanMessages, progressMessages);
 
-/** Runs after the handler that changed the members or owners has finished. */
+/**
+ * Zero-delay timer that defers the reaction to a membership or ring change until the current
+ * handler has returned.
+ */
 const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
 
-/** After a minute the members and the ring are current, so they show which peers left while this node was down. */
+/**
+ * Greeting rounds (one minute in total) to wait after startup before checking which peers left the
+ * cluster while this node was down. By then its membership view and ring are up to date.
+ */
 const SETTLE_ROUNDS = 240;
 
 export class ActiveNode {
@@ -46,7 +55,8 @@ export class ActiveNode {
     const node = new Node(host, {
       ...settings,
       isLegacyPeer: (peer) => peers.isConnected(peer) && peers.get(peer)!.storageId === undefined,
-      // A node that is not its own introducer retries quickly until a peer responds.
+      // List this node as its own seed only if it has no peers. Otherwise it retries its join
+      // request at short intervals until a peer responds.
       membership: {
         ...settings.membership,
         introducers: others.length === 0 ? [host.self] : others,
@@ -80,7 +90,7 @@ export class ActiveNode {
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
   }
 
-  /** Current and pending owners; undefined until the stored ring is loaded or rebuilt. */
+  /** Returns the current and pending ring owners, or undefined during recovery or a rebuild. */
   trustedOwners(): Address[] | undefined {
     const { store, ring } = this.node.status();
     if (!store!.isRecovered || store!.isRebuilding) return undefined;
@@ -120,8 +130,9 @@ export class ActiveNode {
   }
 
   /**
-   * A forced ring change makes the survivors' data authoritative, even if it came from a backup. It counts as a
-   * restore, so that a removed node that returns and remembers a later boot cannot make a survivor discard its data.
+   * Counts a forced ring change as a restore from backup, which makes the surviving nodes' data
+   * authoritative. Otherwise a force-removed node could return, report that a survivor has an
+   * outdated data directory, and cause the survivor to discard its data.
    */
   private outrankForceRemoved(): void {
     const restores = this.node.ringFacts()?.state.forced?.epoch ?? 0;

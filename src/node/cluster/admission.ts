@@ -1,7 +1,9 @@
 /**
- * Peer admission for a node that has an identity. A starting node compares its directory with its peers' records, and
- * becomes active only if it is neither rolled back nor a duplicate. Each peer makes the same checks before it exchanges
- * messages with the node, so a node that started while its peers were unreachable is still caught.
+ * Startup checks for a node that already belongs to a cluster. The node compares its data directory
+ * with what its peers have recorded about it. It becomes active only if the directory has not been
+ * rolled back and no other running node has the same id. Each peer makes the same checks before it
+ * exchanges messages with the node, which catches a node that started while its peers were
+ * unreachable.
  */
 
 import type { Address } from '../address';
@@ -30,13 +32,16 @@ import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
 import type { NodeSession } from './session';
 
-/** Connected peers are greeted once in this many rounds. */
+/** Interval between keep-alive greetings to connected peers, in greeting rounds. */
 const KEEP_ALIVE_ROUNDS = 4;
 const CHECKPOINT_ROUNDS = 40;
 const FORK_HINT = 'To start a backup as a separate cluster, run fork on it first.';
 
 export interface AdmissionListener {
-  /** The new boot is durable, and the node may serve. */
+  /**
+   * Called when the node has passed its startup checks and saved its new boot number, so it may
+   * serve requests.
+   */
   activated(): void;
   disconnected(peer: Address): void;
   store(): StoreStatus | undefined;
@@ -52,9 +57,12 @@ export class Admission {
   private rounds = 0;
   /** Addresses that have responded, or refused a connection, during startup. */
   private readonly settled = new Set<string>();
-  /** Each peer's record of this node, by peer id. */
+  /** What each peer has recorded about this node's latest boot, keyed by peer id. */
   private readonly ownRecords = new Map<string, Peer>();
-  /** The latest profile of each known peer, admitted or not. */
+  /**
+   * The latest self-description received from each known peer, and when it arrived. Includes peers
+   * that have not been admitted.
+   */
   private readonly heard = new Map<string, { readonly profile: Profile; readonly at: number }>();
   /** The ring owners according to each peer, by peer id. */
   private readonly reportedOwners = new Map<string, readonly Address[]>();
@@ -86,7 +94,7 @@ export class Admission {
       session.greet([...missing, ...this.unlinkedSeeds()], profile);
     if (++this.rounds % KEEP_ALIVE_ROUNDS !== 0) return;
     const connected = peers.present.filter(({ number }) => peers.isConnected(number));
-    // One peer at a time sends its whole table.
+    // Request the full peer table from only one peer at a time, in round-robin order.
     const turn = (this.rounds / KEEP_ALIVE_ROUNDS) % connected.length;
     for (const [i, peer] of connected.entries()) session.greet([peer], profile, i === turn);
     if (this.rounds % CHECKPOINT_ROUNDS === 0 && connected.length > 0) this.keeper.checkpoint();
@@ -100,11 +108,12 @@ export class Admission {
       this.observeProfile(sender);
       const isNews =
         before?.session !== sender.session || before.member?.state !== sender.member?.state;
-      // Messages to the sender need a connection in the other direction.
+      // Greet the sender in return, because sending messages to it requires an outgoing connection.
       if (isNews && this.heard.get(sender.id)?.profile === sender)
         session.greet([sender], this.profile);
     } else if (this.mayBeClaimedBy(sender)) {
-      // Version 0.2 shows its peers only to members and to nodes without a cluster.
+      // Version 0.2 sends its peer table only to members of its cluster and to nodes without a
+      // cluster, so greet it as a node without one.
       session.greet([sender], session.profile(this.identity.storageId));
     }
     const { profile } = this;
@@ -151,7 +160,10 @@ export class Admission {
     return { ...this.session.profile(storageId), member };
   }
 
-  /** Includes this node's former addresses, where the original of a copied directory would respond. */
+  /**
+   * Returns the addresses to contact during startup. They include this node's former addresses, to
+   * detect whether its data directory was copied from a node that is still running there.
+   */
   private startupContacts(): Contact[] {
     const { address } = this.identity;
     const former = [...this.ownRecords.values(), ...(address === undefined ? [] : [address])];
@@ -193,7 +205,10 @@ export class Admission {
     return record !== undefined && isRolledBack(member, record, this.identity.restores);
   }
 
-  /** Admits the sender if it is active and current. Returns false for a duplicate, whose information is ignored. */
+  /**
+   * Records a peer's self-description, and admits the peer if it is active and not rolled back.
+   * Ignores it and returns false if its node id is already in use by another node.
+   */
   private observeProfile(sender: Profile): boolean {
     const { id, member } = sender;
     if (id === this.identity.id || this.duplicateOf(sender) !== undefined) return false;
@@ -290,14 +305,18 @@ export class Admission {
     ) {
       session.reset(this.peers.present, problem);
     } else {
-      // This may be a restore drill while the original restarts, so the copy must not take its place.
+      // An old copy at a new address may be a test restore while the original node is restarting,
+      // so stop instead of replacing the original.
       session.halt(
         `${problem} of the ${identity.id} at ${addressOf(evidence)}. To replace that node, use an empty directory and --join. ${FORK_HINT}`,
       );
     }
   }
 
-  /** The peers that may hold data. An old peer table also lists spares and nodes that have since been removed. */
+  /**
+   * Returns the peers that may hold data. Prefers the ring owners that peers have reported, because
+   * the local peer table also lists spare nodes and may list removed ones.
+   */
   private dataHolders(): Peer[] {
     if (this.reportedOwners.size === 0) return this.peers.present;
     const owners = new Set([...this.reportedOwners.values()].flat());
@@ -315,7 +334,8 @@ export class Admission {
 
   private activate(): void {
     this.state = 'activating';
-    // After a restore, peers may remember request ids and incarnations of later boots.
+    // Choose a boot number above any that peers have seen. After a restore from backup, they may
+    // remember request ids and incarnations from boots that the backup does not contain.
     const last = Math.max(
       this.identity.boot,
       ...[...this.ownRecords.values()].map(({ boot }) => boot),

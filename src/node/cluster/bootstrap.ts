@@ -24,16 +24,16 @@ type Cluster = Pick<Identity, 'cluster' | 'founders' | 'restores' | 'peers'>;
 
 export class Bootstrap {
   private readonly startedAt: number;
-  /** Addresses to greet. */
+  /** The addresses to contact: the seed nodes and all nodes discovered so far. */
   private readonly contacts = new Map<string, Contact>();
   /** The latest reply from each address; undefined after a failed connection. */
   private readonly replies = new Map<string, GreetingReply | undefined>();
-  /** When each node last greeted this one without belonging to a cluster. */
+  /** For each node id, when that node last reported that it belongs to no cluster. */
   private readonly emptyAt = new Map<string, number>();
   /** Replies of active members of a cluster that this node may join, by node id. */
   private readonly offers = new Map<string, GreetingReply>();
   private firstOfferAt = Infinity;
-  /** Whether this node is in any `--join` list. */
+  /** Whether any node has reported that this node is in its `--join` list. */
   private isListed = false;
 
   constructor(
@@ -69,7 +69,8 @@ export class Bootstrap {
     }
     this.replies.set(addressOf(contact), reply);
     const isInvited = session.isListed(contact) && this.candidate.rejoin.length === 0;
-    // A delayed reply may come from a node that has since lost its data and counted this one as a founder.
+    // Ignore a reply from before its sender reported having no cluster. The sender has lost its
+    // data since, and may be creating a new cluster with this node.
     const isCurrent = sentAt >= (this.emptyAt.get(sender.id) ?? -Infinity);
     if (sender.member?.state === 'active' && (isOwnCluster || isInvited) && isCurrent) {
       if (sender.id === this.candidate.id) {
@@ -88,7 +89,8 @@ export class Bootstrap {
     const { session } = this;
     this.replies.set(addressOf(contact), undefined);
     if (rejection !== undefined) {
-      // While a cluster is forming, it may be the other node that is misconfigured.
+      // With --bootstrap-expect, keep running after a rejection, because the other node may be the
+      // misconfigured one.
       if (session.options.bootstrapExpect === undefined && session.isListed(contact)) {
         session.halt(`cannot join ${addressOf(contact)}: ${rejection}`);
       }
@@ -127,7 +129,8 @@ export class Bootstrap {
     if (this.offers.size > 0) {
       if (hasHeardAll || now - this.firstOfferAt >= STARTUP_WAIT_TICKS) this.join();
     } else if (this.seeds.length === 0) {
-      // The wait lets former peers, which redial every round, reach a node that has lost its data.
+      // Wait before creating a single-node cluster. If this node has lost its data, its former
+      // peers are still dialing it and need time to connect.
       if (hasWaited) this.create([this.profile]);
     } else if (this.mayCreate()) this.create(this.founders());
     else if (hasWaited) this.reportWaiting();
@@ -223,7 +226,8 @@ export class Bootstrap {
       this.session.halt(
         'some nodes still run version 0.2. Upgrade them first, or choose a --node-id that ends in an unused number.',
       );
-    // The store rebuilds an empty directory unless this is boot 1.
+    // A node that has run before must not restart at boot 1, because the store rebuilds lost data
+    // only on later boots.
     const isFirstBoot = known === undefined || (known.boot === 0 && known.storageId === storageId);
     const boot = isFirstBoot ? 0 : known.boot + BOOTS_SKIPPED;
     const isMember = known !== undefined && known.hasLeft !== true;

@@ -12,11 +12,11 @@ export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
 
-/** Real nodes exchange greetings as JSON. */
+/** A field type for simulated greetings, sized as JSON because real nodes send them as JSON. */
 function json<T>(): Field<T> {
   const field = text(0xffff);
   return {
-    // Simulated ids and addresses are ASCII.
+    // String length equals byte length here, because simulated ids and addresses are ASCII.
     size: (value) => field.size('') + JSON.stringify(value).length,
     digest: (value, digest) => {
       field.digest(JSON.stringify(value), digest);

@@ -1,17 +1,21 @@
 /**
- * Decides whether a single-node cluster was created by mistake: its node lost its directory and started without
- * `--join` while its peers were unreachable. A cluster that has ever had a second node never yields.
+ * Decides whether a single-node cluster was created by mistake, because its node lost its data
+ * directory and started without `--join` while its peers were unreachable. Such a node must abandon
+ * its new cluster. This never applies to a cluster that has had a second node.
  */
 
 import type { GreetingReply } from './greeting';
 import { addressOf, type Contact } from './identity';
 import type { NodeSession } from './session';
 
-/** After this long, or after a restart, a single node counts as an established cluster. */
+/**
+ * How long a new single-node cluster is abandoned on the report of just one former peer. After this
+ * time, or after a restart, a majority of the former cluster is required.
+ */
 const NEW_TICKS = 600_000;
 
 export class Claims {
-  /** The cluster of each node that lists this one as a member. */
+  /** Maps each node that lists this node as a member of its own cluster to that cluster's id. */
   private readonly claimants = new Map<string, string>();
   private readonly establishedAt: number;
 
@@ -22,7 +26,10 @@ export class Claims {
     this.establishedAt = isNew ? session.now + NEW_TICKS : -Infinity;
   }
 
-  /** Counts the reply of a member of another cluster. Returns true if this node must yield to that cluster. */
+  /**
+   * Records a reply from a member of another cluster. Returns true if the replies so far show that
+   * this node belongs to that cluster.
+   */
   add({ sender, peers, duplicate }: GreetingReply): boolean {
     const { id } = this.session.options;
     const members = peers.filter(({ hasLeft }) => hasLeft !== true);
@@ -32,7 +39,8 @@ export class Claims {
     const { cluster } = sender.member!;
     this.claimants.set(sender.id, cluster);
     if (this.session.now < this.establishedAt) return true;
-    // This node is one of the members, so a single stray node is never a majority.
+    // Require a majority of the other cluster. Its member count includes this node, so one stray
+    // peer is never enough.
     return (
       2 * [...this.claimants.values()].filter((each) => each === cluster).length > members.length
     );

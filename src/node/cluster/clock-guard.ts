@@ -19,16 +19,16 @@ export interface ClockGuardOptions {
 }
 
 export interface ClockGuardView {
-  /** The other ring owners, up or down; undefined while the ring is not known. */
+  /** Returns the other ring owners, up or down, or undefined while the ring is not known. */
   peers(): readonly Address[] | undefined;
   isUp(peer: Address): boolean;
-  /** Whether a peer runs a version that does not answer probes. */
+  /** Whether a peer runs an older release that does not answer clock probes. */
   isLegacy(peer: Address): boolean;
-  /** Called whenever the clock becomes trusted. */
+  /** Called when the local wall clock is confirmed to agree with the cluster's. */
   trusted(): void;
 }
 
-/** The clock guard's verdict on a node's wall clock. */
+/** The result of comparing a node's wall clock with its peers' clocks. */
 export interface ClockStatus {
   readonly state: ClockState;
   /** Local wall clock minus the cluster's; 0 if unknown. */
@@ -42,21 +42,33 @@ interface Sample {
 }
 
 const PROBE: TimerKind = { name: 'clockProbe', layer: 'store' };
-/** Bounds probe traffic in large clusters. */
+/** The maximum number of peers whose clocks are probed, which bounds traffic in large clusters. */
 const VOTERS_MAX = 6;
-/** Probe rounds per `maxOffsetTicks`. */
+/**
+ * How many rounds of clock probes are sent per `maxOffsetTicks`, depending on whether the local
+ * clock is trusted.
+ */
 const ROUNDS = { trusted: 10, untrusted: 50 };
 const SAMPLE_LIFETIME_ROUNDS = 3;
-/** A booting node waits this long for a majority before it settles for a write quorum. */
+/**
+ * Probe rounds that a starting node waits for a majority to confirm its clock. After that, a write
+ * quorum is enough.
+ */
 const BOOT_ROUNDS = 10;
 
 export class ClockGuard implements StoreClock {
   private state: ClockState = 'unchecked';
-  /** Undefined until peers have confirmed or corrected the local clock. */
+  /**
+   * The cluster's wall-clock time minus this node's monotonic clock. Undefined until peers have
+   * confirmed or corrected the local clock.
+   */
   private clusterBase: number | undefined;
   private voters: readonly Address[] | undefined;
   private readonly samples = new Map<Address, Sample>();
-  /** Replies to earlier probes may describe clocks that have stepped together with this one. */
+  /**
+   * When the local clock was last found to be skewed. Replies to earlier probes are ignored,
+   * because the peers' clocks may have jumped at the same time.
+   */
   private skewedAt = 0;
   private round = 0;
   private timer: TimerId | undefined;
@@ -77,7 +89,7 @@ export class ClockGuard implements StoreClock {
     const estimate = this.host.monotonicNow() + this.clusterBase;
     if (this.agree(wall, estimate)) return wall;
     if (this.voters?.length === 0) {
-      // A single node has nothing to check a step against.
+      // A single node has no peers to compare with, so it accepts the jump of its clock.
       this.clusterBase = this.localBase();
       return wall;
     }
@@ -94,32 +106,35 @@ export class ClockGuard implements StoreClock {
   }
 
   currentState(): ClockState {
-    // Reading the clock detects a step.
+    // Call `now` for its side effect: it updates the state if the wall clock has jumped.
     this.now();
     return this.state;
   }
 
-  /** Has no side effects, so that watching a simulation does not change it. */
+  /**
+   * Returns the clock's state and offset. Has no side effects, so that monitoring a simulation does
+   * not change it.
+   */
   status(): ClockStatus {
     const base = this.clusterBase ?? median(basesOf([...this.samples.values()]));
     return { state: this.state, offsetTicks: base === undefined ? 0 : this.localBase() - base };
   }
 
-  /** The ring has changed, or a peer has come up. */
+  /** Called when the ring changes or a peer comes up. Selects the peers to probe again. */
   onPeersChanged(): void {
     this.chooseVoters();
     this.evaluate();
     if (this.state !== 'ok') this.probe();
   }
 
-  /** Returns false for a message that is not the guard's. */
+  /** Handles a clock probe or its reply. Returns false for any other message. */
   onMessage(from: Address, received: Message): boolean {
     const message = received as ClockMessage;
     switch (message.kind) {
       case 'clockProbe': {
         const wall = this.host.wallNow();
         const state = this.currentState();
-        // A time before the epoch cannot be encoded.
+        // Do not reply if the wall clock is negative, because the message cannot encode that.
         if (wall >= 0) this.send(from, { ...message, kind: 'clockReply', wall, state });
         return true;
       }
@@ -131,7 +146,7 @@ export class ClockGuard implements StoreClock {
     }
   }
 
-  /** Returns false for a timer that is not the guard's. */
+  /** Starts the next round of clock probes. Returns false for another component's timer. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== PROBE) return false;
     this.timer = undefined;
@@ -147,7 +162,7 @@ export class ClockGuard implements StoreClock {
   private onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
     const roundTrip = this.host.monotonicNow() - sentAt;
     const isCurrent = boot === this.host.boot && sentAt >= this.skewedAt;
-    // The error of a sample is up to half of its round trip.
+    // Discard slow replies, because the measured offset can be wrong by half the round-trip time.
     const isPrecise = 2 * roundTrip <= this.options.maxOffsetTicks;
     if (!isCurrent || !isPrecise || this.voters?.includes(from) !== true) return;
     const base = wall - sentAt - Math.floor(roundTrip / 2);
@@ -155,7 +170,10 @@ export class ClockGuard implements StoreClock {
     this.evaluate();
   }
 
-  /** Prefers peers that are up, and then the successors of this node, which spreads the load. */
+  /**
+   * Selects the peers whose clocks are probed. Prefers peers that are up, and then those that
+   * follow this node in address order, which spreads the load.
+   */
   private chooseVoters(): void {
     const rank = (peer: Address) => (this.view.isUp(peer) ? 0 : 2) + Number(peer < this.host.self);
     const peers = this.view.peers();
@@ -174,7 +192,7 @@ export class ClockGuard implements StoreClock {
     const samples = [...this.samples.values()];
     const agreeing = [local, ...basesOf(samples).filter((base) => this.agree(base, local))];
     const isDisputed = agreeing.length <= samples.length;
-    // A peer that distrusts its own clock cannot outvote this one.
+    // Only peers that trust their own clocks can vote against the local clock.
     const trusted = basesOf(samples.filter((sample) => sample.isTrusted));
     const against = trusted.filter((base) => !this.agree(base, local));
 
@@ -188,7 +206,10 @@ export class ClockGuard implements StoreClock {
     } else if (isDisputed) this.enter('skewed');
   }
 
-  /** Whether to accept an undisputed clock at boot, because a majority may never reply. */
+  /**
+   * Whether a starting node may trust its clock without a majority, provided that no peer disagrees
+   * with it. This is needed because a majority may never reply.
+   */
   private mayBootWith(agreeing: number): boolean {
     if (this.round >= BOOT_ROUNDS && agreeing >= this.options.writeQuorum) return true;
     return this.voters!.some((peer) => this.view.isLegacy(peer));
@@ -244,7 +265,10 @@ function basesOf(samples: readonly Sample[]): number[] {
   return samples.map(({ base }) => base);
 }
 
-/** The lower median: a slow clock only delays expiry, while a fast one deletes keys early. */
+/**
+ * Returns the median, rounding toward the earlier clock. A slow clock only delays expiry, while a
+ * fast one deletes keys early.
+ */
 function median(values: readonly number[]): number | undefined {
   return [...values].sort((a, b) => a - b)[(values.length - 1) >> 1];
 }

@@ -1,14 +1,17 @@
-/** Messages and events of the clock guard. */
+/** Messages and events of the clock guard, which compares wall clocks between nodes. */
 
 import { counter, oneOf } from '../fields';
 import { Catalog } from '../message';
 
-/** `unchecked`: too few peers have replied since boot. `skewed`: off by more than `maxClockOffset`. */
+/**
+ * The state of a node's wall clock. `unchecked` means that too few peers have replied since boot.
+ * `skewed` means that it differs from the cluster's by more than `maxClockOffset`.
+ */
 export type ClockState = 'unchecked' | 'ok' | 'skewed';
 
 export interface ClockProbe {
   readonly kind: 'clockProbe';
-  /** On the prober's monotonic clock, which is only meaningful within one boot. */
+  /** When the probe was sent, on the sender's monotonic clock. Valid only within one boot. */
   readonly sentAt: number;
   readonly boot: number;
 }

@@ -22,7 +22,7 @@ export interface StartupEvent {
 export interface PeerFailedEvent {
   readonly kind: 'peerFailed';
   readonly address: string;
-  /** Empty if the peer does not respond. */
+  /** Why the peer rejected the connection, or an empty string if it did not respond. */
   readonly rejection: string;
 }
 

@@ -6,23 +6,31 @@ import type { Greeting } from './greeting';
 import type { Candidate, Contact, StoredIdentity } from './identity';
 import type { NodeSettings } from './shared-settings';
 
-/** One start of a node at an address. */
+/** A node's network address together with its session id, which changes on every restart. */
 export interface Endpoint extends Contact {
   readonly session: number;
 }
 
-/** A `Host` without an identity: the node determines its number, boot and peers itself. */
+/**
+ * The environment of a cluster node. Unlike `Host`, it provides no node number, boot number or
+ * storage id, because the node determines them during startup.
+ */
 export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send'> {
   /**
-   * Sends a greeting, which results in `onReply`, `onDisconnected` or no callback. A reply never
-   * reaches a later session.
+   * Sends a greeting (a handshake request) to an address. The result is a call of `onReply`, a call
+   * of `onDisconnected`, or nothing. Replies are never delivered after this node has restarted.
    */
   greet(contact: Contact, greeting: Greeting): void;
-  /** The message is lost if a different session listens at the address. */
+  /**
+   * Sends a message to a peer. It is lost if the peer has restarted with a different session id.
+   */
   sendTo(endpoint: Endpoint, message: Message): void;
   /** Delivers the message to `onOwnMessage` asynchronously. */
   sendToSelf(message: Message): void;
-  /** Replaces the stored identity atomically, retrying on errors. Calls `then` once it, or a later one, is durable. */
+  /**
+   * Replaces the stored identity atomically, retrying on errors. Calls `then` once this identity or
+   * a later one is durable.
+   */
   save(identity: StoredIdentity, then?: () => void): void;
   /** Starts the node again in a new session. With `reset`, first moves its data aside and stores that identity. */
   restart(reset?: Candidate): never;
@@ -30,7 +38,7 @@ export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 
   halt(reason: string): never;
 }
 
-/** The flags of `serve`. */
+/** The node's configuration, taken from the flags of the `serve` command. */
 export interface ClusterNodeOptions {
   readonly id: string;
   /** The address at which other nodes reach this one. */

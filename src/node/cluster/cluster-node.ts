@@ -1,4 +1,7 @@
-/** The whole program of `serve`, without I/O: bootstrap, then admission, then the active node. */
+/**
+ * The logic of a server node, without I/O. The node finds or creates its cluster, passes the
+ * startup checks, and then serves requests.
+ */
 
 import type { Address } from '../address';
 import type { DiskResult, DiskToken, TimerKind } from '../host';
@@ -16,9 +19,9 @@ const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };
 
 export class ClusterNode {
   readonly session: NodeSession;
-  /** Undefined until the node has been admitted. */
+  /** The components that serve requests; undefined until the node has passed its startup checks. */
   active: ActiveNode | undefined;
-  /** Undefined until a new directory's identity is durable. */
+  /** The current startup phase; undefined until the identity of a new data directory is durable. */
   private phase: Bootstrap | Admission | undefined;
 
   constructor(
@@ -28,12 +31,16 @@ export class ClusterNode {
     this.session = new NodeSession(host, options);
   }
 
-  /** @param stored undefined for an empty data directory */
+  /**
+   * Starts the node.
+   * @param stored the identity from the data directory, or undefined if the directory is empty
+   */
   start(stored: StoredIdentity | undefined): void {
     const { host, session } = this;
     host.setTimer(ROUND_TICKS, ROUND);
     if (stored === undefined) {
-      // Saved first, so that a founder that restarts during bootstrap is not mistaken for a wiped node.
+      // Save the storage id before bootstrapping, so that a founding node that restarts midway is
+      // not mistaken for one that has lost its data.
       const candidate = { id: session.options.id, storageId: randomId(host.random), rejoin: [] };
       host.save(candidate, () => {
         this.beginBootstrap(candidate);
@@ -42,7 +49,7 @@ export class ClusterNode {
     else this.beginBootstrap({ ...stored, id: session.options.id });
   }
 
-  /** Returns undefined if the node cannot respond yet. */
+  /** Returns the reply to a peer's greeting, or undefined if the node cannot respond yet. */
   onGreeting(greeting: Greeting): GreetingReply | undefined {
     return this.phase?.onGreeting(greeting);
   }

@@ -1,6 +1,6 @@
 /**
- * Detects nodes that have left the cluster permanently: they are no longer in the view or on the
- * ring.
+ * Detects nodes that have left the cluster permanently, meaning that they are neither in the
+ * membership view nor on the ring.
  */
 
 import { type Address, type NodeName, parseAddress } from '../address';
@@ -8,18 +8,18 @@ import type { RecordedEvent } from '../message';
 import type { NodeStatus } from '../node';
 import type { RingStatus } from '../ring/ring-status';
 
-/** Events that can change the view or the set of owners. */
+/** The kinds of events that can change the membership view or the ring owners. */
 const KINDS: readonly string[] = ['joined', 'removed', 'left', 'ringChanged'];
 
 export class Departures {
   private involved: ReadonlySet<NodeName> = new Set();
 
-  /** Whether an event may have caused a departure. */
+  /** Whether an event may mean that a node has left the cluster. */
   mayCauseDeparture(event: RecordedEvent): boolean {
     return KINDS.includes(event.kind);
   }
 
-  /** Makes the next call of `since` consider these nodes too. */
+  /** Adds nodes to the set that the next call of `collectDeparted` checks. */
   watch(nodes: readonly NodeName[]): void {
     this.involved = new Set([...this.involved, ...nodes]);
   }

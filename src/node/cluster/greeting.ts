@@ -4,23 +4,23 @@ import type { Address } from '../address';
 import type { Boot, Contact, Peer } from './identity';
 import type { SharedSettings } from './shared-settings';
 
-/** Interval between greetings to a node that is not connected. A tick is a millisecond. */
+/** Interval between connection attempts to a node that is not connected, in milliseconds. */
 export const ROUND_TICKS = 250;
-/** How long a starting node waits for silent peers before it decides without them. */
+/** How long a starting node waits for unresponsive peers before it continues without them. */
 export const STARTUP_WAIT_TICKS = 3 * ROUND_TICKS;
 /** A node that has not responded for this long counts as disconnected. */
 export const SILENCE_TICKS = 3_000;
 
-/** A node's description of itself. */
+/** The self-description that a node sends to its peers in each greeting and reply. */
 export interface Profile extends Contact {
   readonly id: string;
   readonly session: number;
-  /** Undefined for version 0.2. */
+  /** Identifies the node's data directory. Undefined if the node runs version 0.2. */
   readonly storageId?: number | undefined;
   readonly settings: SharedSettings;
-  /** `--bootstrap-expect`, while the node is willing to create a cluster. */
+  /** The node's `--bootstrap-expect` value. Set only while it is willing to create a cluster. */
   readonly expects?: number | undefined;
-  /** Undefined while the node belongs to no cluster. */
+  /** The node's cluster membership; undefined while it belongs to no cluster. */
   readonly member?: MemberProfile | undefined;
 }
 
@@ -29,7 +29,7 @@ export const MEMBER_STATES = ['starting', 'rolledBack', 'active'] as const;
 export interface MemberProfile {
   readonly cluster: string;
   readonly number: Address;
-  /** Only active nodes exchange membership and store messages. */
+  /** The node's startup state. Only `active` nodes exchange membership and store messages. */
   readonly state: (typeof MEMBER_STATES)[number];
   readonly boot: number;
   readonly history: readonly Boot[];
@@ -39,9 +39,9 @@ export interface MemberProfile {
 
 export interface Greeting {
   readonly sender: Profile;
-  /** On the sender's monotonic clock. */
+  /** When the greeting was sent, on the sender's monotonic clock. */
   readonly sentAt: number;
-  /** Requests the whole peer table instead of only the sender's own record. */
+  /** Whether the reply should contain the whole peer table, or only the entry for the sender. */
   readonly wantsPeers: boolean;
   /** Whether the receiver is in the sender's `--join` list. */
   readonly isListed: boolean;
@@ -49,15 +49,18 @@ export interface Greeting {
 
 export interface GreetingReply {
   readonly sender: Profile;
-  /** Copied from the greeting. */
+  /** The send time of the greeting that this reply answers. */
   readonly sentAt: number;
   readonly founders: readonly Address[];
   readonly peers: readonly Peer[];
-  /** Why the two nodes cannot be in one cluster. */
+  /** Why the greeting was rejected, such as a different cluster id or mismatched settings. */
   readonly rejection?: string | undefined;
-  /** The address of another connected node with the greeter's id. */
+  /** The address of another connected node that has the same id as the greeting's sender. */
   readonly duplicate?: Contact | undefined;
-  /** Current and pending ring owners. Only an intact node reports them, and only to a rolled-back one. */
+  /**
+   * Current and pending ring owners. Sent only by a node with intact data, and only to a node whose
+   * data directory was rolled back.
+   */
   readonly owners?: readonly Address[] | undefined;
 }
 

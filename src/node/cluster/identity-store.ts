@@ -6,16 +6,23 @@ import { PeerTable } from './peer-table';
 import type { NodeSession } from './session';
 import { permanentSettings } from './shared-settings';
 
-/** Boots kept in the history. A peer's record of an older boot is accepted without comparison. */
+/**
+ * The number of recent boots kept for rollback detection. If a peer last saw an older boot, no
+ * rollback is assumed.
+ */
 const HISTORY_MAX = 32;
 
 export class IdentityStore {
   readonly peers: PeerTable;
   /**
-   * The boots that may be announced to peers because they are on disk. Never ahead of `identity`.
+   * The boot number and boot history that are known to be on disk. Only these may be announced to
+   * peers.
    */
   durable: Pick<Identity, 'boot' | 'history'>;
-  /** Nothing is saved before the node is admitted, so a rejected copy stays unchanged. */
+  /**
+   * Whether the node has passed its startup checks. Nothing is saved before that, so a data
+   * directory that fails them stays unchanged.
+   */
   private hasBooted = false;
   private isCheckpointing = false;
 
@@ -51,7 +58,10 @@ export class IdentityStore {
     });
   }
 
-  /** Makes earlier copies of the running node's directory recognizable, and saves the peers' checkpoints. */
+  /**
+   * Increments and saves the checkpoint counter, so that peers can detect a rollback to a backup
+   * taken earlier in this boot. Also saves the peers' latest counters.
+   */
   checkpoint(): void {
     if (this.isCheckpointing) return;
     this.isCheckpointing = true;

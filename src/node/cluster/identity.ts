@@ -5,31 +5,43 @@ import type { SharedSettings } from './shared-settings';
 
 export interface Contact {
   readonly host: string;
-  /** 0 if the address is unknown. */
+  /** The TCP port, or 0 if the address is unknown. */
   readonly port: number;
 }
 
-/** One boot of a data directory. */
+/** A record of one start of a node, kept to detect a rollback of its data directory. */
 export interface Boot {
   readonly boot: number;
-  /** Random for each start, so that two copies of a directory differ even if their boot numbers are equal. */
+  /**
+   * A random id for this start. It distinguishes two copies of a data directory that have the same
+   * boot number.
+   */
   readonly session: number;
-  /** Advances periodically. Invariant: a checkpoint is durable before any peer hears of it. */
+  /**
+   * A counter that increases periodically while the node runs. Each value is saved to disk before
+   * it is sent to any peer.
+   */
   readonly checkpoint: number;
 }
 
-/** The latest known boot of another node. Version 0.2 reports none of the optional fields except `hasLeft`. */
+/**
+ * What this node knows about a peer and its latest boot. Version 0.2 reports none of the optional
+ * fields except `hasLeft`.
+ */
 export interface Peer extends Contact {
   readonly number: Address;
   readonly id: string;
-  /** 0 for a founding node that has not been seen running yet. */
+  /** The peer's latest known boot number; 0 for a founding node that has not been seen running. */
   readonly boot: number;
   readonly session?: number | undefined;
   readonly checkpoint?: number | undefined;
   readonly storageId?: number | undefined;
-  /** `Identity.restores` at the time of this record. */
+  /** The cluster's restore count (`Identity.restores`) when this record was made. */
   readonly restores?: number | undefined;
-  /** The peer stopped while it owned nothing, so it is no longer dialed. */
+  /**
+   * Whether the peer has left the cluster: it stopped while it owned no token ranges. It is then no
+   * longer dialed.
+   */
   readonly hasLeft?: boolean | undefined;
 }
 
@@ -38,14 +50,17 @@ export interface Candidate {
   readonly id: string;
   /** Identifies the data directory. */
   readonly storageId: number;
-  /** Members of the cluster that the node must rejoin. A node that has any never creates a cluster. */
+  /**
+   * Members of the cluster that the node must rejoin. If the list is not empty, the node never
+   * creates a new cluster.
+   */
   readonly rejoin: readonly Contact[];
 }
 
 export interface Identity {
-  /** Random id, chosen when the cluster was created. */
+  /** The cluster id, chosen at random when the cluster was created. */
   readonly cluster: string;
-  /** Owners of the ring in its first epoch. */
+  /** The nodes that created the cluster. They own the initial ring. */
   readonly founders: readonly Address[];
   readonly number: Address;
   readonly id: string;
@@ -55,9 +70,12 @@ export interface Identity {
   readonly history: readonly Boot[];
   /** Increases whenever the whole cluster is restored from backups or a ring change is forced. */
   readonly restores: number;
-  /** The address at which a peer last admitted this node. */
+  /** This node's network address when a peer last accepted it as a member. */
   readonly address?: Contact | undefined;
-  /** True once the node has been an owner or a spare. From then on only an operator adds it to the ring. */
+  /**
+   * Whether the node has ever been a ring owner or a spare. If so, it no longer adds itself to the
+   * ring automatically.
+   */
   readonly isMember: boolean;
   readonly peers: readonly Peer[];
   /** Settings that the stored data depends on. Early versions did not record them. */
@@ -80,13 +98,17 @@ export function isSameAddress(a: Contact, b: Contact): boolean {
   return a.port === b.port && a.host === b.host;
 }
 
-/** The identity of a backup in a separate cluster. Backups of one cluster forked under the same name belong together. */
+/**
+ * Returns the identity with which a backup starts as a separate cluster. Backups of one cluster
+ * that are forked under the same name form one new cluster.
+ */
 export function forked(identity: Identity, name: string): Identity {
   const [original] = identity.cluster.split('/');
   return {
     ...identity,
     cluster: `${original}/${name}`,
-    // The backups were taken at different times, so they must not consider each other rolled back.
+    // Count the fork as a restore. The backups were taken at different times, so the nodes would
+    // otherwise report each other as rolled back.
     restores: identity.restores + 1,
     address: undefined,
     claimedBy: undefined,

@@ -4,11 +4,14 @@ import type { Address } from '../address';
 import { Digest } from '../fields';
 import type { Peer } from './identity';
 
-/** Hashed numbers lie above all suffixes and below the addresses of simulated clients. */
+/**
+ * The lowest node number that hashing a node id can produce. Hashed numbers lie above those taken
+ * from an id's trailing digits, and below the addresses of simulated clients.
+ */
 const FIRST_HASHED = 1_000_000;
 const HASHED_COUNT = 7_000_000;
 
-/** The number that version 0.2 derives from an id. */
+/** Returns the trailing digits of a node id, which version 0.2 uses as the node number. */
 export function suffixOf(id: string): Address | undefined {
   const [digits] = /[1-9][0-9]{0,5}$/.exec(id) ?? [];
   return digits === undefined ? undefined : Number(digits);

@@ -4,7 +4,7 @@ import type { Host } from '../host';
 import type { RingCommand } from '../ring/ring-messages';
 import type { IdentityStore } from './identity-store';
 
-/** Rounds between two requests. */
+/** Interval between requests to be added to the ring, in greeting rounds. */
 const REQUEST_ROUNDS = 4;
 
 export class Ownership {
@@ -17,7 +17,10 @@ export class Ownership {
     private readonly isSettled: () => boolean,
   ) {}
 
-  /** Records ownership as soon as it begins, because the node may be removed while it is down. */
+  /**
+   * Saves that this node has become a ring owner or a spare. This happens at once, so that a node
+   * that is removed while it is down does not add itself again.
+   */
   update(): void {
     if (!this.keeper.identity.isMember && this.isSettled()) this.keeper.change({ isMember: true });
   }

@@ -1,4 +1,6 @@
-/** The other nodes of the cluster: their durable records, and the sessions admitted since this node started. */
+/**
+ * The other nodes of the cluster: a durable record of each, and the state of the connection to it.
+ */
 
 import type { Address } from '../address';
 import type { Endpoint } from './cluster-host';
@@ -14,7 +16,7 @@ export class PeerTable {
   private readonly records = new Map<Address, Peer>();
   private readonly links = new Map<Address, Link>();
 
-  /** @param changed called when a record changes in more than its checkpoint */
+  /** @param changed called when a peer's record has changed enough that the table must be saved */
   constructor(
     peers: readonly Peer[],
     private readonly now: () => number,
@@ -40,7 +42,10 @@ export class PeerTable {
     return this.all.find((peer) => peer.id === id);
   }
 
-  /** The only session with which messages for this number are exchanged. */
+  /**
+   * Returns the address and session id to which messages for a peer are sent, or undefined if the
+   * peer has not been admitted.
+   */
   admitted(number: Address): Endpoint | undefined {
     return this.links.get(number);
   }

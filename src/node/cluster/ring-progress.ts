@@ -7,7 +7,7 @@ import { address, counter, listOf } from '../fields';
 import { Catalog } from '../message';
 import type { RingStatus } from '../ring/ring-status';
 
-/** Lists the nodes that have finished streaming for the movement that is active in `epoch`. */
+/** Lists the nodes that have finished streaming for the ring change that is active in `epoch`. */
 export interface ProgressMessage {
   readonly kind: 'ringProgress';
   readonly epoch: number;

@@ -4,8 +4,9 @@ import type { MemberProfile } from './greeting';
 import type { Peer } from './identity';
 
 /**
- * Whether a peer's record shows a boot or checkpoint that a directory does not contain.
- * @param restores the cluster's restore count; records from before the last restore prove nothing
+ * Whether a data directory has been rolled back: a peer has seen a boot or checkpoint that the
+ * directory does not contain.
+ * @param restores the cluster's restore count; records from before the last restore are ignored
  */
 export function isRolledBack(
   directory: Pick<MemberProfile, 'boot' | 'history'>,
@@ -19,13 +20,14 @@ export function isRolledBack(
   return own.session !== record.session || own.checkpoint < (record.checkpoint ?? 0);
 }
 
-/** `damaged` means rolled back, empty or rebuilding. */
+/** The condition of a peer's data. `damaged` means rolled back, empty or being rebuilt. */
 export type PeerCondition = 'intact' | 'damaged' | 'unknown';
 
 /**
- * How a rolled-back node recovers. It normally discards its data, which may contain keys whose tombstones were purged.
- * But backups are taken one node at a time, so after a full restore nearly all nodes look rolled back to the one that
- * was copied last. If too many nodes are damaged for a rebuild to be complete, they keep their data.
+ * Decides how a node with a rolled-back data directory recovers. Normally it discards its data and
+ * rebuilds from peers, because old data could resurrect deleted keys. If too many nodes are damaged
+ * for a complete rebuild, it keeps its data instead. That happens when a whole cluster is restored
+ * from backups taken at different times.
  */
 export function recoveryFor(
   peers: readonly PeerCondition[],

@@ -7,7 +7,10 @@ import type { Profile } from './greeting';
 import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 
-/** 40 random bits. Storage ids must stay below the actor ids of simulated clients. */
+/**
+ * Returns a random 40-bit id. Storage ids must not be larger, or they could collide with the writer
+ * ids of simulated clients.
+ */
 export function randomId(random: Random): number {
   return random.below(0x100) * 0x1_0000_0000 + random.below(0x1_0000_0000);
 }
@@ -40,7 +43,7 @@ export class NodeSession {
     return this.options.join.some((listed) => isSameAddress(listed, contact));
   }
 
-  /** Greets each known address once. */
+  /** Sends one greeting to each distinct address, skipping contacts whose address is unknown. */
   greet(contacts: readonly Contact[], sender: Profile, wantsPeers = true): void {
     for (const contact of new Map(contacts.map((each) => [addressOf(each), each])).values()) {
       if (contact.port === 0) continue;
@@ -73,7 +76,10 @@ export class NodeSession {
     this.report('waiting', `peers are still connected to another ${id} at ${addressOf(duplicate)}`);
   }
 
-  /** Sets the data aside, and rejoins the cluster of `members` as an empty node. */
+  /**
+   * Moves the data files aside, and restarts as an empty node that rejoins the cluster of
+   * `members`.
+   */
   reset(members: readonly Contact[], reason: string): never {
     const { host, options } = this;
     this.report('reset', `${reason}; setting the data files aside and rebuilding from peers`);

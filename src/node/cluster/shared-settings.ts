@@ -46,7 +46,10 @@ export function sharedSettings({ membership, store, ring }: NodeSettings): Share
   return Object.fromEntries(Object.entries(shared).map(([name, value]) => [name, String(value)]));
 }
 
-/** Describes the first setting that differs. A setting that only one version knows is not a difference. */
+/**
+ * Describes the first setting that differs between two nodes. Settings that only one of the nodes
+ * supports are ignored.
+ */
 export function describeMismatch(
   own: SharedSettings,
   other: SharedSettings,

@@ -8,7 +8,10 @@ import type { TimerKind } from '../host';
 import type { Message } from '../message';
 import type { Membership, View } from './membership';
 
-/** Return types are `unknown` because a protocol written in JavaScript can return anything. */
+/**
+ * The handlers of a user-defined protocol. Their return types are `unknown` because JavaScript code
+ * can return anything.
+ */
 interface Handlers {
   start(): unknown;
   leave(): unknown;

@@ -4,10 +4,16 @@
  */
 
 export const INCARNATION_MAX = 0x7fffffff;
-/** The first 16,384 boots get large blocks, which leaves room for many refutations in each boot. */
+/**
+ * The number of boots that get a large block of incarnation numbers, which leaves room to refute
+ * many suspicions.
+ */
 const LARGE_BLOCKS = 0x4000;
 const LARGE_BLOCK_SIZE = 0x1_0000;
-/** Later boots get small blocks, so that a node in a restart loop does not soon run out. */
+/**
+ * The number of incarnations reserved for each later boot. It is small so that a node in a restart
+ * loop does not run out of them.
+ */
 const SMALL_BLOCK_SIZE = 0x200;
 const FIRST_SMALL_BLOCK = LARGE_BLOCKS * LARGE_BLOCK_SIZE;
 

@@ -15,7 +15,7 @@ export type MembershipEvent =
   | { readonly kind: 'left'; readonly member: number; readonly incarnation: number };
 
 export const membershipEvents = Catalog.of<MembershipEvent>({
-  /** An introducer started and formed a new group. */
+  /** A seed node started and formed a new group. */
   groupStarted: { number: 32, fields: {} },
   /** A node started and sent its first join request. */
   joinTried: { number: 33, fields: { introducer: address } },
@@ -26,6 +26,9 @@ export const membershipEvents = Catalog.of<MembershipEvent>({
   removed: { number: 38, fields: { member: address, incarnation: counter } },
   /** A member announced that it is leaving. */
   left: { number: 39, fields: { member: address, incarnation: counter } },
-  /** A node started with a converged view of `members` nodes: all nodes that record this event. */
+  /**
+   * A node started with all `members` initial nodes already in its view, so it did not need to
+   * join. Each of those nodes records this event.
+   */
   knewAll: { number: 40, fields: { members: counter } },
 });

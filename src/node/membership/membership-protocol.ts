@@ -27,14 +27,17 @@ export interface Guarantees<Options> {
   patienceTicks?(options: Options, nodes: number): number;
   /** Maximum ticks for the sides of a healed partition to merge. Default: `noticeTicks`. */
   mergeTicks?(options: Options, nodes: number): number;
-  /** Message loss rate, from 0 to 1, that causes no false removals. Default: 0. */
+  /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossStood?: number;
 }
 
 /** Former name of `Guarantees`, kept as an alias. */
 export type Promises<Options> = Guarantees<Options>;
 
-/** Storage for the views of all nodes in one cluster. Each node can read only its own view. */
+/**
+ * Storage for the membership views of all nodes in one simulated cluster. Each node can read only
+ * its own view.
+ */
 export interface ViewStore {
   /** Discards the view of a node that went down. */
   discardView(node: Address): void;
@@ -82,6 +85,9 @@ export interface MembershipProtocol<
    * behavior
    */
   views?(converged: readonly Address[], isShared: boolean): Views;
-  /** @param views the view storage of the node's cluster */
+  /**
+   * Creates the protocol instance for one node.
+   * @param views the storage for the membership views of the node's cluster
+   */
   create(host: Host, options: Options, listener: MembershipListener, views?: Views): Membership;
 }

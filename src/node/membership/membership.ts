@@ -7,7 +7,7 @@ import type { Message } from '../message';
 /** A member's state as seen by one node. Removed members are remembered but are not in the view. */
 export type MemberState = 'alive' | 'suspected' | 'removed';
 
-/** Receives every change to the view as it happens. */
+/** Receives every change to a node's membership view as it happens. */
 export interface MembershipListener {
   /** A member entered the view, for the first time or again. */
   joined(member: Address, incarnation: number): void;

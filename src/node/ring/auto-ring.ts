@@ -45,7 +45,10 @@ export class AutoRing implements RingPolicy {
     this.change(member, undefined);
   }
 
-  /** Versions from earlier boots cannot be reconstructed under this policy. */
+  /**
+   * Always returns undefined, because this policy cannot reconstruct ring versions from earlier
+   * boots.
+   */
   versionNamed(): undefined {
     return undefined;
   }
@@ -68,7 +71,7 @@ export class AutoRing implements RingPolicy {
     this.onVersion(this.version);
   }
 
-  /** This policy has no movements that wait for streaming. */
+  /** Does nothing, because ring changes under this policy never wait for streaming. */
   onStreamingDone(): void {
     return;
   }

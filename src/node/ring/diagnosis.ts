@@ -26,13 +26,13 @@ export interface RingFacts {
   readonly replicas: number;
   readonly readQuorum: number;
   readonly writeQuorum: number;
-  /** Nodes that the active movement still streams to. */
+  /** Nodes that have not finished streaming for the active ring change. */
   readonly awaited: readonly Address[];
   readonly isUp: (node: Address) => boolean;
   readonly conditionsOf: (node: Address) => readonly RingCondition[];
 }
 
-/** Causes that stop ring changes until a node returns or an operator acts. */
+/** The problems that block ring changes until a node returns or an operator intervenes. */
 const BLOCKING = [
   'noMajority',
   'noQuorum',
@@ -55,7 +55,7 @@ export type RingProblemCause =
 
 export interface DiagnosedProblem {
   readonly cause: RingProblemCause;
-  /** Never empty. */
+  /** The nodes that the problem concerns; at least one. */
   readonly nodes: readonly Address[];
 }
 
@@ -63,7 +63,7 @@ export function isBlocking({ cause }: DiagnosedProblem): boolean {
   return (BLOCKING as readonly RingProblemCause[]).includes(cause);
 }
 
-/** All problems, in the order in which to fix them. */
+/** Returns all problems with the ring, in the order in which they should be fixed. */
 export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const { state, isUp, replicas } = facts;
   const down = participantsOf(state).filter((node) => !isUp(node));
@@ -81,11 +81,14 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   return problems.filter(({ nodes }) => nodes.length > 0);
 }
 
-/** Fractions of the key space, from 0 to 1. */
+/** How much data may be lost, as fractions of the key space from 0 to 1. */
 export interface Exposure {
-  /** A whole write quorum is gone, so acknowledged writes may be lost. Includes `lost`. */
+  /**
+   * The fraction of keys that have lost a whole write quorum of replicas, so acknowledged writes
+   * may be gone. Includes `lost`.
+   */
   readonly atRisk: number;
-  /** Every replica is gone. */
+  /** The fraction of keys that have lost all of their replicas. */
   readonly lost: number;
 }
 
@@ -117,7 +120,8 @@ function effectOfOutage(facts: RingFacts, down: readonly Address[]): RingProblem
 }
 
 /**
- * Whether the live owners can decide a new state, if necessary after regaining their lost votes.
+ * Whether enough owners are up to agree on a ring change, counting those that must first regain
+ * their right to vote.
  */
 function canDecide(facts: RingFacts): boolean {
   const voters = votersOf(facts.state);
@@ -127,7 +131,10 @@ function canDecide(facts: RingFacts): boolean {
   return 2 * able.length > voters.length - Math.min(voteless.length, 1);
 }
 
-/** A rebuild needs N - W + 1 intact replicas of each range, or else all replicas must be up. */
+/**
+ * Whether a node's rebuild is blocked. A rebuild needs N - W + 1 intact replicas of each range, or
+ * else all replicas must be up.
+ */
 function isRebuildStuck(facts: RingFacts): boolean {
   const { replicas, writeQuorum, isUp } = facts;
   const rebuilding = nodesWith(facts, 'rebuilding');

@@ -7,7 +7,10 @@ import type { Address } from '../address';
 import type { Host } from '../host';
 import type { RingCondition, RingHealth } from './ring-messages';
 
-/** Retry periods until a report expires, in case the report that clears it is lost. */
+/**
+ * Retry periods after which a peer's problem report expires, in case the message that clears it is
+ * lost.
+ */
 const LIFETIME_PERIODS = 3;
 
 interface Report {

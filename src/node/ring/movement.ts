@@ -1,6 +1,6 @@
 /**
- * Tracks the streaming progress of the active movement, which is the addition, removal or
- * replacement of an owner.
+ * Tracks the streaming progress of the active ring change, which adds, removes or replaces one
+ * owner.
  */
 
 import type { Address } from '../address';
@@ -15,7 +15,7 @@ import { gainersOf, type TokenRing } from './placement/token-ring';
 
 export class Movement {
   private readonly streamed = new Set<Address>();
-  /** Nodes that gain a token range in this movement. Computed lazily. */
+  /** Nodes that gain a token range in this ring change. Computed lazily. */
   private gainers: ReadonlySet<Address> | undefined;
 
   /**
@@ -28,14 +28,12 @@ export class Movement {
     private readonly replicas: number,
   ) {}
 
-  /** The epoch in which the movement began, which identifies it. */
+  /** The epoch in which this ring change began, which also identifies it. */
   get since(): number {
     return this.state.since;
   }
 
-  /**
-   * Whether all streaming has finished. Avoids computing `gainers` until some node has reported.
-   */
+  /** Whether all nodes that gain token ranges have finished streaming them. */
   get isDone(): boolean {
     return this.streamed.size > 0 && this.awaited.length === 0;
   }
@@ -43,7 +41,8 @@ export class Movement {
   /** Nodes that gain ranges and have not yet reported that streaming is complete. */
   get awaited(): readonly Address[] {
     const { state, initial, replicas } = this;
-    // After a forced removal, replicas that gain no range still merge their copies.
+    // After a forced removal, wait for all remaining owners, because even those that gain no range
+    // must stream from each other.
     if (forcedLeavers(state).length > 0)
       this.gainers ??= new Set(votersOf(stateAfterMovement(state)));
     this.gainers ??= gainersOf(
@@ -63,7 +62,10 @@ export class Movement {
     this.streamed.add(from);
   }
 
-  /** A restarted node may have lost the streamed data, so it must report again. */
+  /**
+   * Called when a node restarts. It may have lost the streamed data, so it must report completion
+   * again.
+   */
   onReturn(member: Address): void {
     this.streamed.delete(member);
   }

@@ -13,7 +13,9 @@ import type { TokenRing } from './placement/token-ring';
 /** A cluster's token space and initial owners. */
 export interface RingPlan {
   readonly space: TokenSpace;
-  /** Undefined under the `auto` policy, where every running node is an owner. */
+  /**
+   * The initial owners; undefined under the `auto` policy, where every running node is an owner.
+   */
   readonly owners: readonly Address[] | undefined;
 }
 
@@ -41,7 +43,7 @@ export class ObservedRing {
     return true;
   }
 
-  /** Applies a version that a node has recorded. Returns true if it is the newest so far. */
+  /** Applies a ring version that a node has recorded. Returns true if it is the newest so far. */
   onRingChanged(event: RingChangedEvent): boolean {
     if (event.epoch <= this.epoch) return false;
     this.epoch = event.epoch;

@@ -77,7 +77,7 @@ export interface OperatorOptions {
   readonly members: () => Iterable<Address>;
   /** Whether this node considers a peer to be up. */
   readonly isUp: (node: Address) => boolean;
-  /** Enables health reports and `facts`. */
+  /** Access to the store's state. If set, the node sends health reports and supports diagnosis. */
   readonly store?: DiagnosedStore | undefined;
   /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
   persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
@@ -100,23 +100,26 @@ const RING_RETRY: TimerKind = { name: 'ringRetry', layer: 'store' };
 const JOINER_DOWN_PERIODS_MAX = 150;
 /** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
-/** A WAL record must fit two states (decided and accepted), at up to two bytes per encoded byte. */
+/**
+ * The maximum encoded size of a ring state. One WAL record must fit two states (the decided and the
+ * accepted one), and storing them can double their size.
+ */
 const STATE_BYTES_MAX = 15_000;
 
-/** A state that this node proposes for the next epoch. */
+/** A ring state that this node proposes for the next epoch. */
 interface PlannedState extends ChangeQueueResult {
-  /** Whether the state implements the first queued command. */
+  /** Whether this proposal results from the first queued operator command. */
   readonly isCommand: boolean;
 }
 
 export class OperatorRing implements RingPolicy {
   private version: RingVersion;
   /**
-   * The newest durable state. Its epoch never decreases. `version` catches up at the end of the
-   * tick.
+   * The newest ring state that is stored on disk. Its epoch never decreases. `version` is rebuilt
+   * from it at the end of the tick.
    */
   private state: RingState;
-  /** The state that `version` was built from. Never newer than `state`. */
+  /** The ring state that `version` was built from. Never newer than `state`. */
   private published: RingState;
   private readonly consensus: RingConsensus;
   private readonly changeQueue: ChangeQueue;
@@ -132,9 +135,12 @@ export class OperatorRing implements RingPolicy {
    */
   private proposed: PlannedState | undefined;
   private movement: Movement | undefined;
-  /** Start epoch of the latest movement for which this node has finished streaming. */
+  /** The start epoch of the latest ring change for which this node has finished streaming. */
   private streamedSince = 0;
-  /** A restarted member that receives the next gossip message. */
+  /**
+   * A member that has just restarted. The next gossip message goes to it instead of a random
+   * member.
+   */
   private restarted: Address | undefined;
   private isRetryTimerSet = false;
   /** Consecutive retry periods in which the joining node was down. */
@@ -222,14 +228,15 @@ export class OperatorRing implements RingPolicy {
       this.movement?.onReturn(member);
       this.restarted = member;
     }
-    // Force-removed nodes that return together can form a quorum of the old ring until they learn the new one.
+    // Send the new ring to a force-removed node that returns. Until they receive it, several such
+    // nodes could form a quorum under the old ring.
     if (isForceRemoved(this.consensus.newest, member)) this.consensus.sendState(member);
     this.health?.broadcast();
     if (member === this.host.self || (isNewer && this.version.hasOwner(member)))
       this.schedulePublish();
   }
 
-  /** Failures never change ownership. */
+  /** Does nothing, because a node keeps its tokens when the failure detector removes it. */
   removed(): void {
     return;
   }
@@ -347,7 +354,10 @@ export class OperatorRing implements RingPolicy {
     return conditions;
   }
 
-  /** Starts tracking the state's movement, unless it is already being tracked. */
+  /**
+   * Starts tracking the streaming progress of the state's active ring change, unless it is already
+   * tracked.
+   */
   private trackMovement(state: RingState): void {
     if (this.movement?.since === state.since) return;
     this.joinerDownPeriods = 0;
@@ -376,7 +386,8 @@ export class OperatorRing implements RingPolicy {
     this.force.propose();
     if (this.consensus.isProposing) return;
     if (this.proposed !== undefined) {
-      // An abandoned forced change displaced it. A node proposes only one state per epoch and boot.
+      // Resume the proposal that an abandoned forced change interrupted. It must be the same one,
+      // because a node may propose only one state per epoch and boot.
       this.consensus.propose(this.proposed.state);
       return;
     }
@@ -387,7 +398,7 @@ export class OperatorRing implements RingPolicy {
     this.consensus.propose(state);
   }
 
-  /** Returns the state that this node should propose next, if any. */
+  /** Returns the ring state that this node should propose next, if any. */
   private planNextState(): PlannedState | undefined {
     const { newest, hasLostVotes } = this.consensus;
     const unchanged = { state: newest, refused: [], isCommand: false };
@@ -404,7 +415,10 @@ export class OperatorRing implements RingPolicy {
     return { state, refused: [{ member, reason }, ...refused], isCommand: false };
   }
 
-  /** Returns the result of the first command that changes the state, discarding those before it. */
+  /**
+   * Applies the first queued operator command that changes the ring state, and returns the result.
+   * Earlier commands, which have no effect, are discarded.
+   */
   private applyNextCommand(): ChangeQueueResult | undefined {
     const { newest } = this.consensus;
     for (let [command] = this.commands; command !== undefined; [command] = this.commands) {
@@ -443,12 +457,13 @@ export class OperatorRing implements RingPolicy {
       this.movement.onStreamed(from);
       this.proposeNext();
     } else {
-      // The two nodes disagree about the movement. Exchanging states updates whichever is behind.
+      // The two nodes disagree about which ring change is active. Exchanging ring states updates
+      // the one that is behind.
       this.consensus.sendState(from);
     }
   }
 
-  /** Notifies the leader if this node has finished streaming for the active movement. */
+  /** Notifies the leader if this node has finished streaming for the active ring change. */
   private reportStreamed(): void {
     const { since } = this.published;
     if (!isMoving(this.published) || this.streamedSince !== since) return;
@@ -460,7 +475,7 @@ export class OperatorRing implements RingPolicy {
     }
   }
 
-  /** The first owner that this node considers to be up. */
+  /** Returns the leader for ring changes: the first owner that this node considers up. */
   private leader(): Address | undefined {
     const { newest } = this.consensus;
     for (const owner of addressesIn(newest.owners)) {
@@ -470,8 +485,8 @@ export class OperatorRing implements RingPolicy {
   }
 
   /**
-   * Counts how long the joining node has been down. Only a leader that sees a majority of the
-   * owners counts.
+   * Tracks how long the joining node has been down, so that its join can be canceled. Only the
+   * leader does this, and only while it sees a majority of the owners up.
    */
   private checkJoiningNode(): void {
     const { newest } = this.consensus;
@@ -484,7 +499,7 @@ export class OperatorRing implements RingPolicy {
       2 * voters.filter(isUp).length > voters.length ? this.joinerDownPeriods + 1 : 0;
   }
 
-  /** Sends the newest state to a recently restarted member, or else to a random one. */
+  /** Sends the newest ring state to a recently restarted member, or else to a random one. */
   private gossipState(): void {
     if (this.consensus.newest.epoch === 1) return;
     const { self } = this.host;
@@ -540,7 +555,7 @@ export class OperatorRing implements RingPolicy {
     return this.withIncarnations(ringOfOwners(this.options.initial, state));
   }
 
-  /** Returns the current version, updated with the latest known incarnations. */
+  /** Returns the current ring version, updated with the latest known incarnation of each owner. */
   private refreshIncarnations(): RingVersion {
     const { epoch, current, next, name, forceRemoved } = this.version;
     const refreshed = this.withIncarnations(current);

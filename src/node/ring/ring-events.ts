@@ -10,13 +10,14 @@ import type { RingDifference, TokenAssignment } from './consensus/ring-state';
 export interface RingChangedEvent extends RingDifference {
   readonly kind: 'ringChanged';
   readonly epoch: number;
-  /** `RingVersion.checksum`. */
+  /** The checksum of the ring's tokens and owners; see `RingVersion.checksum`. */
   readonly checksum: number;
   /** The node that proposed the state. `boot` is that node's boot number. */
   readonly coordinator: Address;
   readonly boot: number;
   /**
-   * Nodes that are joining or leaving, the active movement first. Empty if there is no movement.
+   * Nodes that are joining or leaving, in queue order. The first one's change is in progress. Empty
+   * if the ring is stable.
    */
   readonly moving: readonly Address[];
   /** For each joining node that is a replacement, the owner that it replaces. */

@@ -14,7 +14,10 @@ export type RingCommand =
   /** Adds `member` with the tokens of the owner that it replaces. */
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
-/** An operator's command to remove dead owners without a majority. With no members, it only resets lost votes. */
+/**
+ * An operator's command to remove dead owners without a majority. If no members are listed, it only
+ * restores the right to vote of owners that lost their storage.
+ */
 export interface ForceCommand {
   readonly kind: 'forceRemove';
   readonly members: readonly Address[];
@@ -23,13 +26,13 @@ export interface ForceCommand {
 const CONDITIONS = ['noVote', 'rebuilding', 'diskFull', 'memoryFull'] as const;
 export type RingCondition = (typeof CONDITIONS)[number];
 
-/** The sender's current problems; empty once it has recovered. */
+/** Reports conditions on the sender that block ring changes; empty once it has recovered. */
 export interface RingHealth {
   readonly kind: 'ringHealth';
   readonly conditions: readonly RingCondition[];
 }
 
-/** Phase 1a of a forced change. */
+/** The Paxos prepare request (phase 1a) of a forced ring change. */
 export interface ForcePrepare {
   readonly kind: 'ringForcePrepare';
   readonly epoch: number;
@@ -38,7 +41,7 @@ export interface ForcePrepare {
   readonly members: readonly Address[];
 }
 
-/** The newest state that the sender knows to be decided. */
+/** Carries the newest ring state that the sender knows to be decided. */
 export interface RingStateMessage extends RingState {
   readonly kind: 'ringState';
 }
@@ -62,10 +65,10 @@ export type PaxosMessage =
       readonly ballot: Ballot;
       readonly promised: Ballot;
     }
-  /** The sender is an owner that lost its votes along with its storage. */
+  /** The sender cannot vote, because it lost its acceptor state along with its storage. */
   | { readonly kind: 'ringForgotten' };
 
-/** The sender has finished streaming for the movement that began in `epoch`. */
+/** The sender has finished streaming for the ring change that began in `epoch`. */
 export interface RingStreamed {
   readonly kind: 'ringStreamed';
   readonly epoch: number;
@@ -77,7 +80,7 @@ export type RingMessage =
   | RingStreamed
   | RingHealth
   | ForceCommand
-  /** The sender rejects a forced change because it sees this member up. */
+  /** The sender rejects a forced removal because it considers this member to be up. */
   | { readonly kind: 'ringForceVeto'; readonly member: Address }
   | { readonly kind: 'addOwner'; readonly member: Address }
   | { readonly kind: 'removeOwner'; readonly member: Address }
@@ -93,8 +96,8 @@ export const places: Field<readonly TokenAssignment[]> = listOf(
 
 const ranges = listOf(struct<TokenRange>({ first: address, last: address }), COUNT_MAX);
 /**
- * Address ranges. Receivers expand them into lists, so decoding rejects malformed or oversized
- * ranges.
+ * Encodes the ring's owners as ranges of node addresses. Receivers expand the ranges into lists, so
+ * decoding rejects malformed or oversized ones.
  */
 const owners: Field<readonly TokenRange[]> = {
   ...ranges,
@@ -120,7 +123,10 @@ export const unforcedStateFields = {
   moving: members,
   replacing: places,
 };
-/** `forced` takes no bytes while it is undefined, so a state must come last in a message. */
+/**
+ * The wire fields of a ring state. They must come last in a message, because the optional `forced`
+ * field is omitted when undefined.
+ */
 const stateFields = { ...unforcedStateFields, forced: optional(forced) };
 export const ballot = struct<Ballot>({ round: counter, proposer: address, boot: counter });
 export const proposal = struct<Proposal<RingState>>({

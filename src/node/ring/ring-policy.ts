@@ -30,13 +30,19 @@ export interface RingPolicy {
   /** The ring version that this node currently uses. */
   readonly current: RingVersion;
   status(): RingStatus;
-  /** Input for `diagnose`. Available only under the `operator` policy with `reportsHealth`. */
+  /**
+   * Returns the information needed to diagnose ring problems. Available only under the `operator`
+   * policy with `reportsHealth`.
+   */
   facts?(): RingFacts | undefined;
-  /** False for an owner that has lost its storage, until it may vote on ring changes again. */
+  /**
+   * Whether this node is able to vote on ring changes. False only for an owner that has lost its
+   * storage and not yet regained that right.
+   */
   readonly hasVotes: boolean;
   /**
-   * Rebuilds a version from a name stored by an earlier boot. Returns undefined for an invalid
-   * name.
+   * Reconstructs a ring version from the name that an earlier boot stored. Returns undefined for an
+   * invalid name.
    */
   versionNamed(name: string): RingVersion | undefined;
   /** Called when a member enters the view or restarts with a new incarnation. */
@@ -52,15 +58,15 @@ export interface RingPolicy {
   /** Handles the `RING_CHANGE` timer. */
   onRingChange(): void;
   /**
-   * Called when this node has stored all ranges that it gains in the named version's movement, or
-   * immediately if it gains none. Called once per movement and boot. Outdated names are ignored.
+   * Called when this node has stored all token ranges that it gains in the named ring version, or
+   * immediately if it gains none. Called once per ring change and boot. Outdated names are ignored.
    */
   onStreamingDone(name: string): void;
   /** Exchanges ring states with another node, so that the one that is behind catches up. */
   syncWith(node: Address): void;
-  /** Returns false if the message does not belong to this policy. */
+  /** Handles a message. Returns false if it does not belong to this ring policy. */
   onMessage(from: Address, message: Message): boolean;
-  /** Returns false if the timer does not belong to this policy. */
+  /** Handles a timer. Returns false if it does not belong to this ring policy. */
   onTimer(kind: TimerKind): boolean;
   /** Handles an operator's command. Returns false if it does not belong to this policy. */
   onCommand(command: Message): boolean;

@@ -1,8 +1,6 @@
 /** Settings for token placement and ring changes. They must be the same on all nodes. */
 
-/**
- * The ring's hash function: the course's hash with 512 slots, or MurmurHash3 with 2^32 positions.
- */
+/** The ring's hash function: the course's hash with 512 positions, or MurmurHash3 with 2^32. */
 export type RingHash = 'course' | 'murmur3';
 /** How to order owners that share a token: lowest address first, or in order of discovery. */
 export type RingTies = 'address' | 'arrival';

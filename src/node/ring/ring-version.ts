@@ -1,6 +1,6 @@
 /**
- * An immutable version of the ring, as used by the store: the current owners and, during a
- * movement, the next owners.
+ * An immutable version of the ring, as used by the store. It holds the current owners and, while a
+ * node is joining or leaving, the owners after that change.
  */
 
 import type { Address } from '../address';
@@ -15,30 +15,33 @@ export type { Owner } from './placement/token-ring';
 /** A pending replica and the current replica that it replaces. */
 export interface Replacement {
   readonly pending: Owner;
-  /** Undefined if the ring has too few owners, so that the pending replica is an additional one. */
+  /**
+   * The replica being replaced. Undefined if the ring has too few owners, in which case the pending
+   * replica is an additional one.
+   */
   readonly replaced: Owner | undefined;
 }
 
-/** A version as plain data. */
+/** A ring version as plain data. */
 export interface RingSnapshot {
   readonly epoch: number;
   readonly checksum: number;
   readonly owners: readonly Owner[];
-  /** The owners after the active movement, if there is one. */
+  /** The owners after the active ring change, if there is one. */
   readonly next?: readonly Owner[];
 }
 
 export class RingVersion {
-  /** Cached value of `requestTag` during a movement. */
+  /** Cached value of `requestTag` while a ring change is in progress. */
   private cachedRequestTag: number | undefined;
 
   /**
    * @param epoch under the `auto` policy, a local count of ring changes. Under `operator` it is
    * cluster-wide: equal epochs mean equal rings, except for incarnations, which each node learns
    * separately.
-   * @param next the ring after the active movement, if there is one
+   * @param next the ring after the active change, if there is one
    * @param explicitName the version's name; by default derived from the epoch and checksum
-   * @param forceRemoved undefined if no change was ever forced
+   * @param forceRemoved the nodes removed by force; undefined if no change was ever forced
    */
   constructor(
     readonly epoch: number,
@@ -48,20 +51,24 @@ export class RingVersion {
     readonly forceRemoved?: readonly Address[],
   ) {}
 
-  /** A force-removed node neither serves replica requests nor acts as a streaming source. */
+  /**
+   * Whether a node was removed by force. Such a node neither serves replica requests nor acts as a
+   * streaming source.
+   */
   isForceRemoved(node: Address): boolean {
     return this.forceRemoved?.includes(node) === true;
   }
 
   /**
-   * Whether a node must keep keys that it does not own, because nothing may have been streamed from it. Besides the
-   * named nodes, a forced change drops any owner that the survivors never heard of.
+   * Whether a node outside the ring must keep its keys, because a forced change may have removed it
+   * before its data was streamed. This applies to every non-owner, since a forced change also
+   * removes owners that the surviving nodes never knew about.
    */
   mayHoldLastCopies(node: Address): boolean {
     return this.forceRemoved !== undefined && !this.hasOwner(node);
   }
 
-  /** Whether the active movement restores the token ranges of force-removed owners. */
+  /** Whether the active ring change re-replicates the token ranges of force-removed owners. */
   get isForcedMovement(): boolean {
     return this.forceRemoved?.some((node) => this.current.ownerOf(node) !== undefined) === true;
   }
@@ -71,7 +78,8 @@ export class RingVersion {
   }
 
   /**
-   * A 32-bit checksum of the tokens and owners of both rings. It is 0 only for an empty ring.
+   * A 32-bit checksum of the tokens and owners of the current and next rings. It is 0 only for an
+   * empty ring.
    */
   get checksum(): number {
     const { current, next } = this;
@@ -80,9 +88,9 @@ export class RingVersion {
   }
 
   /**
-   * A 32-bit value that must match between a coordinator and a replica; 0 only for an empty ring.
-   * Two movements between the same rings get different values, because data that a pending replica
-   * received during a canceled movement must not count toward a later one.
+   * A 32-bit tag by which a replica checks that a coordinator uses the same ring version; 0 only
+   * for an empty ring. A ring change that is canceled and started again gets a new tag, because
+   * writes that a pending replica received during the first attempt must not count for the second.
    */
   get requestTag(): number {
     if (this.next === undefined) return this.checksum;
@@ -90,7 +98,10 @@ export class RingVersion {
     return this.cachedRequestTag;
   }
 
-  /** Uniquely identifies the current and next rings. Queuing further changes does not affect it. */
+  /**
+   * A string that uniquely identifies the current and next rings. Queuing further ring changes does
+   * not affect it.
+   */
   get name(): string {
     return this.explicitName ?? `${this.epoch} ${this.checksum}`;
   }
@@ -112,7 +123,10 @@ export class RingVersion {
     return this.current.preferenceList(key, count);
   }
 
-  /** The nodes that become replicas of the key when the active movement completes. */
+  /**
+   * Returns the key's pending replicas: the nodes that become replicas when the active ring change
+   * completes.
+   */
   pendingList(key: string, count: number): readonly Owner[] {
     if (this.next === undefined) return [];
     return this.replacedBy(key, count).map(({ pending }) => pending);

@@ -1,6 +1,7 @@
 /**
- * Cluster-wide SCAN and DBSIZE. Each owner lists its keys from the same token on. A page ends where the shortest list
- * ends, and the newest version of each key decides whether it exists, as in a read.
+ * Cluster-wide SCAN and DBSIZE. Every owner lists its keys in token order, starting at the cursor.
+ * The merged page ends where the shortest list ends. As in a read, the newest version of each key
+ * decides whether it exists.
  */
 
 import type { Address } from '../address';
@@ -25,7 +26,10 @@ interface ScanResponse extends LocalKeyPage {
   readonly total: number;
 }
 
-/** The node is recovering or rebuilding, so its keys must not count toward a quorum. */
+/**
+ * The response of a node that is recovering or rebuilding, whose keys must not count toward a
+ * quorum.
+ */
 interface ScanDeclined {
   readonly kind: 'scanDeclined';
   readonly request: number;
@@ -39,7 +43,10 @@ export interface KeyPage {
   readonly next: number;
 }
 
-/** A page of the longest keys must fit in one frame. */
+/**
+ * The maximum number of keys per page, chosen so that a page of maximum-length keys fits in one
+ * network frame.
+ */
 const KEYS_MAX = 1_000;
 const TIMEOUT_TICKS = 1_000;
 const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
@@ -93,7 +100,10 @@ export class ClusterScan {
     this.nextRequest = firstRequestOf(host.boot);
   }
 
-  /** Passes undefined to `done` if too few owners respond to cover every key. */
+  /**
+   * Fetches one page of keys from the whole cluster. Passes undefined to `done` if too few owners
+   * respond to cover every key.
+   */
   page(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
     this.request(from, Math.min(count, KEYS_MAX), (responses) => {
       done(responses && pageOf(responses));
@@ -118,7 +128,7 @@ export class ClusterScan {
     const { awaited, responses, needed } = pending;
     const isReachable = (owner: Address) =>
       owner === this.host.self || this.source.isConnected(owner);
-    // Disconnected owners are awaited only if the result depends on them.
+    // Once enough owners have responded, do not wait for disconnected ones.
     const isComplete = responses.length >= needed && ![...awaited].some(isReachable);
     if (isComplete || awaited.size === 0) this.finish(message.request);
   }
@@ -163,7 +173,8 @@ export class ClusterScan {
 
   private sizeOf(totals: readonly number[]): number {
     const owners = this.source.owners().length;
-    // Every owner is a replica of every key, so a lower total only means that repair is pending.
+    // Every owner stores every key, so use the highest count. A lower one only means that repair is
+    // pending.
     if (owners <= this.options.replicas) return Math.max(...totals);
     const mean = totals.reduce((sum, total) => sum + total, 0) / totals.length;
     return Math.round((mean * owners) / this.options.replicas);

@@ -19,11 +19,14 @@ export interface ClientRequest {
   readonly operation: OperationName;
   readonly key: string;
   readonly value: string;
-  /** Expiry time on the wall clock. */
+  /** When the written value expires, on the wall clock. */
   readonly expiresAt?: number | undefined;
   /** The client's own request id. By default the router assigns one. */
   readonly id?: RequestId | undefined;
-  /** The options of a write that the client has stamped itself. The router never stamps it again. */
+  /**
+   * The options of a write whose version the client has assigned. The router never replaces that
+   * version.
+   */
   readonly stamped?: OperationOptions | undefined;
 }
 
@@ -43,7 +46,10 @@ interface Pending {
   coordinator: Address;
   sentAt: number;
   retries: number;
-  /** Whether an earlier attempt may have taken effect. If so, id and version must not change. */
+  /**
+   * Whether an earlier attempt may have taken effect. If so, retries must keep the same request id
+   * and version.
+   */
   mayBeApplied: boolean;
 }
 
@@ -51,9 +57,12 @@ interface Pending {
 const FAILOVER_TICKS = 1_000;
 const HOLD_TICKS = 50;
 const RETRIES_MAX = 8;
-/** Doubles with each retry. */
+/** The delay before the first retry. It doubles with each retry. */
 const BACKOFF_TICKS = 5;
-/** Keeps the client ids of routers apart from those of clients that number their own requests. */
+/**
+ * The lowest client id that a router uses. It keeps router ids from colliding with those of clients
+ * that assign their own request ids.
+ */
 const FIRST_ROUTER_ID = 0x100_0000;
 const BACKOFF: TimerKind = { name: 'routerBackoff', layer: 'store' };
 
@@ -75,7 +84,7 @@ export class RequestRouter {
     this.nextRequest = firstRequestOf(host.boot);
   }
 
-  /** Calls `done` exactly once, and never during this call. */
+  /** Executes a client request. Calls `done` exactly once, and never synchronously. */
   submit(request: ClientRequest, done: Done): void {
     this.submitWhenReady(request, done, this.options.operationTimeoutTicks);
   }
@@ -100,7 +109,10 @@ export class RequestRouter {
     }
   }
 
-  /** Called periodically, which is cheaper than a timer for each request. */
+  /**
+   * Checks all requests in flight for timeouts. Calling this periodically is cheaper than a timer
+   * for each request.
+   */
   checkTimeouts(): void {
     const now = this.host.monotonicNow();
     for (const pending of [...this.inFlight.values()]) {
@@ -119,7 +131,10 @@ export class RequestRouter {
     return true;
   }
 
-  /** Holds requests just after boot, until the clock guard has compared this node's clock with a peer's. */
+  /**
+   * Submits a request. Just after startup, first waits up to `ticksLeft` for this node's clock to
+   * be compared with its peers'.
+   */
   private submitWhenReady(request: ClientRequest, done: Done, ticksLeft: number): void {
     if (ticksLeft > 0 && this.node.isCheckingClock()) {
       this.after(HOLD_TICKS, () => {
@@ -131,7 +146,8 @@ export class RequestRouter {
       this.begin(request, done, 0);
       return;
     }
-    // Replicas reject the delete of a missing key, which is inconclusive while one is down. A read is conclusive.
+    // Read the key before deleting it. While a replica is down, deleting a missing key has an
+    // unknown outcome, whereas a read gives a definite answer.
     const onRead = (found: RoutedResult) => {
       if (found.outcome === 'ok') this.begin(request, done, 0);
       else done({ ...found, outcome: 'fail' });
@@ -139,7 +155,10 @@ export class RequestRouter {
     this.begin({ operation: 'read', key: request.key, value: '' }, onRead, 0);
   }
 
-  /** @param above the version that made the previous attempt stale */
+  /**
+   * Builds the operation for a request and sends it to a coordinator.
+   * @param above the version that made the previous attempt stale, which this write must supersede
+   */
   private begin(request: ClientRequest, done: Done, retries: number, above?: Version): void {
     const { operation, key, value, id } = request;
     if (isWrite(request) && !this.node.canStamp()) {
@@ -166,7 +185,8 @@ export class RequestRouter {
   private coordinatorFor(request: ClientRequest): Address {
     if (!isWrite(request)) return this.host.self;
     const writer = this.node.writerOf(request.key);
-    // Membership takes several seconds to notice a crash; a closed connection shows it at once.
+    // Check the connection too, because the failure detector takes several seconds to notice a
+    // crash.
     return this.isConnected(writer) ? writer : this.host.self;
   }
 
@@ -205,8 +225,9 @@ function isWrite({ operation }: ClientRequest): boolean {
 }
 
 /**
- * After `wrong epoch` the same request is sent again; replicas apply it at most once. After `stale` the write had no
- * effect, so it starts again with a new id and a newer version.
+ * Whether a request should be retried. After `wrong epoch`, the same request is sent again, and
+ * replicas apply it at most once. After `stale`, the write had no effect, so it is retried with a
+ * new id and a newer version.
  */
 function isRetryable(
   { request, mayBeApplied }: Pending,

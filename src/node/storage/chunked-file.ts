@@ -3,13 +3,16 @@
 import type { DiskTask } from './disk-task';
 import { versionOf } from './file-header';
 
-/** Must exceed the largest WAL entry, which is always decoded from a single chunk. */
+/**
+ * The size of each read. It must exceed the largest WAL entry, because an entry is always decoded
+ * from a single chunk.
+ */
 export const CHUNK_BYTES = 4 * 1024 * 1024;
 
 const NO_BYTES = new Uint8Array(0);
 
 export class ChunkedFile {
-  /** The format version; undefined without a valid header. */
+  /** The file's format version; undefined if it has no valid header. */
   readonly version: number | undefined;
   /** The file offset of `chunk`. */
   start = 0;
@@ -23,13 +26,13 @@ export class ChunkedFile {
     this.version = versionOf(chunk);
   }
 
-  /** Reads the first chunk. A missing file reads as empty. */
+  /** Opens a file and reads its first chunk. A missing file is treated as empty. */
   static *open(name: string): DiskTask<ChunkedFile> {
     const { bytes, size = bytes?.length ?? 0 } = yield* readChunk(name, 0);
     return new ChunkedFile(name, bytes !== undefined, size, bytes ?? NO_BYTES);
   }
 
-  /** Whether the chunk holds a range, or as much of it as the file has. */
+  /** Whether a byte range is already in memory, ignoring any part beyond the end of the file. */
   holds(offset: number, length: number): boolean {
     const end = Math.min(offset + length, this.size);
     return offset >= this.start && end <= this.start + this.chunk.length;

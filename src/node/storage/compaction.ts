@@ -14,9 +14,15 @@ import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-form
 import { encodeTrailer } from './snapshot-format';
 import type { LogOptions } from './storage-options';
 
-/** Small enough that encoding a chunk blocks the node for only a few milliseconds. */
+/**
+ * Snapshots are written in chunks of this size, so that encoding one blocks the node for only a few
+ * milliseconds.
+ */
 const SNAPSHOT_CHUNK_BYTES = 65_536;
-/** The disk performs one operation at a time, so a single large fsync would stall WAL writes. */
+/**
+ * A snapshot is synced after this many bytes. The disk performs one operation at a time, so a
+ * single large fsync at the end would stall WAL writes.
+ */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
 const REMOVE_OLD_WAL: FileOperation = { kind: 'unlink', file: OLD_WAL };
 const SYNC: FileOperation = { kind: 'fsync', file: NEW_SNAPSHOT };
@@ -29,7 +35,7 @@ export const DISCARD_SNAPSHOT: FileOperation = { kind: 'unlink', file: NEW_SNAPS
 
 export interface SnapshotContent {
   readonly records: HashTrie<StoredRecord>;
-  /** The number of the last change applied to the records. */
+  /** The WAL sequence number of the last change applied to the records. */
   readonly number: number;
 }
 

@@ -8,12 +8,14 @@
  */
 
 const MIB = 1024 * 1024;
-/** Less garbage than this is not worth a compaction. */
+/** The minimum amount of obsolete data on disk that justifies a compaction. */
 const GARBAGE_BYTES_MIN = 16 * MIB;
-/** During a compaction, the WAL grows this far before any write is delayed. */
+/** During a compaction, the WAL may grow to this size before writes are throttled. */
 const UNTHROTTLED_BYTES = 8 * MIB;
 const SNAPSHOT_BYTES_PER_LOG_BYTE = 8;
-/** A group commit ends with the entry that reaches this size, which bounds the overshoot of the limits above. */
+/**
+ * The target size of a group commit. It bounds how far one commit can exceed the disk usage limits.
+ */
 export const COMMIT_BYTES = 2 * MIB;
 
 export class DiskBudget {
@@ -23,14 +25,20 @@ export class DiskBudget {
   sealedBytes = 0;
   /** Bytes that the running compaction has written; undefined if none is running. */
   snapshotProgress: number | undefined;
-  /** After a compaction found the disk full, the amount of garbage at which to try again. */
+  /**
+   * After a compaction has failed on a full disk, the number of obsolete bytes at which to try
+   * again.
+   */
   private retryAtGarbage = 0;
 
   get isCompacting(): boolean {
     return this.snapshotProgress !== undefined;
   }
 
-  /** @param isUnfinished whether the previous compaction was interrupted */
+  /**
+   * Whether a compaction should start to limit disk usage.
+   * @param isUnfinished whether the previous compaction was interrupted
+   */
   isCompactionDue(logBytes: number, isUnfinished: boolean): boolean {
     const garbage = this.garbage(logBytes);
     if (this.isCompacting || garbage < this.retryAtGarbage) return false;
@@ -44,7 +52,10 @@ export class DiskBudget {
     return logBytes > UNTHROTTLED_BYTES + snapshotProgress / SNAPSHOT_BYTES_PER_LOG_BYTE;
   }
 
-  /** @param ok false if the disk was full */
+  /**
+   * Called when a compaction ends.
+   * @param ok whether it succeeded; false if the disk was full
+   */
   onCompactionEnded(ok: boolean, logBytes: number): void {
     if (ok) this.sealedBytes = this.snapshotProgress!;
     this.snapshotProgress = undefined;

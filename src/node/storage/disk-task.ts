@@ -3,8 +3,9 @@
 import type { DiskResult, FileOperation } from '../host';
 
 /**
- * Yields operations and receives their results. The only error that a task sees is a full disk: its runner stops at
- * any other. Yielding `pause` lets other events run first.
+ * A generator that yields file operations and receives their results. The only error that it
+ * receives is a full disk; any other error stops the task. Yielding `pause` lets other events run
+ * first.
  */
 export type DiskTask<T> = Generator<FileOperation | 'pause', T, DiskResult>;
 

@@ -7,7 +7,10 @@ import { crc32 } from './crc32';
 
 /** The format version that this program writes, and the newest that it can read. */
 export const FORMAT_VERSION = 1;
-/** The magic bytes, the version, and a checksum of both: 4 bytes each, little-endian. */
+/**
+ * The size of the file header: magic bytes, format version and a checksum of both, each 4 bytes and
+ * little-endian.
+ */
 export const HEADER_BYTES = 12;
 
 /** The ASCII bytes "ring", read as a little-endian integer. */

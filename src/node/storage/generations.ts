@@ -9,12 +9,15 @@ import { DAMAGED, RECORD_FILES } from './file-names';
 import { WalReader } from './wal-reader';
 
 /**
- * Matches the suffix of damaged files. Recovery appends its boot number; salvage adds a sequence
- * number, so neither overwrites the other's files.
+ * Matches the suffix of files that were set aside as damaged. Recovery appends its boot number, and
+ * the salvage tool also appends a sequence number, so neither overwrites the other's files.
  */
 const INCIDENT = /^\.damaged-(\d+)(?:-(\d+))?$/;
 
-/** The file names of each generation, newest generation first and oldest data first within it. */
+/**
+ * Groups file names into generations, each a snapshot with its WAL files. Returns the newest
+ * generation first, and the oldest data first within each.
+ */
 export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
   const generations: string[][] = [];
   for (const suffix of ['', ...incidentsOf(names).map((each) => each.suffix)]) {
@@ -28,7 +31,10 @@ export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
   return generations;
 }
 
-/** An unused suffix that sorts after all others, and before those of later boots. */
+/**
+ * Returns an unused suffix for damaged files. It sorts after all existing suffixes, and before any
+ * that a later boot creates.
+ */
 export function nextSuffix(names: readonly string[]): string {
   const [{ boot, sequence } = { boot: 0, sequence: 0 }] = incidentsOf(names);
   return `${DAMAGED}${boot}-${sequence + 1}`;
@@ -52,8 +58,9 @@ function incidentsOf(
 }
 
 /**
- * Whether a WAL belongs to the same generation as an earlier file. A crash while files are set
- * aside can give them different suffixes. A WAL that starts at entry 1 needs no earlier file.
+ * Whether a WAL continues an earlier snapshot or WAL. Suffixes alone do not show this, because a
+ * crash while damaged files are being renamed can give them different ones. A WAL that starts at
+ * entry 1 continues nothing.
  */
 function* continuesGeneration(log: string, earlier: string): DiskTask<boolean> {
   if (positionOf(log) <= positionOf(earlier)) return false;

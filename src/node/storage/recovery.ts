@@ -1,4 +1,6 @@
-/** Rebuilds the records from the snapshot and the WAL. Besides the records, it holds one chunk per file. */
+/**
+ * Rebuilds the records from the snapshot and the WAL. Files are read in chunks to limit memory use.
+ */
 
 import { HashTrie } from '../hash-trie';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
@@ -10,7 +12,7 @@ import type { WalEntry } from './wal-format';
 import { WalReader } from './wal-reader';
 import { openSnapshot } from './snapshot-format';
 
-/** Entries handled between pauses: a few milliseconds of work. */
+/** The number of entries to replay before yielding to other events: a few milliseconds of work. */
 export const ENTRIES_PER_BATCH = 1_000;
 
 export interface StoredFiles {
@@ -20,29 +22,29 @@ export interface StoredFiles {
   readonly log: ChunkedFile;
 }
 
-/** The content of undamaged files. */
+/** The result of successfully replaying the snapshot and the WAL. */
 export interface RecoveredState {
   readonly records: HashTrie<StoredRecord>;
-  /** The number of records, not counting internal ones. */
+  /** The number of client keys, which excludes system records. */
   readonly keys: number;
-  /** The number of the last change. */
+  /** The sequence number of the last replayed change. */
   readonly number: number;
-  /** The offset at which the WAL's entries end, and how many bytes follow. */
+  /** The offset just after the last valid WAL entry. */
   readonly end: number;
   readonly tornBytes: number;
   /** The length of the WAL to keep. */
   readonly logBytes: number;
-  /** Changes that are not in the snapshot. */
+  /** The number of changes in the WAL that the snapshot does not include. */
   readonly changes: number;
 }
 
-/** The first damaged offset of a file. */
+/** A corrupt file, and the offset at which the corruption starts. */
 export interface FileDamage {
   readonly file: LogFile;
   readonly offset: number;
 }
 
-/** A file in a format that a newer program wrote. */
+/** A file whose format version is too new for this release to read. */
 export interface NewerFormat {
   readonly file: LogFile;
   readonly version: number;
@@ -71,7 +73,7 @@ export function findNewerFormat({ snapshot, oldLog, log }: StoredFiles): NewerFo
 export class Recovery {
   private readonly records = new HashTrie<StoredRecord>();
   private keys = 0;
-  /** The snapshot includes every change up to this number. */
+  /** The snapshot includes every change up to this sequence number. */
   private base = 0;
   private last = 0;
   private changes = 0;
@@ -94,7 +96,8 @@ export class Recovery {
     if (damage !== undefined) return damage;
     const { records, keys, last: number, changes } = this;
     const { end, last = number } = reader;
-    // Appending to a WAL that ends before the snapshot would leave a gap in its numbers.
+    // Discard a WAL that is older than the snapshot, because appending to it would leave a gap in
+    // its sequence numbers.
     const logBytes = last < number ? 0 : end;
     return { records, keys, number, end, tornBytes: log.size - end, logBytes, changes };
   }
@@ -121,7 +124,8 @@ export class Recovery {
       if (this.countRead()) yield 'pause';
       const entry = yield* reader.read();
       if (entry === undefined) break;
-      // Changes are missing between the previous file and this one.
+      // A gap in the sequence numbers means that changes are missing between the previous file and
+      // this one.
       if (entry.number > this.last + 1) return { file: 'log', offset: 0 };
       this.last = Math.max(this.last, entry.number);
       if (entry.number <= this.base) continue;
@@ -133,7 +137,7 @@ export class Recovery {
     return isDamaged ? { file: 'log', offset: reader.end } : undefined;
   }
 
-  /** Returns true if a pause is due before this read. */
+  /** Counts one entry read. Returns true when recovery should yield to other events. */
   private countRead(): boolean {
     const before = this.reads++;
     return before > 0 && before % ENTRIES_PER_BATCH === 0;

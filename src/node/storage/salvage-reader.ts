@@ -12,9 +12,9 @@ import { openSnapshot } from './snapshot-format';
 
 export interface FileReport {
   readonly file: string;
-  /** Entries with a valid checksum. */
+  /** The number of entries with a valid checksum. */
   readonly readable: number;
-  /** Entries known to be missing, from gaps in their numbers. */
+  /** The number of entries known to be missing, based on gaps in the sequence numbers. */
   readonly lost: number;
   readonly unreadableBytes: number;
   /** Whether the end of the file is damaged, so that more entries may be missing. */
@@ -23,12 +23,15 @@ export interface FileReport {
 
 export class SalvageReader {
   readonly records = new HashTrie<StoredRecord>();
-  /** The number of the last change read; undefined after a snapshot without a trailer. */
+  /** The sequence number of the last change read; undefined after a snapshot without a trailer. */
   private last: number | undefined = 0;
-  /** An intact snapshot includes every change up to this number. */
+  /** If the snapshot is intact, it includes every change up to this sequence number. */
   private base = 0;
 
-  /** Call it for the files of one generation, oldest data first. */
+  /**
+   * Reads the valid entries of one file. Call it for a snapshot and then its WAL files, oldest
+   * first.
+   */
   read(file: ChunkedFile): DiskTask<FileReport> {
     return isSnapshot(file.name) ? this.readSnapshot(file) : this.readLog(file);
   }

@@ -21,7 +21,7 @@ export interface SalvagePlan {
   readonly records: Records;
   /** The number of client keys that have a value. */
   readonly keys: number;
-  /** The suffix with which the current files are renamed, so that they are preserved. */
+  /** The suffix appended to the current files' names to preserve them. */
   readonly suffix: string;
 }
 
@@ -43,11 +43,12 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
       if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }
-    // Skip a generation with no client data, such as the one a node starts after setting files
-    // aside.
+    // Skip an incomplete set of files that has no client data, such as the one that a node creates
+    // after moving damaged files aside.
     if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
     for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
-    // Older generations are from incidents that were resolved, and would bring deleted keys back.
+    // Stop at the first complete set of files. Older sets come from incidents that were already
+    // resolved, and would resurrect deleted keys.
     if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;
   }
   records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });
@@ -55,22 +56,23 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
 }
 
 /**
- * Applies a plan; returns false if the disk is full. The final rename is the commit point: until then the node counts
- * as damaged, and another `diagnose` finds the same records.
+ * Writes the salvaged records as a new snapshot. Returns false if the disk is full. The final
+ * rename is the commit point: until then the node still counts as damaged, and the salvage can be
+ * repeated.
  */
 export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolean> {
   const setAside = RECORD_FILES.flatMap((file): FileOperation[] => [
     { kind: 'rename', file, to: file + suffix },
     SYNC_DIRECTORY,
   ]);
-  // The number must not be 0, or recovery would accept the following WAL without this snapshot.
+  // Use a nonzero sequence number. With 0, recovery could not detect a later loss of this snapshot.
   const isWritten = yield* writeSnapshot({ records, number: 1 }, true);
   const ok = isWritten && (yield* inOrder([...setAside, ...INSTALL_SNAPSHOT]));
   if (!ok) yield DISCARD_SNAPSHOT;
   return ok;
 }
 
-/** Whether the node would serve its current files. */
+/** Whether the current files are healthy enough for the node to serve without salvage. */
 function* isIntact(): DiskTask<boolean> {
   const files = yield* openFiles();
   if (findNewerFormat(files) !== undefined) return false;

@@ -18,11 +18,14 @@ export interface SnapshotTrailer {
 }
 
 const checksum = unsigned(0xffff_ffff);
-/** The sequence number, the count, and a checksum of both. */
+/** The size of the snapshot trailer: the last sequence number, the record count and a checksum. */
 const TRAILER_BYTES = 20;
 const CHECKSUMMED_BYTES = 16;
 
-/** @param isChecked whether to compute the checksum; if false, it is written as zeros */
+/**
+ * Encodes the trailer that ends a snapshot.
+ * @param isChecked whether to compute the checksum; if false, it is written as zeros
+ */
 export function encodeTrailer({ number, count }: SnapshotTrailer, isChecked: boolean): Uint8Array {
   const counts = new ByteWriter(CHECKSUMMED_BYTES);
   counter.write(number, counts);

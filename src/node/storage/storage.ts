@@ -13,8 +13,8 @@ export interface StorageListener {
   /** Called after the last batch of recovered records. */
   recovered(): void;
   /**
-   * A put or removal is as durable as the engine's settings allow or, if `ok` is false, had no
-   * effect.
+   * Called when a put or removal completes. If `ok` is true, it is as durable as the engine's
+   * settings allow. Otherwise it had no effect.
    */
   done(token: StorageToken, ok: boolean): void;
 }

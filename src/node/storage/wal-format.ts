@@ -26,14 +26,20 @@ export interface WalEntry {
 const length = unsigned(0xffff_ffff);
 const checksum = unsigned(0xffff_ffff);
 const change = oneOf('put', 'remove');
-/** The length and checksum that precede each payload. */
+/** The size of the length and checksum fields that precede each entry's payload. */
 const FRAME_BYTES = 8;
 /** The smallest payload: a sequence number, a change type and an empty key. */
 const CONTENT_BYTES_MIN = 11;
-/** An upper bound: the frame, number, version, expiry and lengths take less than 128 bytes. */
+/**
+ * An upper bound on the size of a WAL entry. Everything except the key and value takes less than
+ * 128 bytes.
+ */
 export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES + VALUE_BYTES_MAX + 128;
 
-/** @param isChecked whether to compute checksums; if false, they are written as zeros */
+/**
+ * Encodes WAL entries into one buffer.
+ * @param isChecked whether to compute checksums; if false, they are written as zeros
+ */
 export function encodeEntries(entries: readonly WalEntry[], isChecked: boolean): Uint8Array {
   const sizes = entries.map(contentSize);
   const writer = new ByteWriter(sizes.reduce((sum, size) => sum + FRAME_BYTES + size, 0));
@@ -47,7 +53,7 @@ export function encodeEntries(entries: readonly WalEntry[], isChecked: boolean):
   return bytes;
 }
 
-/** The encoded size of an entry in bytes, including its frame. */
+/** The encoded size of a WAL entry in bytes, including its length and checksum fields. */
 export function entrySize(entry: Omit<WalEntry, 'number'>): number {
   return FRAME_BYTES + contentSize(entry);
 }
@@ -73,7 +79,10 @@ function writeContent({ number, key, record }: WalEntry, writer: ByteWriter): vo
   if (record) recordField.write(record, writer);
 }
 
-/** @param sizes the payload size of each entry */
+/**
+ * Fills in the checksum of each encoded entry.
+ * @param sizes the payload size of each entry
+ */
 function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
   let start = FRAME_BYTES;
   for (const size of sizes) {
@@ -84,7 +93,7 @@ function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
   }
 }
 
-/** Decodes entries at any offset of a buffer with arbitrary content. */
+/** Decodes WAL entries at any offset of a buffer, which may contain corrupt data. */
 export class EntryDecoder {
   private readonly reader: ByteReader;
 
@@ -96,20 +105,26 @@ export class EntryDecoder {
     this.reader = new ByteReader(bytes);
   }
 
-  /** The size that an entry declares, including its frame; undefined if no entry can have that size. */
+  /**
+   * Returns the total size of the entry at `offset` according to its length field, or undefined if
+   * that length is impossible.
+   */
   sizeAt(offset: number): number | undefined {
     this.reader.seek(offset, this.bytes.length);
     const size = FRAME_BYTES + length.read(this.reader);
     return size >= FRAME_BYTES + CONTENT_BYTES_MIN && size <= ENTRY_BYTES_MAX ? size : undefined;
   }
 
-  /** The number that an entry declares, unverified. */
+  /** Returns the sequence number of the entry at `offset`, without verifying its checksum. */
   numberAt(offset: number): number {
     this.reader.seek(offset + FRAME_BYTES, this.bytes.length);
     return counter.read(this.reader);
   }
 
-  /** Undefined for an invalid entry. All `size` bytes must be in the buffer. */
+  /**
+   * Decodes the entry at `offset`, or returns undefined if it is invalid. All `size` bytes must be
+   * in the buffer.
+   */
   entryAt(offset: number, size: number): WalEntry | undefined {
     const { bytes, reader } = this;
     reader.seek(offset + 4, offset + size);

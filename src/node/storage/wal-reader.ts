@@ -11,16 +11,19 @@ import { ENTRY_BYTES_MAX, EntryDecoder, type WalEntry } from './wal-format';
  */
 export type WalTail = 'nothing' | 'torn' | 'damaged';
 
-/** Without checksums, damage is accepted as content if it decodes, and as a torn write otherwise. */
+/**
+ * Reads a file's entries in order. If checksums are disabled, corruption goes undetected when the
+ * entry still decodes, and is otherwise treated as a torn write.
+ */
 export class WalReader {
   /** The offset after the last entry read; 0 if the header is invalid. */
   end: number;
-  /** The number of the last entry read. */
+  /** The sequence number of the last entry read. */
   last: number | undefined;
   private decoder: EntryDecoder | undefined;
   /**
-   * Limits the bytes checksummed in failed searches. Values that resemble entries would otherwise
-   * make a search quadratic.
+   * How many more bytes may be checksummed while searching for a valid entry after corruption.
+   * Without a limit, stored values that resemble entries could make the search quadratic.
    */
   private searchBudget: number;
 
@@ -56,19 +59,24 @@ export class WalReader {
   }
 
   /**
-   * Classifies the remainder, once `read` has returned undefined.
-   * @param highest the highest entry number known so far, from any file
+   * Determines whether the rest of the file is empty, a torn write or corrupt. Call it after `read`
+   * has returned undefined.
+   * @param highest the highest sequence number known so far, from any file
    */
   *classifyTail(highest: number): DiskTask<WalTail> {
     if (this.end === this.limit) return 'nothing';
     if (!this.isChecked) return 'torn';
-    // Every missing entry would have taken at least a byte. With no number known, the snapshot may be missing too.
+    // Bound the sequence number to search for: the file cannot hold more entries than bytes. There
+    // is no bound if no number is known, because the snapshot may be missing too.
     const numberMax = highest === 0 ? undefined : highest + 1 + this.limit;
     const found = yield* this.search(this.end, this.limit, numberMax);
     return found !== undefined || this.searchBudget <= 0 ? 'damaged' : 'torn';
   }
 
-  /** Moves past damage to the next valid entry, once `read` has returned undefined. False if there is none. */
+  /**
+   * Skips corrupt bytes up to the next valid entry, and returns false if there is none. Call it
+   * after `read` has returned undefined.
+   */
   *skipDamage(): DiskTask<boolean> {
     const { end, limit } = this;
     // Try the damaged entry's own length first: its value may contain bytes that look like entries.
@@ -83,7 +91,10 @@ export class WalReader {
     return true;
   }
 
-  /** The first offset in a range at which a valid entry starts that is later than the last one read. */
+  /**
+   * Searches a byte range for a valid entry with a higher sequence number than the last one read,
+   * and returns its offset.
+   */
   private *search(
     from: number,
     to: number,

@@ -8,7 +8,10 @@ import { CHUNK_BYTES, type ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { NEW_WAL } from './file-names';
 
-/** Rewrites the first `size` bytes and drops the rest: through a copy or, on a full disk, in place. */
+/**
+ * Rewrites the first `size` bytes of the WAL and discards the rest. Uses a temporary file, or
+ * overwrites in place if the disk is full.
+ */
 export function* rewriteWal(log: ChunkedFile, size: number): DiskTask<void> {
   const isCopied = yield* writeChunks(log, size, (bytes, offset) => {
     return { kind: offset === 0 ? 'writeFile' : 'append', file: NEW_WAL, bytes };

@@ -82,11 +82,12 @@ export class WalStorage implements Storage {
    * Removals that failed on a full disk. They are retried with the next commit, or after a backoff.
    */
   private failedRemovals: readonly Change[] = [];
-  /** The backoff for failed removals; doubles after each failure. */
+  /** The delay before failed removals are retried. It doubles after each failure. */
   private backoffTicks = 1;
   private removalRetry: TimerId | undefined;
   /**
-   * True during recovery, a commit or a WAL rotation. Nothing else may write to the WAL meanwhile.
+   * Whether recovery, a commit or a WAL rotation is in progress. Nothing else may write to the WAL
+   * meanwhile.
    */
   private isBusy = true;
   private batch: TimerId | undefined;
@@ -159,13 +160,16 @@ export class WalStorage implements Storage {
       return { kind: 'rename', file, to: `${file}${DAMAGED}${boot}` };
     });
     this.disk.run([...renames, SYNC_DIRECTORY], (ok) => {
-      // The damaged WAL may still be in place, and must not be appended to.
+      // If the rename failed, stop the node, because it must not append to the damaged WAL.
       if (!ok) this.host.abort();
       this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, logBytes: 0 });
     });
   }
 
-  /** Writes that a crashed process left unsynced must be durable before they are served. */
+  /**
+   * Finishes recovery after WAL replay. Writes that the crashed process left unsynced are made
+   * durable before they are served.
+   */
   private onReplayed(found: RecoveredState, { snapshot, oldLog, log }: StoredFiles): void {
     const { end, tornBytes, logBytes } = found;
     if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
@@ -297,7 +301,8 @@ export class WalStorage implements Storage {
   }
 
   /**
-   * The cost of a snapshot grows with the data, so the interval is at least half the record count.
+   * Whether enough changes have accumulated for a new snapshot. The threshold is at least half the
+   * record count, because the cost of a snapshot grows with the data.
    */
   private get isSnapshotDue(): boolean {
     return this.changes >= Math.max(this.options.snapshotEvery, this.records.size / 2);

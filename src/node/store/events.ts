@@ -50,7 +50,10 @@ export interface StoreServedEvent extends OperationFields {
   readonly kind: 'served';
   readonly outcome: Outcome;
   readonly reason: Reason;
-  /** The replica's version of the key afterward, which may be newer than the write's. */
+  /**
+   * The replica's version of the key after the request. It may be newer than the version that the
+   * request wrote.
+   */
   readonly version: Version;
 }
 
@@ -83,7 +86,7 @@ export type StoreEvent =
   | StoreInvokedEvent
   | StoreServedEvent
   | StoreCompletedEvent
-  /** The replica stored a copy of a record from another node. */
+  /** The replica stored a record that another node sent for repair or streaming. */
   | {
       readonly kind: 'copied';
       readonly key: string;
@@ -109,9 +112,12 @@ export type StoreEvent =
       readonly to: number;
       readonly version: Version;
     }
-  /** A replica that lost its storage has restored its data and its ring votes from other nodes. */
+  /**
+   * A replica that lost its storage has restored its data from other nodes, and may vote on ring
+   * changes again.
+   */
   | { readonly kind: 'rebuilt' }
-  /** The replica has started to reject writes or copies at its memory limit. */
+  /** The replica reached its memory limit, and has started to reject client writes or repairs. */
   | { readonly kind: 'memoryFull' }
   /** A tombstone was removed from storage after its grace period. */
   | { readonly kind: 'purged'; readonly key: string; readonly version: Version }

@@ -22,7 +22,10 @@ export interface ClockOptions {
   readonly clockGuard?: boolean;
 }
 
-/** Each boot uses its own block of version counters, so a counter is never reused. */
+/**
+ * The number of version counter values reserved for each boot, so that none is reused after a
+ * restart.
+ */
 const COUNTERS_PER_BOOT = 0x1_0000_0000;
 const LOGICAL_MAX = 0xffff_ffff;
 
@@ -50,7 +53,7 @@ export class VersionClock {
    * timestamp from the future stays confined to its key.
    */
   stamp(above: HybridTime = NO_VERSION): Version {
-    // A wall clock that was set back can be negative.
+    // Clamp to 0, because a wall clock that was set back can be negative.
     const wall = Math.max(0, this.wall.now());
     // The local wall clock was too far ahead and has been corrected, so discard its old timestamps.
     if (isTooFarAhead(this.latest, this.options, wall)) this.latest = wallTime(wall);

@@ -15,21 +15,23 @@ import type { SystemRecords } from './system-records';
 
 export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
 /**
- * Marker values for "never lost data" and "data is missing". Any other value names a ring version.
+ * Values of the data loss marker. MARKER_INTACT means that the node has never lost data, and
+ * MARKER_DATA_MISSING that it needs a rebuild. Any other value names the ring version for which a
+ * rebuild finished.
  */
 export const MARKER_INTACT = 'whole';
 export const MARKER_DATA_MISSING = 'lacking';
 
-/** Retries a marker write that failed because the disk was full. */
+/** Timer to retry writing the data loss marker after the disk was full. */
 const RETRY_WRITE: TimerKind = { name: 'identify', layer: 'store' };
 
 export class IdentityRecord {
-  /** The latest marker value. It is durable only if `isStored` is true. */
+  /** The latest value of the data loss marker. It is durable only if `isStored` is true. */
   private state: string | undefined;
   private isStored = false;
-  /** The latest marker write, while it is in flight. */
+  /** The latest write of the data loss marker, until storage acknowledges it. */
   private storing: StoredRecord | undefined;
-  /** Called once the first boot's marker is stored. */
+  /** Called once the data loss marker has been stored on the first boot. */
   private onInitialized: (() => void) | undefined;
 
   /** @param retryTicks the delay before a failed write is retried */
@@ -39,7 +41,10 @@ export class IdentityRecord {
     private readonly systemRecords: SystemRecords,
   ) {}
 
-  /** Whether there is a marker. Right after recovery, false means a first boot or lost storage. */
+  /**
+   * Whether the data loss marker exists. If recovery finds none, this is either the first boot or
+   * the storage was lost.
+   */
   get isFound(): boolean {
     return this.state !== undefined;
   }
@@ -49,7 +54,7 @@ export class IdentityRecord {
     return this.state === MARKER_INTACT;
   }
 
-  /** Whether the marker durably records that data is missing. */
+  /** Whether the node has durably recorded that it lost its data. */
   get isLossRecorded(): boolean {
     return this.isStored && this.state === MARKER_DATA_MISSING;
   }
@@ -60,7 +65,10 @@ export class IdentityRecord {
     return this.isStored && isName ? this.state : undefined;
   }
 
-  /** Writes the marker on the first boot, and calls `then` once it is stored. */
+  /**
+   * Records on the first boot that the node's storage is intact, and calls `then` once that is
+   * durable.
+   */
   initialize(then: () => void): void {
     this.onInitialized = then;
     this.setState(MARKER_INTACT);
@@ -74,7 +82,7 @@ export class IdentityRecord {
     this.setState(version);
   }
 
-  /** Returns false if the record is not the marker. */
+  /** Loads the data loss marker during recovery. Returns false for any other record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
     if (name !== IDENTITY_KEY) return false;
     this.state = value;

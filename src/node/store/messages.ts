@@ -52,13 +52,17 @@ export interface OperationOptions {
   readonly ttlTicks: number;
   /** The newest timestamp that the client has seen, or 0. A hybrid clock assigns a later one. */
   readonly seen: number;
-  /** The logical counter of `seen`, if it has one. */
+  /** The logical counter that belongs to the hybrid timestamp `seen`, if it has one. */
   readonly seenLogical?: number | undefined;
   /**
-   * The write's version, if the client assigns it. If all its fields are 0, the coordinator does.
+   * The write's version, if the client assigns it. If all of its fields are 0, the coordinator
+   * assigns one.
    */
   readonly version: Version;
-  /** Absolute expiry, if the version is too far ahead for `ttlTicks`. Requires `seenLogical`. */
+  /**
+   * The absolute expiry time. Used instead of `ttlTicks` if the write's timestamp is too far in the
+   * future. `seenLogical` must then be set too.
+   */
   readonly expiresAt?: number | undefined;
 }
 
@@ -78,7 +82,7 @@ export interface ReplicaRequest extends RequestId {
   readonly kind: 'replicaRequest';
   readonly operation: OperationName;
   readonly key: string;
-  /** Empty for read and delete. */
+  /** The value to write; empty for a read or delete. */
   readonly value: string;
   /** The version assigned to a write. */
   readonly version: Version;
@@ -91,9 +95,12 @@ export interface ReplicaRequest extends RequestId {
 export interface RequestOptions {
   /** The expiry time on the wall clock; 0 means that the value never expires. */
   readonly expiresAt: number;
-  /** The replica for which the recipient is the fallback node; 0 if the recipient is a replica. */
+  /**
+   * Under a sloppy quorum, the replica that the recipient substitutes for; 0 if the recipient is
+   * itself a replica.
+   */
   readonly home: Address;
-  /** The coordinator's ring version (`RingVersion.agreed`); 0 disables the epoch check. */
+  /** The coordinator's ring version (`RingVersion.requestTag`); 0 disables the epoch check. */
   readonly ring: number;
 }
 
@@ -139,7 +146,10 @@ export interface OperationResponse extends RequestId {
   readonly reason: Reason;
   /** The value written or read. */
   readonly value: string;
-  /** The value's version. For a `stale` write under the clock guard, the version to supersede. */
+  /**
+   * The value's version. If a write was rejected as `stale` and the clock guard is enabled, it is
+   * the version that a retry must supersede.
+   */
   readonly version: Version;
   /** For a read, the value's expiry time on the wall clock; undefined if it has no TTL. */
   readonly expiresAt?: number | undefined;
@@ -158,7 +168,7 @@ export interface ReplicaReply extends RequestId {
   readonly kind: 'replicaReply';
   /** Whether the write was stored, or the read found a value. */
   readonly ok: boolean;
-  /** Empty if `ok` is true. */
+  /** Why the request did not succeed; empty if `ok` is true. */
   readonly reason: Reason;
   /**
    * At most one record. For a read, the stored record, which may be a tombstone. For a successful
@@ -178,20 +188,23 @@ export interface KeyVersion {
 }
 
 export type StabilizationMessage =
-  /** Advertises versions that the sender has. The recipient responds with `want` or `held`. */
+  /**
+   * Lists keys and versions that the sender has. The recipient requests the ones it lacks with
+   * `want`, and acknowledges the rest with `held`.
+   */
   | { readonly kind: 'offer'; readonly entries: readonly KeyVersion[] }
-  /** Requests copies of keys that are missing or stale on the sender. */
+  /** Requests the records of keys that are missing or stale on the sender. */
   | { readonly kind: 'want'; readonly keys: readonly string[] }
   | { readonly kind: 'copy'; readonly key: string; readonly record: StoredRecord }
   /** Acknowledges that the sender has stored these versions, or newer ones. */
   | { readonly kind: 'held'; readonly entries: readonly KeyVersion[] };
 
 export type TombstoneMessage =
-  /** Phase 1 of tombstone GC: the recipient must store these tombstones and respond with `held`. */
+  /** Phase 1 of tombstone GC: the recipient must store these tombstones and acknowledge them. */
   | { readonly kind: 'tombstones'; readonly entries: readonly KeyVersion[] }
   /** Phase 2: all replicas have stored these tombstones, so the recipient must purge them. */
   | { readonly kind: 'forget'; readonly entries: readonly KeyVersion[] }
-  /** Acknowledges `forget`. */
+  /** Acknowledges that the sender has purged these tombstones. */
   | { readonly kind: 'forgotten'; readonly entries: readonly KeyVersion[] };
 
 /** Messages with which two replicas compare the token ranges that they share. */
@@ -216,27 +229,33 @@ export interface StreamRequest {
   readonly kind: 'streamRequest';
   /** The ring epoch that the source must have reached before it responds. */
   readonly epoch: number;
-  /** The requester's session number. */
+  /** Identifies the streaming session on the requesting node. */
   readonly stream: number;
   /** Whether the requester accepts data from a source that is itself rebuilding. */
   readonly partial: boolean;
   readonly arcs: readonly TokenRange[];
 }
 
-/** A source's key lists for some of the requested ranges. */
+/** A streaming source's response: its keys and versions in some of the requested token ranges. */
 export interface StreamKeys {
   readonly kind: 'streamKeys';
   /** The sender's ring epoch. */
   readonly epoch: number;
   readonly stream: number;
-  /** False if the sender is rebuilding any of the requested ranges, and so may lack writes. */
+  /**
+   * Whether the sender has complete data for the requested ranges. It does not while it is
+   * rebuilding any of them.
+   */
   readonly whole: boolean;
   readonly lists: readonly StreamList[];
 }
 
 /** The keys in a token range. If they do not fit in one message, several lists share the range. */
 export interface StreamList extends KeyList {
-  /** The checksum of all keys in the range, by which the recipient knows that it has every list. */
+  /**
+   * The checksum of all keys in the range. The recipient uses it to tell when it has received all
+   * lists for the range.
+   */
   readonly sum: number;
 }
 
@@ -304,13 +323,16 @@ const requestOptionsField = optional(
 const requestId = { client: clientField, request: counter };
 const keyVersions = listOf(struct<KeyVersion>({ key: keyField, version: versionField }), LIST_MAX);
 
-/** Bytes of a list message before its first entry. */
+/** The header size of a message that carries a list of keys. */
 export const LIST_HEADER_BYTES = 3;
-/** Encoded sizes of a stream message's header, of one range, and of a key list's header. */
+/**
+ * Encoded sizes in streaming messages: the message header, one token range, and a key list's
+ * header.
+ */
 export const STREAM_HEADER_BYTES = 16;
 export const STREAM_ARC_BYTES = 8;
 export const STREAM_LIST_BYTES = 14;
-/** Encoded sizes of a range's header in anti-entropy messages, and of one digest. */
+/** Encoded sizes in anti-entropy messages: a token range's header, and one digest. */
 export const ARC_HEADER_BYTES = 10;
 export const DIGEST_BYTES = 12;
 

@@ -10,7 +10,7 @@ interface OptionsInput {
   readonly version?: Version | undefined;
 }
 
-/** Returns undefined if all options have their default values. */
+/** Builds an operation's options. Returns undefined if all of them have their default values. */
 export function operationOptions(input: OptionsInput): OperationOptions | undefined {
   const { quorum = 0, ttlTicks = 0, seen: { timestamp: seen, logical } = NO_VERSION } = input;
   const { version = NO_VERSION } = input;

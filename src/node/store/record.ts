@@ -18,8 +18,8 @@ export interface HybridTime {
 }
 
 /**
- * Totally orders the writes to a key: by timestamp, then by actor. The actor is the writer's
- * storage id and a counter that the writer never reuses, so two writes never tie.
+ * The version of a write. Versions are ordered by timestamp, then by the writer's id and a counter
+ * that the writer never reuses, so two writes never tie.
  */
 export interface Version extends HybridTime {
   readonly storageId: number;
@@ -41,7 +41,7 @@ export function versionAt(
 export interface StoredRecord {
   readonly version: Version;
   readonly deleted: boolean;
-  /** Empty for a tombstone. */
+  /** The stored value; empty for a tombstone. */
   readonly value: string;
   /**
    * The wall-clock tick from which the value counts as deleted; undefined for tombstones and values
@@ -51,7 +51,7 @@ export interface StoredRecord {
   readonly expiresAt?: number | undefined;
 }
 
-/** Creates the marker for a deleted or expired value. */
+/** Creates a tombstone, which marks a key as deleted or expired. */
 export function tombstone(version: Version): StoredRecord {
   return { version, deleted: true, value: '', expiresAt: undefined };
 }
@@ -103,7 +103,9 @@ const WORD = 0x1_0000_0000;
 const LOGICAL_FOLLOWS = 0x8000_0000;
 const logicalField = unsigned(WORD - 1);
 
-/** A version without a logical counter is encoded and hashed as just its three other numbers. */
+/**
+ * The wire encoding of a version. The logical counter is encoded and hashed only if it is present.
+ */
 export const versionField: Field<Version> = {
   size: ({ logical }) => (logical === undefined ? 24 : 28),
   digest: ({ timestamp, logical, storageId, counter: count }, digest) => {

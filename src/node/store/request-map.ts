@@ -7,14 +7,15 @@ import type { RequestId } from './messages';
 
 interface ClientRequests<T> {
   /**
-   * At least every key in `byNumber`. Request numbers increase, so most misses need no map lookup.
+   * The highest request number ever stored for this client. Request numbers increase, so comparing
+   * with it avoids the map lookup for most new requests.
    */
   highest: number;
   readonly byNumber: Map<number, T>;
 }
 
 export class RequestMap<T> {
-  /** Entries are never removed, so the size is bounded by the number of clients. */
+  /** The requests of each client, by client id. Clients are never removed from this map. */
   private readonly clients = new Map<number, ClientRequests<T>>();
 
   has(request: RequestId): boolean {
@@ -41,7 +42,7 @@ export class RequestMap<T> {
     for (const { byNumber } of this.clients.values()) yield* byNumber.values();
   }
 
-  /** Returns false if there was no entry. */
+  /** Removes a request's entry. Returns false if there was none. */
   delete({ client, request }: RequestId): boolean {
     return this.clients.get(client)?.byNumber.delete(request) === true;
   }

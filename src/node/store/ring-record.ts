@@ -19,7 +19,7 @@ export class RingRecord {
 
   constructor(private readonly systemRecords: SystemRecords) {}
 
-  /** @param then receives whether the state was stored */
+  /** Writes the ring state to storage, and passes whether that succeeded to `then`. */
   persist(ring: PersistedRing, then: StoredCallback): void {
     this.systemRecords.put(
       RING,
@@ -28,7 +28,7 @@ export class RingRecord {
     );
   }
 
-  /** Returns false if the record is not the ring record. */
+  /** Loads the ring state during recovery. Returns false for any other record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
     if (name !== RING) return false;
     this.recovered = decodePersistedRing(value);

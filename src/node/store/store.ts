@@ -74,10 +74,10 @@ export interface StoreStatus {
   readonly isRecovered: boolean;
   /** The number of keys on this node, excluding tombstones. */
   readonly keys: number;
-  /** Keys that have a TTL. */
+  /** The number of keys that have a TTL. */
   readonly expiring: number;
   readonly memory: MemoryStatus;
-  /** Hints that were not stored for lack of memory, since boot. */
+  /** The number of hints discarded for lack of memory since the node started. */
   readonly droppedHints: number;
   /** The number of client operations that this node is currently coordinating. */
   readonly operations: number;
@@ -94,7 +94,7 @@ export interface ScannedKey {
   /** The key's token, from 0 to 2^32 - 1. */
   readonly point: number;
   readonly version: Version;
-  /** `nothing` for a tombstone or an expired value. */
+  /** Whether the key has a live `value`, or `nothing` because it was deleted or has expired. */
   readonly holds: 'value' | 'nothing';
 }
 
@@ -115,7 +115,7 @@ export interface StoreDependencies {
   ringNamed?(name: string): RingVersion | undefined;
   /** Whether the failure detector considers the node up. */
   isUp?(node: Address): boolean;
-  /** The host's wall clock by default. */
+  /** The clock for timestamps and expiry. Default: the host's wall clock. */
   readonly clock?: StoreClock | undefined;
   readonly storage?: StorageOptions | undefined;
   readonly rules?: Pick<RingSettings, 'policy' | 'pending' | 'epochCheck' | 'streamFrom'>;
@@ -131,8 +131,8 @@ export interface StoreDependencies {
   /** Called once recovery has finished. */
   serving?(): void;
   /**
-   * False while an owner that has lost its storage may not vote on the ring. Checked at each ring
-   * change.
+   * Whether this node is able to vote on ring changes. An owner that has lost its storage
+   * temporarily is not. Checked at each ring change.
    */
   hasVotes?(): boolean;
   /** Called with the ring version's name once this node has streamed all ranges it gains in it. */
@@ -147,7 +147,7 @@ export class Store {
   private readonly clock: VersionClock;
   private readonly replica: Replica;
   private readonly coordinator: Coordinator;
-  /** Contains exactly the replica's keys, except those being removed. */
+  /** Indexes the replica's keys by token. Keys that are being removed are excluded. */
   private readonly index: KeyIndex;
   private readonly digests: RangeDigests | undefined;
   private readonly offers: Offers;
@@ -155,9 +155,9 @@ export class Store {
   private readonly tombstones: TombstoneGc;
   private readonly antiEntropy: AntiEntropy | undefined;
   /**
-   * Whether a returning node catches up through anti-entropy instead of being offered all its keys.
-   * On an operator-managed ring it lacks only the writes it missed, because it rebuilds lost data
-   * itself.
+   * Whether a restarted node catches up through anti-entropy instead of having all its keys
+   * re-replicated to it. On an operator-managed ring it lacks only the writes it missed, because it
+   * rebuilds lost data itself.
    */
   private readonly syncsOnReturn: boolean;
   private readonly streams: StreamSessions;
@@ -166,13 +166,13 @@ export class Store {
   private readonly hints: HintedHandoff | undefined;
   /** Token ranges that are being rebuilt, sorted and disjoint. Requests for them are ignored. */
   private missingRanges: readonly TokenRange[] = [];
-  /** True from a boot with lost storage until the `rebuilt` event is recorded. */
+  /** Whether this node has lost its storage and has not yet fully recovered from that. */
   private isLost = false;
   /** Whether the rebuild has finished streaming data. */
   private isRebuilt = false;
   /**
-   * Requests are rejected while the ring's epoch is below this, because data that older epochs
-   * assign to this node has been dropped.
+   * The lowest ring epoch at which this node may serve requests. It has already dropped data that
+   * it owned in older epochs.
    */
   private oldestEpoch = 0;
 
@@ -400,8 +400,9 @@ export class Store {
   }
 
   /**
-   * Stamps a client's write, above the local version of its key even if that is in the future.
-   * @param expiresAt on the wall clock
+   * Returns the version and TTL for a client's write. With the clock guard, the version is newer
+   * than the key's local version, even if that one is in the future.
+   * @param expiresAt when the value expires, on the wall clock
    * @param above the version that made an earlier attempt stale
    */
   writeOptions(key: string, expiresAt: number | undefined, above = NO_VERSION): OperationOptions {
@@ -411,7 +412,8 @@ export class Store {
     if (expiresAt === undefined) return operationOptions({ version })!;
     const ttlTicks = Math.max(1, expiresAt - version.timestamp);
     const options = operationOptions({ version, ttlTicks })!;
-    // Older nodes cannot decode an absolute expiry, so it is sent only when it is needed.
+    // Send an absolute expiry time only if the version is too far in the future for a TTL, because
+    // older releases cannot decode it.
     const isAhead = isTooFarAhead(version, this.options, this.clock.wall.now());
     return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
   }
@@ -437,8 +439,9 @@ export class Store {
   }
 
   /**
-   * Drops leftover keys before a range movement is persisted, because recovery could not
-   * distinguish them from keys streamed for that movement.
+   * Drops keys left over from earlier ownership of the ranges that this node is about to gain. This
+   * happens before the ring change is persisted, because recovery could not distinguish them from
+   * newly streamed keys.
    */
   private dropLeftoversFor(state: RingState): void {
     const isNewMovement = state.moving.length > 0 && state.since > this.dependencies.ring().epoch;
@@ -468,8 +471,8 @@ export class Store {
   }
 
   /**
-   * Filters out keys of which the sender is not a replica. Such a sender has not received or cannot
-   * persist the current ring, and its copies could resurrect keys whose tombstones were purged.
+   * Keeps only the keys that the sender is a replica of. A node that sends other keys has an
+   * outdated ring, and its records could resurrect keys whose tombstones were purged.
    */
   private filterOwnedBy(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
     if (!this.isStreamed) return entries;
@@ -492,8 +495,8 @@ export class Store {
   }
 
   /**
-   * False during recovery, and during a rebuild until the data loss marker is persisted. Dropped
-   * copies are sent again later.
+   * Whether the replica accepts records from repair and streaming. It does not during recovery, or
+   * after a loss of storage until that loss is recorded on disk. Senders retry ignored records.
    */
   private get acceptsCopies(): boolean {
     return (
@@ -553,7 +556,8 @@ export class Store {
       this.replica.onRecovered();
       this.dependencies.serving?.();
     };
-    // A ring that follows membership needs no rebuild: stabilization refills a returning node.
+    // Under the `auto` ring policy no rebuild is needed, because peers re-replicate keys to a
+    // restarted node.
     if (this.dependencies.rules?.policy !== 'operator') serve();
     else if (isFirst) this.identity.initialize(serve);
     else {
@@ -571,9 +575,9 @@ export class Store {
   }
 
   /**
-   * An acknowledgment that this node sent before the loss may still count toward a write that other
-   * replicas have yet to store. So streaming starts only after such writes have timed out. The
-   * delay is doubled to allow for clock drift.
+   * Starts the rebuild after a loss of storage. Streaming is delayed until earlier writes have
+   * timed out, because this node may have acknowledged a write that other replicas have yet to
+   * store. The delay is doubled to allow for clock drift.
    */
   private beginRebuild(): void {
     const version = this.dependencies.ring();
@@ -599,11 +603,12 @@ export class Store {
   }
 
   /**
-   * Records `rebuilt` once both the data and the ring votes are restored. The cluster can then
-   * tolerate the loss of another replica.
+   * Records the `rebuilt` event once this node has restored its data and may vote on ring changes
+   * again. The cluster can then tolerate the loss of another replica.
    */
   private recordRebuiltIfDone(): void {
-    // Ranges gained in later movements were never lost, so the event is recorded only once.
+    // Record the event only once. Ranges that this node gains in later ring changes were never
+    // lost.
     if (!this.isLost || !this.isRebuilt || this.dependencies.hasVotes?.() === false) return;
     this.host.record({ kind: 'rebuilt' });
     this.isLost = false;

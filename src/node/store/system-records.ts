@@ -11,7 +11,10 @@ export class SystemRecords {
 
   constructor(private readonly storage: Storage) {}
 
-  /** @param name must start with `INTERNAL_KEY_PREFIX` */
+  /**
+   * Stores a system record.
+   * @param name its key, which must start with `INTERNAL_KEY_PREFIX`
+   */
   put(name: string, record: StoredRecord, then: StoredCallback): void {
     this.storing.set(this.storage.put(name, record), then);
   }
@@ -20,7 +23,9 @@ export class SystemRecords {
     this.storage.remove(name);
   }
 
-  /** Ignores tokens that belong to other users of the storage. */
+  /**
+   * Handles the result of a storage operation. Ignores operations that other components submitted.
+   */
   onDone(token: StorageToken, ok: boolean): void {
     const then = this.storing.get(token);
     this.storing.delete(token);

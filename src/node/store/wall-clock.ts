@@ -1,13 +1,19 @@
-/** The wall clock as the store sees it: the host's own, or one that the clock guard checks. */
+/**
+ * The store's interface to the wall clock. It is implemented by the host's clock, or by the clock
+ * guard, which checks that clock against peers.
+ */
 
 import type { Host } from '../host';
 
 export interface StoreClock {
   /** The best available estimate of the cluster's wall time, in ticks. */
   now(): number;
-  /** False while `now` is only a local reading that no peer has confirmed. */
+  /** Whether peers have confirmed or corrected the time that `now` returns. */
   isKnown(): boolean;
-  /** Whether this node may stamp writes, expire keys and start to purge tombstones. */
+  /**
+   * Whether the clock is reliable enough to timestamp writes, expire keys and start purging
+   * tombstones.
+   */
   isTrusted(): boolean;
 }
 

@@ -22,14 +22,17 @@ export type Delay =
       readonly distribution: 'tail';
       readonly minTicks: number;
       readonly maxTicks: number;
-      /** 0..1 */
+      /** The fraction of messages that are slow, from 0 to 1. */
       readonly slowShare: number;
       readonly slowTicks: number;
     };
 
 /** Random numbers lie in [0, 2^32). */
 const RANDOM_RANGE = 0x1_0000_0000;
-/** Up to this mean, a linear search over powers is faster than repeated squaring. */
+/**
+ * Up to this mean, sampling a geometric distribution by linear search is faster than by repeated
+ * squaring.
+ */
 const SMALL_MEAN = 32;
 
 /** Maps a uniform 32-bit unsigned integer to a delay. */
@@ -40,7 +43,7 @@ export function delayOf(delay: Delay, draw: number): number {
     case 'uniform':
       return uniform(delay.minTicks, delay.maxTicks, draw / RANDOM_RANGE);
     case 'exponential':
-      // Adding 0.5 avoids a probability of 0, which q^k never reaches.
+      // Add 0.5 to keep the random value above 0, which would mean an infinite delay.
       return (
         delay.floorTicks +
         geometric(delay.meanTicks - delay.floorTicks, (draw + 0.5) / RANDOM_RANGE)
@@ -60,7 +63,10 @@ export function minDelayTicks(delay: Delay): number {
   return delay.distribution === 'exponential' ? delay.floorTicks : delay.minTicks;
 }
 
-/** A practical upper bound: the maximum, or five times the mean for the unbounded exponential. */
+/**
+ * Returns a practical upper bound on the delay: its maximum, or five times the mean for the
+ * unbounded exponential distribution.
+ */
 export function typicalTicks(delay: Delay): number {
   switch (delay.distribution) {
     case 'constant':
@@ -74,7 +80,7 @@ export function typicalTicks(delay: Delay): number {
   }
 }
 
-/** @param share in [0, 1) */
+/** Maps `share`, a number in [0, 1), to an integer from `min` to `max`. */
 function uniform(min: number, max: number, share: number): number {
   return min + Math.floor(share * (max - min + 1));
 }
@@ -110,7 +116,7 @@ function exponentBySquares(q: number, share: number): number {
   return count;
 }
 
-/** x^(2^times) */
+/** Squares x repeatedly, which gives x^(2^times). */
 function squared(x: number, times: number): number {
   let power = x;
   for (let i = 0; i < times; i++) power *= power;

@@ -43,7 +43,9 @@ export interface NetworkOptions {
   readonly maxInFlight: number;
 }
 
-/** A message with its network metadata. Valid only during `send`, because the object is reused. */
+/**
+ * A message with its size, digest and type. Valid only during `send`, because the object is reused.
+ */
 export interface Parcel extends FilteredMessage {
   readonly content: unknown;
   /** The size reported in statistics. */
@@ -66,11 +68,14 @@ export interface NetworkCounts {
   /** Extra copies created by duplication. */
   duplicated: number;
   delivered: number;
-  /** Lost at random or by a `lose` step. */
+  /** The number of messages lost at random or by a scenario's `lose` step. */
   lost: number;
   /** Total encoded size of all sent messages. */
   bytes: number;
-  /** Dropped by a limit or a partition, or because the receiver was down. */
+  /**
+   * The number of dropped messages by reason, such as a limit, a partition or a receiver that was
+   * down.
+   */
   readonly dropped: Record<DropReason, number>;
 }
 
@@ -78,7 +83,7 @@ const TYPES = 256;
 
 /** The services that the kernel provides to the network. */
 export interface Transport {
-  /** The node's current boot, to which a message sent now is addressed. */
+  /** Returns a node's current boot number. A message sent now is delivered only to that boot. */
   bootOf(node: number): number;
   /** Schedules a delivery after `ticks`. */
   scheduleDelivery(
@@ -94,7 +99,7 @@ export interface Transport {
   forEachInFlight(visit: (from: number, to: number) => void): void;
 }
 
-/** A message waiting on a held link. */
+/** A message that is queued because a rule has suspended delivery on its link. */
 interface HeldMessage {
   readonly from: number;
   readonly to: number;
@@ -123,7 +128,7 @@ export class EmulNet {
     },
   };
   private inFlight = 0;
-  /** Totals by message type. */
+  /** The number of messages sent, by message type. */
   private readonly sentOfType = new Float64Array(TYPES);
   private readonly bytesOfType = new Float64Array(TYPES);
   private readonly order = new SendOrder();
@@ -137,10 +142,16 @@ export class EmulNet {
    * 0.
    */
   private readonly fastPathTicks: number;
-  /** Messages that the plan loses, by tick. */
+  /**
+   * Individual messages that the scenario specifies to be lost, keyed by the tick in which they are
+   * sent.
+   */
   private readonly plannedLosses = new Map<number, Set<string>>();
   private held: HeldMessage[] = [];
-  /** Tracked only once some link has a capacity. */
+  /**
+   * The number of messages in flight on each link. Tracked only once some link has a capacity
+   * limit.
+   */
   private load: LinkLoad | undefined;
 
   /**
@@ -164,27 +175,31 @@ export class EmulNet {
     this.fastPathTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
   }
 
-  /** Throws if a rule with this name exists. */
+  /** Adds a named link rule. Throws if a rule with this name exists. */
   addRule(name: string, rule: LinkRule): void {
     this.rules.add(name, rule);
     if (rule.capacity !== undefined) this.load ??= this.countLoad();
     if (rule.hold !== undefined) this.releaseHeld();
   }
 
-  /** Releases the messages that no other rule holds. Throws if no rule has this name. */
+  /**
+   * Removes a link rule, and releases the queued messages that no other rule holds back. Throws if
+   * no rule has this name.
+   */
   removeRule(name: string): void {
     const { hold } = this.rules.remove(name);
     if (hold !== undefined) this.releaseHeld();
   }
 
-  /** Whether an active rule has matched any message. */
+  /** Whether the named rule has matched any message. */
   hasMatched(name: string): boolean {
     return this.rules.hasMatched(name);
   }
 
   /**
-   * Loses one future message, regardless of link rules: number `order` (from 0) among those that
-   * `from` sends to `to` in tick `time`. Throws if that tick has passed.
+   * Arranges for one future message to be lost, regardless of link rules. It is message number
+   * `order` (from 0) among those that `from` sends to `to` in tick `time`. Throws if that tick has
+   * passed.
    */
   lose(from: number, to: number, time: number, order: number): void {
     if (time < this.log.time) {
@@ -194,12 +209,15 @@ export class EmulNet {
     this.plannedLosses.set(time, inTick.add(nameOf(from, to, order)));
   }
 
-  /** Whether a message named in `lose` has been sent and lost. */
+  /** Whether a message that was selected with `lose` has been sent and lost. */
   isLost(from: number, to: number, time: number, order: number): boolean {
     return this.plannedLosses.get(time)?.has(nameOf(from, to, order)) === false;
   }
 
-  /** Decides the message's fate now. Only a receiver that is down can still drop it on arrival. */
+  /**
+   * Sends a message, deciding immediately whether it is lost and when it arrives. After that, it is
+   * dropped only if the receiver is down or has restarted.
+   */
   send(from: number, to: number, parcel: Parcel): void {
     const { bytes, type, content } = parcel;
     const sentId = this.log.emit(
@@ -217,8 +235,8 @@ export class EmulNet {
     this.sentOfType[type]!++;
     this.bytesOfType[type]! += bytes;
     const exists = (to >= 1 && to <= this.nodes) || this.hasLinks(to);
-    // Count dropped messages too, so that a full network does not change other messages' random
-    // choices.
+    // Assign a sequence number even to a message that is dropped, so that an overloaded network
+    // does not change the random decisions for other messages.
     if (exists) this.order.add(from, to, this.log.time);
     if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true)
       this.drop('too large', from, to, type, sentId);
@@ -307,7 +325,7 @@ export class EmulNet {
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
   }
 
-  /** Releases, in send order, the messages that no rule holds any more. */
+  /** Releases, in send order, the queued messages that no link rule holds back any more. */
   private releaseHeld(): void {
     const waiting = this.held;
     this.held = [];
@@ -345,7 +363,7 @@ export class EmulNet {
     this.load?.remove(from, to);
   }
 
-  /** Counts the messages already in flight when load tracking starts. */
+  /** Counts the messages already in flight on each link, when a capacity limit is first applied. */
   private countLoad(): LinkLoad {
     const load = new LinkLoad();
     this.transport.forEachInFlight((from, to) => {
@@ -381,7 +399,7 @@ export class EmulNet {
   }
 }
 
-/** Identifies a message within its tick. */
+/** Returns a key that identifies a message among those sent in the same tick. */
 function nameOf(from: number, to: number, order: number): string {
   return `${from} ${to} ${order}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The active link rules. No state is stored per link. A send skips rules that a later rule shadows,
- * and rules for other senders.
+ * The active rules that override the settings of network links. No state is stored per link.
+ * Sending a message skips the rules for other senders, and those that a later rule fully overrides.
  */
 
 import type { LinkRule, LinkSettings } from './links';
@@ -12,21 +12,21 @@ import {
 } from './message-filter';
 
 interface ActiveRule {
-  /** Later rules have higher numbers. */
+  /** The order in which the rule was added. Later rules have higher numbers and take precedence. */
   readonly order: number;
   readonly from: ReadonlySet<number> | 'all';
   readonly to: ReadonlySet<number> | 'all';
   readonly filter: MessageFilter;
   readonly changes: Partial<LinkSettings>;
   /**
-   * Identifies the links, filter and fields. Among rules with the same subject, only the latest
-   * applies.
+   * A key made of the rule's links, message filter and overridden settings. Among rules with the
+   * same key, only the latest applies.
    */
   readonly subject: string;
-  /** Neighbors in the list of rules with the same subject. */
+  /** The previous rule with the same `subject`. Such rules form a doubly linked list. */
   earlier: ActiveRule | undefined;
   later: ActiveRule | undefined;
-  /** Caches the latest input and result, which usually repeat. */
+  /** Caches the last link settings that this rule was applied to, and the result. */
   last: { readonly settings: LinkSettings; readonly changed: LinkSettings } | undefined;
 }
 
@@ -37,12 +37,15 @@ const NONE: readonly ActiveRule[] = [];
 export class LinkRules {
   private readonly rules = new Map<string, ActiveRule>();
   private readonly latest = new Map<string, ActiveRule>();
-  /** The latest rule of each subject, sorted by `order`: by sender, and in the shared list. */
+  /**
+   * The rules in effect for each sender, sorted by `order`. Rules with many senders are in `shared`
+   * instead.
+   */
   private readonly bySender = new Map<number, ActiveRule[]>();
   private readonly shared: ActiveRule[] = [];
   private count = 0;
 
-  /** Throws if a rule with this name exists. */
+  /** Adds a named rule. Throws if a rule with this name exists. */
   add(name: string, changes: LinkRule): void {
     if (this.rules.has(name)) throw new Error(`there is a link rule ${name} already`);
     const { from, to } = changes;
@@ -68,7 +71,7 @@ export class LinkRules {
     this.index(rule);
   }
 
-  /** Returns the rule's changes. Throws if no rule has this name. */
+  /** Removes a rule, and returns the settings that it overrode. Throws if no rule has this name. */
   remove(name: string): Partial<LinkSettings> {
     const rule = this.rules.get(name);
     if (rule === undefined) throw new Error(`there is no link rule ${name}`);
@@ -84,7 +87,7 @@ export class LinkRules {
     return changes;
   }
 
-  /** Whether an active rule has matched any message. */
+  /** Whether the named rule has matched any message. */
   hasMatched(name: string): boolean {
     return this.rules.get(name)?.last !== undefined;
   }
@@ -161,7 +164,10 @@ function changedBy(rule: ActiveRule, settings: LinkSettings): LinkSettings {
   return changed;
 }
 
-/** Lists every field, so that all results share one hidden class. */
+/**
+ * Applies overrides to link settings. Every field is listed explicitly, so that all results share
+ * one V8 hidden class.
+ */
 function changedSettings(settings: LinkSettings, changes: Partial<LinkSettings>): LinkSettings {
   return {
     delay: changes.delay ?? settings.delay,

@@ -3,7 +3,7 @@
 import type { Delay } from './delay';
 import type { MessageFilter } from './message-filter';
 
-/** A link's key is from * LINK_SPAN + to. All addresses are below this value. */
+/** An upper bound on addresses, used to identify a link by one number: from * LINK_SPAN + to. */
 export const LINK_SPAN = 0x400_0000;
 
 /** The behavior of a directed link. */
@@ -14,15 +14,15 @@ export interface LinkSettings {
   readonly loss: number;
   /** Fraction of messages delivered twice, from 0 to 1. */
   readonly duplicate: number;
-  /** Fraction of messages delayed twice, from 0 to 1. */
+  /** Fraction of messages that get a second delay so that later ones overtake them, from 0 to 1. */
   readonly reorder: number;
   /** Maximum messages in flight, or Infinity. Further messages are dropped. */
   readonly capacity: number;
-  /** Drops all new messages. Messages already in flight still arrive. */
+  /** Whether the link drops all new messages. Messages already in flight still arrive. */
   readonly cut: boolean;
   /**
-   * Queues messages in order until no rule holds the link. They are then delayed by the current
-   * settings, and arrive even if the link has been cut in the meantime.
+   * Whether the link queues messages instead of delivering them. When released, they are sent in
+   * order with the link's current delay, even if the link has been cut in the meantime.
    */
   readonly hold: boolean;
 }

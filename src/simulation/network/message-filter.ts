@@ -1,9 +1,9 @@
 /**
- * Selects the messages that a link rule applies to. New criteria belong here, so that the network,
- * the injector and `explain` need not know them.
+ * Selects the messages that a link rule applies to. Add new criteria here, so that the network,
+ * fault injection and the `explain` command need no changes.
  */
 
-/** A message must match every criterion that is set. */
+/** Criteria for selecting messages. A message must match every criterion that is set. */
 export interface MessageFilter {
   /** The message kinds to match. Default: all. */
   readonly messages?: readonly string[];
@@ -14,12 +14,15 @@ export interface FilteredMessage {
   readonly kind: string;
 }
 
-/** Extracts the filter fields from a step or rule. */
+/** Extracts the message filter from a fault step or a link rule. */
 export function filterOf({ messages }: MessageFilter): MessageFilter {
   return messages === undefined ? {} : { messages };
 }
 
-/** A message of unknown kind matches only a filter that accepts everything. */
+/**
+ * Whether a message matches a filter. A message of unknown kind matches only a filter that accepts
+ * everything.
+ */
 export function matchesFilter(
   { kind }: Partial<FilteredMessage>,
   { messages }: MessageFilter,

@@ -1,7 +1,7 @@
 /**
- * All random decisions about a message. Each is a stateless hash of the sender, receiver, tick and
- * sequence number on that link in that tick. Adding a message, rule or node therefore does not
- * change the fate of other messages.
+ * Makes all random decisions about a message, such as loss and delay. Each is a stateless hash of
+ * the sender, receiver, tick and the message's sequence number on that link in that tick. Adding a
+ * message, rule or node therefore does not affect the decisions for other messages.
  */
 
 import { type Delay, delayOf } from './delay';
@@ -25,7 +25,10 @@ export class MessageRandomness {
     this.duplicateDelay = random.keyed('duplicate delay');
   }
 
-  /** @param parts the number of fragments; losing any one loses the message */
+  /**
+   * Whether a message is lost at random.
+   * @param parts the number of fragments; losing any one loses the message
+   */
   isLost(
     { loss }: LinkSettings,
     from: number,
@@ -50,7 +53,7 @@ export class MessageRandomness {
     return ticks + ticksOf(link.delay, this.reorderDelay, from, to, time, order);
   }
 
-  /** The latency of the duplicate. */
+  /** Returns the latency of the second copy of a duplicated message. */
   copyTicks(link: LinkSettings, from: number, to: number, time: number, order: number): number {
     return ticksOf(link.delay, this.duplicateDelay, from, to, time, order);
   }

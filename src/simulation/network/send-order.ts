@@ -15,16 +15,16 @@ export class SendOrder {
   /** The link of each message sent in this tick. Elements from `listed` on are stale. */
   private readonly list: number[] = [];
   private listed = 0;
-  /** Number of list elements already counted, and the sequence number of the last one. */
+  /** The number of messages in `list` that have already been assigned a sequence number. */
   private counted = 0;
   private last = 0;
-  /** The first `used` elements are the occupied hash slots. */
+  /** The indices of the occupied hash table slots. Only the first `used` elements are valid. */
   private readonly slots: number[] = [];
   private used = 0;
   private links = new Float64Array(SLOTS);
   private counts = new Int32Array(SLOTS);
 
-  /** Addresses must be at least 1, and `time` must not decrease. */
+  /** Records a sent message. Addresses must be at least 1, and `time` must not decrease. */
   add(from: number, to: number, time: number): void {
     if (time !== this.time) {
       this.time = time;
@@ -56,7 +56,7 @@ export class SendOrder {
     return number;
   }
 
-  /** Open addressing. A slot with a count of 0 is free. */
+  /** Finds a link's slot in the open-addressing hash table. A slot with a count of 0 is free. */
   private find(link: number): number {
     const mask = this.links.length - 1;
     const from = Math.floor(link / LINK_SPAN);

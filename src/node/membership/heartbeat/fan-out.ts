@@ -16,10 +16,13 @@
  * crashed but are not yet suspected, which may be up to half of the cluster.
  */
 
-/** Length of the longest course run. The risk of a false removal grows linearly in longer runs. */
+/**
+ * The run length, in gossip periods, that the fan-out is designed for. The risk of falsely removing
+ * a live member grows linearly in longer runs.
+ */
 const RUN_PERIODS = 3600;
 const RUNS = 1_000_000;
-/** The message loss rate up to which the bound holds. */
+/** The highest message loss rate that the automatic fan-out is designed to tolerate. */
 export const DESIGN_LOSS = 0.1;
 
 const LN2 = 0.6931471805599453;
@@ -30,7 +33,7 @@ export function ln(x: number): number {
   let twos = 0;
   for (; mantissa > 1.5; mantissa /= 2) twos++;
   for (; mantissa < 0.75; mantissa *= 2) twos--;
-  // ln m = 2 artanh z
+  // Uses the identity ln(m) = 2 artanh(z), where z = (m - 1) / (m + 1).
   const z = (mantissa - 1) / (mantissa + 1);
   let sum = 0;
   let power = z;
@@ -38,7 +41,7 @@ export function ln(x: number): number {
   return twos * LN2 + 2 * sum;
 }
 
-/** Periods that an update needs to reach the last nodes: s in the formula above. */
+/** Returns the number of gossip periods that an update needs to reach all nodes. */
 export function spreadPeriods(members: number, fanOut: number): number {
   return 1 + ln(members) / fanOut;
 }

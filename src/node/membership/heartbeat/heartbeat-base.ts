@@ -9,7 +9,7 @@ import { INCARNATION_MAX } from '../incarnations';
 import type { Membership, MembershipListener, MemberState, View } from '../membership';
 import type { MembershipEvent } from '../membership-events';
 
-/** Fires once per heartbeat period. Subclasses set it again. */
+/** Timer for the next heartbeat period. Subclasses restart it each time it fires. */
 export const PERIOD: TimerKind = { name: 'period', layer: 'membership' };
 
 export abstract class HeartbeatBase<
@@ -83,7 +83,7 @@ export abstract class HeartbeatBase<
   protected abstract handleJoin(from: Address, incarnation: number, heartbeat: number): void;
   protected abstract handleLeave(member: Address, incarnation: number): void;
 
-  /** Sends join requests to `joinTargets`, and schedules the next round of requests. */
+  /** Sends a join request to each node in `joinTargets`, and schedules the next attempt. */
   protected contactIntroducers(): void {
     for (const target of this.joinTargets()) this.requestJoin(target);
     this.introducers.scheduleRetry();

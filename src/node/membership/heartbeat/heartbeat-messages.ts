@@ -16,20 +16,20 @@ export interface Rows {
 export const ROW_WORDS = 3;
 
 export type HeartbeatMessage =
-  /** Asks an introducer to add the sender. Retried until a reply arrives. */
+  /** Asks a seed node to add the sender to the group. Retried until a reply arrives. */
   | { readonly kind: 'joinRequest'; readonly incarnation: number; readonly heartbeat: number }
-  /** One chunk of the introducer's member table. */
+  /** The reply to a join request. Carries one chunk of the seed node's member table. */
   | { readonly kind: 'joinReply'; readonly rows: Rows }
   /** One chunk of the sender's member table. The first row describes the sender. */
   | { readonly kind: 'gossip'; readonly rows: Rows }
-  /** The receiver was removed and must rejoin with an incarnation higher than this one. */
+  /** Notifies the receiver that it was removed and must rejoin with a higher incarnation. */
   | { readonly kind: 'removalNotice'; readonly incarnation: number }
   /** Sent once to every member on a graceful leave. Members that miss it time the sender out. */
   | { readonly kind: 'leaving'; readonly incarnation: number };
 
 /**
- * Matches the course's row size: id (4), port (2) and heartbeat (8, here shared with the
- * incarnation).
+ * The encoded size of one member table row. It matches the course's format: a 4-byte id, a 2-byte
+ * port, and 8 bytes that hold the heartbeat and incarnation.
  */
 const ROW_BYTES = 14;
 /** The message kind (1 byte) and the row count (2 bytes). */
@@ -46,10 +46,13 @@ export function bytesForRows(rows: number): number {
   return HEADER_BYTES + rows * ROW_BYTES;
 }
 
-/** Many messages share one page, because allocating small typed arrays is expensive. */
+/**
+ * The size of a buffer that holds the rows of many messages. They share it because allocating small
+ * typed arrays is expensive.
+ */
 const PAGE_WORDS = 4096;
 
-/** Writes the rows of consecutive messages into shared pages. */
+/** Writes member table rows for outgoing messages into shared buffers. */
 export class RowWriter {
   private words = new Int32Array(0);
   private start = 0;

@@ -53,7 +53,10 @@ export interface HeartbeatOptions {
   readonly incarnations: 'kept' | 'clock' | 'learned' | 'forgotten';
 }
 
-/** A message must fit the sender's own row plus one other. */
+/**
+ * The smallest usable message size limit. A message must fit the sender's own member table row plus
+ * one other.
+ */
 export const MIN_MESSAGE_BYTES = bytesForRows(2);
 
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
@@ -232,7 +235,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     return writer.finish();
   }
 
-  /** Applies every received row that is newer than the local one. */
+  /** Merges received member table rows, keeping the newer information about each member. */
   private merge({ words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {
       i = this.mergeHeartbeats(words, i, end);
@@ -364,7 +367,10 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     this.listener.left(member);
   }
 
-  /** @param fromBootCount the incarnation derived from the persisted boot count */
+  /**
+   * Returns the incarnation that this node starts with, according to the `incarnations` option.
+   * @param fromBootCount the incarnation derived from the persisted boot count
+   */
   private firstIncarnation(fromBootCount: number): number {
     const { host, options } = this;
     switch (options.incarnations) {

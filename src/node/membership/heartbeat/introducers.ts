@@ -13,7 +13,8 @@ export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 export interface IntroducerOptions {
   readonly introducers: readonly Address[];
   /**
-   * Ticks between join requests until the node is in a group. After that, `removeTicks` applies.
+   * Ticks between join requests until the node has joined a group. After that, the interval is
+   * `removeTicks`.
    */
   readonly joinRetryTicks: number;
   readonly removeTicks: number;
@@ -38,7 +39,7 @@ export class Introducers {
     else if (first !== undefined) this.record({ kind: 'joinTried', introducer: first });
   }
 
-  /** The introducers that are not in the view. */
+  /** Returns the introducers (seed nodes) that are missing from the membership view. */
   missingFrom(view: View): Address[] {
     return this.options.introducers.filter((introducer) => {
       const state = view.stateOf(introducer);

@@ -21,9 +21,11 @@ export class MemberTable {
   address = new Int32Array(FIRST_CAPACITY);
   incarnation = new Int32Array(FIRST_CAPACITY);
   heartbeat = new Int32Array(FIRST_CAPACITY);
-  /** The local node's heartbeat at the time this member's heartbeat last advanced. */
+  /** When each member's heartbeat last advanced, measured by the local node's heartbeat counter. */
   heardAt = new Int32Array(FIRST_CAPACITY);
-  /** Equals `incarnation` for live peers, and NOT_ALIVE for all other rows including OWN_ROW. */
+  /**
+   * The incarnation of each live peer. NOT_ALIVE for all other rows, including the local node's.
+   */
   liveIncarnation = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
   private state = new Uint8Array(FIRST_CAPACITY);
   /**

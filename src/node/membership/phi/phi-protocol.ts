@@ -5,15 +5,16 @@ import { initialWindow, suspicionTimeout } from './accrual';
 import { MIN_MESSAGE_BYTES, Phi, type PhiOptions } from './phi';
 import { phiMessages } from './phi-messages';
 
-/** Upper limit that keeps 10^-threshold well within the range of a double. */
+/** The highest allowed phi threshold. It keeps 10^-threshold well within the range of a double. */
 const THRESHOLD_MAX = 100;
 
 /**
- * Within this many periods per member, a removed member is contacted with probability 1 - e^-10.
+ * Heartbeat periods per node to allow for a healed partition to merge. In that time, a removed
+ * member is contacted with probability 1 - e^-10.
  */
 const MERGE_PERIODS_PER_NODE = 10;
 
-/** Estimated memory per member, and per stored interval. */
+/** Estimated memory in bytes for each member, excluding its stored heartbeat intervals. */
 const MEMBER_BYTES = 300;
 const INTERVAL_BYTES = 4;
 

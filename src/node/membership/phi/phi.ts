@@ -50,7 +50,7 @@ interface Member {
   dueAt: number;
 }
 
-/** A join reply must fit at least one row. */
+/** The smallest usable message size limit. A join reply must fit at least one member. */
 export const MIN_MESSAGE_BYTES = bytesForRows(1);
 const TIMEOUT: TimerKind = { name: 'silence', layer: 'membership' };
 
@@ -152,7 +152,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (isSample(this.options, interval, wasSuspected)) member.intervals.add(interval);
     if (wasSuspected) this.clearSuspicion(member);
     member.heardAt = now;
-    // The deadline usually moves later. The timer is then left to fire early and reschedule itself.
+    // A heartbeat usually postpones the deadline. In that case keep the existing timer, which will
+    // fire early and be rescheduled.
     const due = now + this.timeoutFor(member.intervals);
     if (due < member.dueAt) this.scheduleCheck(member, due);
   }
@@ -245,7 +246,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   /**
-   * Also targets one random member, whose reply replaces any lost chunk of an earlier join reply.
+   * Returns the nodes to send join requests to. Adds one random member to the default targets, so
+   * that its reply makes up for any lost part of an earlier join reply.
    */
   protected override joinTargets(): Address[] {
     const targets = super.joinTargets();
@@ -294,7 +296,7 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (incarnation > this.incarnation) this.refute(incarnation);
   }
 
-  /** Splits the view over as few messages as possible. */
+  /** Splits the member list over as few messages as possible. */
   private forEachChunk(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes);
     const members = [...this.members()];

@@ -14,7 +14,10 @@ import { ceilLog10 } from './logarithm';
 import type { Members } from './table/members';
 import { NO_UPDATES, type Update, UPDATE_WORDS, type Updates, writeUpdate } from './updates';
 
-/** Small enough that the typed array is as cheap to allocate as an ordinary object. */
+/**
+ * The initial buffer capacity, in updates. A typed array this small is as cheap to allocate as an
+ * ordinary object.
+ */
 const FIRST_CAPACITY = 4;
 
 /** How many times a node sends each update, given the size of its view. */
@@ -29,7 +32,10 @@ interface Span {
   end: number;
   /** The node that suspects these members or declared them dead; 0 if none. */
   readonly accuser: Address;
-  /** Messages built without these updates. Their send count is `takes - skipped`. */
+  /**
+   * The number of messages that did not include these updates. They have therefore been sent `takes
+   * - skipped` times.
+   */
   skipped: number;
 }
 
@@ -109,7 +115,7 @@ export class GossipQueue {
         cutoff.left -= left;
       }
       const first = span.first + left;
-      // `takes` already counts this message.
+      // Requeue the updates that did not fit, and count this message as one that skipped them.
       if (left > 0) this.append({ first: span.first, end: first, accuser, skipped: skipped + 1 });
       if (first === end) continue;
       for (let index = first; index < end; index++) this.write(index, accuser, message);
@@ -120,8 +126,9 @@ export class GossipQueue {
   }
 
   /**
-   * Finds the cutoff for one message. The message takes every update that was skipped more than
-   * `skipped` times, and all but the first `left` of those skipped exactly that often.
+   * Determines which updates fit in the next message. It includes every update that was left out of
+   * more than `skipped` messages. Of those left out of exactly `skipped` messages, it includes all
+   * but the first `left`.
    */
   private findCutoff(): { readonly skipped: number; left: number } {
     /** Number of members for each send count. */
@@ -166,7 +173,7 @@ export class GossipQueue {
     }
   }
 
-  /** Encodes all pending updates into a buffer with 100% spare capacity. */
+  /** Encodes all pending updates into a new buffer with room for as many again. */
   private writeAll(): EncodedUpdates {
     const all = allocateUpdates(Math.max(FIRST_CAPACITY, 2 * this.size));
     for (const { first, end, accuser } of this.spans) {

@@ -15,7 +15,7 @@ import { MEMBERLIST_UPDATES } from './wire-size';
 export const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };
 
 export class Gossip {
-  /** Undefined while no updates are pending. */
+  /** The membership updates that still need to be gossiped; undefined while there are none. */
   private queue: GossipQueue | undefined;
   private isRunning = false;
   /** This node's random offset within the gossip interval, in ticks. */
@@ -39,7 +39,7 @@ export class Gossip {
    * @param isNew whether the member was previously unknown
    */
   add(index: number, update: Update, isNew = false): void {
-    // Reserve one slot per message for the extra update that `takeWith` adds.
+    // Leave room in each message for the extra update that `takeWith` adds.
     this.queue ??= new GossipQueue(this.node.members, this.updatesThatFit() - 1);
     this.queue.add(index, update, isNew);
     this.start();
@@ -54,7 +54,10 @@ export class Gossip {
     return updates;
   }
 
-  /** Like `take`, but puts the current state of the member at `index` first. */
+  /**
+   * Returns the updates to piggyback on one message, preceded by the current state of the member at
+   * `index`.
+   */
   takeWith(index: number): Updates {
     const { host, members } = this.node;
     return prependUpdate(updateOf(members, index, host.self), this.take());

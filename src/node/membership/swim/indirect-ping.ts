@@ -1,5 +1,6 @@
 /**
- * The helper's side of an indirect probe: pings the target and relays its ack (SWIM, section 3).
+ * Performs an indirect probe for another node: pings the target and relays its ack (SWIM, section
+ * 3).
  */
 
 import type { Address } from '../../address';
@@ -19,7 +20,9 @@ interface IndirectPing {
 }
 
 export class IndirectPings {
-  /** Keyed by this node's sequence number. Undefined while no ping is in flight. */
+  /**
+   * Indirect pings in flight, keyed by this node's sequence number; undefined if there are none.
+   */
   private pending: Map<number, IndirectPing> | undefined;
 
   constructor(

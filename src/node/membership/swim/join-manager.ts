@@ -1,6 +1,6 @@
 /**
- * Joins a group by exchanging state with an introducer. With `heal` enabled, also pings dead
- * members periodically to recover from partitions, as Serf does.
+ * Joins a group by exchanging state with an introducer (seed node). With `heal` enabled, also pings
+ * dead members periodically to recover from partitions, as Serf does.
  */
 
 import type { Address } from '../../address';
@@ -12,10 +12,10 @@ import type { Prober } from './prober';
 import type { PushPull } from './push-pull';
 import { sampleOthers, type SwimNode } from './swim-node';
 
-/** Triggers the next attempt to reach missing introducers and dead members. */
+/** Timer for the next attempt to reach missing seed nodes and dead members. */
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
-/** Returns the introducers to contact. A node that is not yet in a group contacts all of them. */
+/** Returns the seed nodes to contact. A node that is not yet in a group contacts all of them. */
 export function missingIntroducers(node: SwimNode, isInGroup: boolean): Address[] {
   const { host, options, members } = node;
   return options.introducers.filter((introducer) => {
@@ -30,7 +30,7 @@ export class JoinManager {
   private lastRemovalAt = 0;
   private isRunning = false;
 
-  /** @param isConverged whether the node starts with a full view */
+  /** @param isConverged whether the node starts with all members already in its view */
   constructor(
     private readonly node: SwimNode,
     private readonly states: MemberStates,
@@ -81,7 +81,10 @@ export class JoinManager {
     host.setTimer(delay, CONTACT);
   }
 
-  /** Contacts one missing introducer and, with some probability, one dead member. */
+  /**
+   * Contacts one seed node that is missing from the view and, with some probability, one dead
+   * member.
+   */
   private contactMissingNodes(): void {
     const { node } = this;
     const { host, members } = node;

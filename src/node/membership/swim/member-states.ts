@@ -24,9 +24,9 @@ import {
 } from './updates';
 
 export class MemberStates {
-  /** Always equals the number of members in state DEAD. */
+  /** The number of members in state DEAD. */
   deadCount = 0;
-  /** Has exactly one deadline per SUSPECT member. Undefined while there are none. */
+  /** Tracks the timeout of each suspected member; undefined while there are none. */
   private suspicions: SuspicionTimer | undefined;
 
   constructor(
@@ -44,8 +44,9 @@ export class MemberStates {
   }
 
   /**
-   * Merges one page of a peer's full state. Members that the peer lists as dead are only suspected,
-   * so that they can refute. This node becomes the accuser, because the page does not name one.
+   * Merges one page of a peer's member table. Members that the peer lists as dead are only
+   * suspected, so that they can refute. This node is recorded as the origin of the suspicion,
+   * because the table does not store one.
    */
   mergeState(from: Address, { words, start, end }: Updates): void {
     const { self } = this.node.host;
@@ -150,8 +151,8 @@ export class MemberStates {
   }
 
   /**
-   * Fast check for already known updates, which are the majority. With Lifeguard, a repeated
-   * suspicion is never stale, because it may come from a new accuser.
+   * Whether an update contains nothing new, which is the common case. With Lifeguard, a repeated
+   * suspicion always counts as new, because it may be a confirmation from another node.
    */
   private isStale(member: Address, state: number, incarnation: number): boolean {
     const { host, options, members } = this.node;
@@ -176,7 +177,10 @@ export class MemberStates {
     this.node.onJoined();
   }
 
-  /** Counts each new accuser once, and gossips the confirmation if it shortens the timeout. */
+  /**
+   * Counts another node's confirmation of a suspicion, and gossips it if it shortens the timeout.
+   * Each node counts only once.
+   */
   private confirmSuspicion(index: number, update: Update): void {
     if (!this.suspicions!.confirm(update.member, update.accuser)) return;
     this.node.members.set(index, SUSPECT, update.incarnation);

@@ -9,7 +9,10 @@ import type { Random } from '../../host';
 /** Cached because global lookups are slow in Jest's sandbox. */
 const { imul, clz32 } = Math;
 
-/** With fewer rounds, adjacent pairs are not uniformly distributed in small domains. */
+/**
+ * The number of mixing rounds. With fewer, consecutive values of a small permutation are not
+ * uniformly distributed.
+ */
 const ROUNDS = 6;
 
 export class Permutation {
@@ -41,8 +44,8 @@ export class Permutation {
   }
 
   /**
-   * A bijection, because each step (odd multiplication, addition, xorshift) is invertible in b
-   * bits.
+   * Returns the value at a position of the permutation. No value repeats, because each step (odd
+   * multiplication, addition, xorshift) is invertible.
    */
   private at(position: number): number {
     const { mask, shift } = this;

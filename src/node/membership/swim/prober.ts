@@ -34,7 +34,10 @@ export class Prober {
   private incarnation = 0;
   private deadline = 0;
   private timeoutTimer: TimerId = 0;
-  /** Helpers that have not sent a nack yet. Undefined if no nacks are expected. */
+  /**
+   * The members asked to probe indirectly that have not sent a nack yet. Undefined if no nacks are
+   * expected.
+   */
   private helpers: Address[] | undefined;
   private reliable: ReliablePing | undefined;
   private lastSequence = 0;
@@ -77,7 +80,7 @@ export class Prober {
     if (this.isRunning) this.probeNode();
   }
 
-  /** Asks helpers to ping the target, because the direct ping timed out. */
+  /** Asks other members to ping the target, because the direct ping timed out. */
   onProbeTimeout(): void {
     const { node, target, sequence } = this;
     const { host, options, members } = node;
@@ -103,7 +106,10 @@ export class Prober {
     return true;
   }
 
-  /** A nack shows that the helper is reachable, although the target did not respond to it. */
+  /**
+   * Handles a nack from an indirect probe. It shows that the sender is reachable, although the
+   * target did not respond.
+   */
   onNack(from: Address, sequence: number): void {
     if (sequence !== this.sequence) return;
     this.helpers = this.helpers?.filter((helper) => helper !== from);

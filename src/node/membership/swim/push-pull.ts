@@ -21,9 +21,15 @@ type Reply = Extract<SwimMessage, { kind: 'pushPullReply' }>;
 
 /** Sentinel index that marks the end of a table. */
 const NO_MORE = 0xffffffff;
-/** Retries per page. The first page is not retried. */
+/**
+ * How many times a request for a page of the member table is retried. The first page is not
+ * retried.
+ */
 const RETRIES = 3;
-/** The configured interval applies unscaled up to this many members. */
+/**
+ * The largest cluster that uses the configured push-pull interval. Larger clusters use a longer
+ * one.
+ */
 const UNSCALED_MEMBERS = 32;
 
 /** Multiplier for the push-pull interval. It grows by one for each doubling above 32 members. */
@@ -33,12 +39,13 @@ export function pushPullScale(members: number): number {
   return scale;
 }
 
-/** The initiator's state for one exchange. */
+/** The state of one push-pull exchange, kept by the node that started it. */
 interface Exchange {
   readonly partner: Address;
   readonly number: number;
   /**
-   * Start indices of the local page in flight, the next local page, and the requested remote page.
+   * The member table index at which the page in flight starts. `nextOwn` is the start of the next
+   * local page, and `wanted` that of the page requested from the partner.
    */
   own: number;
   nextOwn: number;

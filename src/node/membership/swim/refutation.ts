@@ -23,7 +23,7 @@ export function refute(node: SwimNode, gossip: Gossip, from: Address, update: Up
     node.send(from, { kind: 'news', updates: prependUpdate(updateOf(members, selfIndex, 0)) });
     return;
   }
-  // This is an echo of the node's own announcement.
+  // Ignore this node's own alive announcement when gossip brings it back.
   if (state === ALIVE && incarnation === own) return;
 
   invariant(members.stateAt(selfIndex) === ALIVE, 'a node always considers itself alive');

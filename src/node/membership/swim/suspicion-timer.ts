@@ -17,7 +17,7 @@ export const SUSPICION: TimerKind = { name: 'suspicion', layer: 'membership' };
 const NEVER = -1;
 
 export class SuspicionTimer {
-  /** Oldest suspicion first. `deadlines[i]` belongs to `suspects[i]`. */
+  /** The suspected members, oldest suspicion first. `deadlines[i]` belongs to `suspects[i]`. */
   private readonly suspects: Address[] = [];
   private readonly deadlines: number[] = [];
   /** Suspicions whose timeout shrinks with confirmations. Allocated on first use. */
@@ -58,7 +58,7 @@ export class SuspicionTimer {
     this.setTimer(deadline);
   }
 
-  /** Counts a confirmation from another accuser. Returns false if it has no effect. */
+  /** Counts another node's confirmation of a suspicion. Returns false if it has no effect. */
   confirm(suspect: Address, accuser: Address): boolean {
     const suspicion = this.confirmable?.get(suspect);
     if (suspicion?.confirm(accuser) !== true) return false;

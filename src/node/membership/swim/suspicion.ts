@@ -9,8 +9,8 @@ import { ln } from '../heartbeat/fan-out';
 import { log10 } from './logarithm';
 
 /**
- * SuspicionMult * max(1, log10 N) * ProbeInterval in ticks, with the logarithm truncated to three
- * decimals.
+ * Returns the minimum suspicion timeout in ticks: SuspicionMult * max(1, log10 N) * ProbeInterval,
+ * with the logarithm truncated to three decimals.
  */
 export function minSuspicionTicks(mult: number, members: number, probeInterval: number): number {
   const scale = Math.floor(log10(Math.max(10, members)) * 1000);
@@ -54,7 +54,10 @@ export class Suspicion {
     return this.since + suspicionTicks(this.min, this.max, confirmations, this.expected);
   }
 
-  /** Counts an accuser. Returns false for a duplicate, or if no more confirmations are needed. */
+  /**
+   * Counts a node's confirmation of the suspicion. Returns false for a duplicate, or if no more
+   * confirmations are needed.
+   */
   confirm(accuser: Address): boolean {
     if (this.accusers.length > this.expected || this.accusers.includes(accuser)) return false;
     this.accusers.push(accuser);

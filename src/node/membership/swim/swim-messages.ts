@@ -28,9 +28,9 @@ export type SwimMessage =
     }
   /** The response to a ping, or a relayed response to a `pingRequest`. */
   | { readonly kind: 'ack'; readonly sequence: number; readonly updates: Updates }
-  /** The target of a `pingRequest` did not respond to the helper. */
+  /** Reports that the target of a `pingRequest` did not respond to the indirect ping. */
   | { readonly kind: 'nack'; readonly sequence: number }
-  /** `connect` and `connected` are the handshake of a reliable ping. */
+  /** `connect` and `connected` model the TCP handshake that precedes a fallback ping. */
   | { readonly kind: 'connect'; readonly sequence: number }
   | { readonly kind: 'connected'; readonly sequence: number }
   /** Standalone gossip: updates that are not piggybacked on a probe. */
@@ -51,9 +51,12 @@ export type SwimMessage =
       readonly updates: Updates;
     };
 
-/** State (1 byte), followed by member id, incarnation and accuser id (4 bytes each). */
+/**
+ * The encoded size of a membership update: 1 byte for the state, and 4 bytes each for the member,
+ * its incarnation and the node that suspects it.
+ */
 const UPDATE_BYTES = 13;
-/** The largest header: message kind, three 32-bit numbers and the update count. */
+/** The size of the largest message header: the kind, three 32-bit numbers and the update count. */
 const HEADER_BYTES = 15;
 const MAX_UPDATES = 0xffff;
 /** State names, indexed by state number. */
@@ -71,7 +74,10 @@ export function bytesForUpdates(updates: number): number {
   return HEADER_BYTES + updates * UPDATE_BYTES;
 }
 
-/** A message must fit one gossiped update plus one about the receiver. */
+/**
+ * The smallest usable message size limit. A message must fit one gossiped update plus one about the
+ * receiver.
+ */
 export const MIN_MESSAGE_BYTES = bytesForUpdates(2);
 
 /** Cached because global lookups are slow in Jest's sandbox. */
@@ -82,7 +88,8 @@ const updatesField: Field<Updates> = {
   digest: (updates, digest) => {
     const { words, start, end } = updates;
     digest.add(countOf(updates));
-    // Independent products let the CPU overlap them. Odd factors preserve every bit of each word.
+    // Multiply each word independently, so that the CPU can overlap the work. The factors are odd,
+    // so no input bits are lost.
     for (let at = start; at < end; at += UPDATE_WORDS) {
       const state = words[at + STATE]!;
       const member = words[at + MEMBER]!;

@@ -28,7 +28,7 @@ export interface SwimNode {
   onNonMemberSeen(from: Address): void;
 }
 
-/** Returns the indices of up to `count` random acceptable members, excluding this node. */
+/** Returns the indices of up to `count` random members that pass a filter, excluding this node. */
 export function sampleOthers(
   { host, members, selfIndex }: SwimNode,
   count: number,

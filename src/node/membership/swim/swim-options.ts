@@ -27,7 +27,10 @@ export interface SwimParameters {
    * it.
    */
   readonly awarenessMax: number;
-  /** Lifeguard: whether helpers send a nack when an indirect probe times out. */
+  /**
+   * Lifeguard: whether a member that probes on another's behalf sends a nack if the target does not
+   * respond.
+   */
   readonly nacks: boolean;
   /** Lifeguard: whether a ping to a suspected member notifies it of the suspicion. */
   readonly buddy: boolean;

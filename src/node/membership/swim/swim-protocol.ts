@@ -18,13 +18,22 @@ import {
 import { memberlistBytes } from './wire-size';
 
 const MULT_MAX = 1000;
-/** Estimated memory per node when its view matches the shared base. */
+/**
+ * Estimated memory in bytes for each node's view, if it does not differ from the member table that
+ * all simulated nodes share.
+ */
 const VIEW_BYTES = 600;
 /** Estimated memory per member in the shared table. */
 const MEMBER_BYTES = 30;
-/** While nodes join, each needs two bits per member: one holder bit and one unknown bit. */
+/**
+ * For memory estimates: while nodes are joining, each view needs two bits per member, so one byte
+ * covers four members.
+ */
 const JOINING_PER_BYTE = 4;
-/** Within this many heal intervals, a dead member is pinged with probability 1 - e^-10. */
+/**
+ * The number of reconnect intervals to allow for a healed partition to merge. In that time, a dead
+ * member is pinged with probability 1 - e^-10.
+ */
 const MERGE_HEAL_INTERVALS = 10;
 /** Upper limit for the number of indirect probes and gossip targets. */
 const TARGETS_MAX = 100;
@@ -41,8 +50,8 @@ function protocol(
     presets,
     problem,
     noticeTicks,
-    // Guarantee only pauses that end within the indirect probe, because a suspected member may
-    // learn of the suspicion too late to refute it.
+    // A pause is guaranteed to be harmless only if it ends before the indirect probe does. Once a
+    // member is suspected, it may learn of the suspicion too late to refute it.
     patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
       probeIntervalTicks - probeTimeoutTicks,
     mergeTicks: ({ heal, healIntervalTicks }) =>
@@ -206,7 +215,10 @@ function problem(options: SwimOptions, nodes: number, roundTripTicks: number) {
   return undefined;
 }
 
-/** Round-robin probing reaches every member within two rounds; the suspicion timeout follows. */
+/**
+ * The maximum time to detect a failure: two rounds of round-robin probing, which reach every
+ * member, plus the suspicion timeout.
+ */
 function noticeTicks(options: SwimOptions, nodes: number): number {
   const { probeIntervalTicks, awarenessMax, suspicionMult, suspicionMaxTimeoutMult } = options;
   const least = minSuspicionTicks(suspicionMult, nodes, probeIntervalTicks);
@@ -215,7 +227,7 @@ function noticeTicks(options: SwimOptions, nodes: number): number {
 }
 
 export const swim = protocol(SWIM);
-/** Without Serf, memberlist does not reconnect to dead members. */
+/** Disables reconnection to dead members in a preset, to match memberlist without Serf. */
 const withoutHealing = (preset: SwimParameters): SwimParameters => ({ ...preset, heal: false });
 
 export const lifeguard = protocol(LIFEGUARD_LAN, {

@@ -7,7 +7,7 @@
  * - `MemberStates` applies updates, with `refute` and `SuspicionTimer`.
  * - `Prober` detects failures. `handlePing` and `IndirectPings` respond to other nodes' probes.
  * - `Gossip` disseminates updates, and `PushPull` repairs the ones that gossip missed.
- * - `Joining` contacts introducers and heals partitions.
+ * - `JoinManager` contacts seed nodes and heals partitions.
  */
 
 import type { Address } from '../../address';
@@ -211,7 +211,8 @@ export class Swim implements Membership, SwimNode {
   }
 
   /**
-   * An ack responds to a probe, to an indirect ping, or to a ping sent to a node outside the view.
+   * Dispatches an ack, which may answer a probe, an indirect ping, or a ping to a node outside the
+   * view.
    */
   private onAck(from: Address, sequence: number): void {
     if (this.prober.onAck(sequence) || this.indirectPings.onAck(sequence)) return;

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../address';
 
-/** A claim about the state of one member. */
+/** A gossiped membership update: the state and incarnation of one member. */
 export interface Update {
   readonly state: number;
   readonly member: Address;
@@ -21,7 +21,7 @@ export interface Updates {
   readonly end: number;
 }
 
-/** Size of one update in words. The field offsets follow. */
+/** The size of one membership update in 32-bit words. */
 export const UPDATE_WORDS = 4;
 export const [STATE, MEMBER, INCARNATION, ACCUSER] = [0, 1, 2, 3] as const;
 

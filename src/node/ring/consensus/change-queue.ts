@@ -1,6 +1,6 @@
 /**
- * Validates operator commands and applies them to a ring state. Only one movement is active at a
- * time; later additions and removals wait in a queue.
+ * Validates operator commands and applies them to a ring state. Only one node joins or leaves at a
+ * time; further changes wait in a queue.
  */
 
 import type { Address } from '../../address';
@@ -21,7 +21,7 @@ export interface RejectedChange {
 }
 
 export interface ChangeQueueResult {
-  /** Identical to the input state if nothing changed. */
+  /** The resulting ring state. It is the same object as the input if nothing changed. */
   readonly state: RingState;
   readonly refused: readonly RejectedChange[];
 }
@@ -78,7 +78,7 @@ export class ChangeQueue {
   }
 }
 
-/** A force-removed node that is added again becomes an ordinary joining node. */
+/** Clears a node's force-removed status, so that it can be added again like any joining node. */
 function readmitNode(state: RingState, member: Address): RingState {
   if (state.forced === undefined) return state;
   const removed = state.forced.removed.filter((node) => node !== member);
@@ -101,7 +101,7 @@ function commandFor(state: RingState, member: Address): RingCommand {
   return { kind: 'replaceOwner', member, replaced };
 }
 
-/** The state after all queued movements have completed. */
+/** Returns the ring state that results once all queued changes have completed. */
 function finalState(state: RingState): RingState {
   return state.moving.length === 0 ? state : finalState(stateAfterMovement(state));
 }

@@ -1,5 +1,6 @@
 /**
- * Drives an operator's request for a forced ring change, and guards against removing live nodes.
+ * Executes an operator's request to remove nodes from the ring by force, and guards against
+ * removing live nodes.
  */
 
 import type { Address } from '../../address';
@@ -12,11 +13,14 @@ import type { ForcePrepare, RingMessage } from '../ring-messages';
 import { participantsOf } from './ring-state';
 
 /**
- * Retry periods spent probing the nodes to remove, because a node that has just started considers
- * all peers down.
+ * How many retry periods to spend checking that the nodes to remove are really down. The failure
+ * detector is not enough, because a node that has just started considers all peers down.
  */
 const PROBE_PERIODS = 2;
-/** Retry periods until a request is abandoned, so that it cannot take effect long after it was confirmed. */
+/**
+ * Retry periods after which a forced removal is abandoned, so that it cannot take effect long after
+ * the operator confirmed it.
+ */
 const TIMEOUT_PERIODS = 10;
 
 interface ForceOptions {
@@ -41,14 +45,17 @@ export class ForceRequests {
     private readonly options: ForceOptions,
   ) {}
 
-  /** Replaces any earlier request. */
+  /** Starts a request to remove `members` by force, replacing any earlier request. */
   begin(members: readonly Address[]): void {
     this.end();
     this.request = { members, epoch: this.consensus.newest.epoch, age: 0 };
     this.probe();
   }
 
-  /** Proposes the request once probing is over, and again whenever another state is decided first. */
+  /**
+   * Proposes the forced removal once the nodes have been probed, and again whenever a competing
+   * ring state is decided first.
+   */
   propose(): void {
     const { request, consensus, host } = this;
     if (request === undefined || consensus.isForcing) return;
@@ -58,7 +65,7 @@ export class ForceRequests {
       this.end();
       return;
     }
-    // A state decided since the request may have removed a named node already.
+    // Skip nodes that another ring change has removed since the request was made.
     const remaining = participantsOf(newest).filter((node) => members.includes(node));
     const refused = validateForcedChange(
       newest,
@@ -80,8 +87,8 @@ export class ForceRequests {
   }
 
   /**
-   * Each survivor checks its own view, because the proposer may be the only node that cannot reach
-   * a named node.
+   * Handles the Paxos prepare request of a forced removal, and vetoes it if one of the nodes to
+   * remove is up. The proposer may be the only node that cannot reach it.
    */
   onPrepare(from: Address, prepare: ForcePrepare): void {
     const member = prepare.members.find(this.options.isUp);
@@ -102,7 +109,8 @@ export class ForceRequests {
   }
 
   private abandon(refused: RejectedChange): void {
-    // A survivor may have accepted the state, so reporting a rejection could be false.
+    // Once accept requests have been sent, the forced change may still be decided, so it cannot be
+    // reported as rejected.
     if (this.consensus.isForcing && this.consensus.hasSentAccept) return;
     this.end();
     const event: RingEvent = { kind: 'moveRefused', ...refused };

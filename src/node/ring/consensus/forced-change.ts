@@ -21,20 +21,26 @@ import {
   votersOf,
 } from './ring-state';
 
-/** A forced state skips this many epochs, so it supersedes anything that the removed owners decided on their own. */
+/**
+ * A forced ring change skips this many epochs, so that it supersedes anything that the removed
+ * owners decided on their own.
+ */
 const SKIPPED_EPOCHS = 1_000_000;
-/** Limits how many earlier force-removed nodes a state remembers. */
+/** The maximum number of previously force-removed nodes that a ring state lists. */
 const REMEMBERED_MAX = 100;
 
-/** The Paxos instance that decides a state: its predecessor's epoch plus one. */
+/**
+ * Returns the number of the Paxos instance that decided a ring state, which is the previous state's
+ * epoch plus one.
+ */
 export function instanceOf({ epoch, forced }: RingState): number {
   return forced?.epoch === epoch ? epoch - SKIPPED_EPOCHS : epoch;
 }
 
 /**
- * The successor of a state in which `members` are force-removed. With no members, only the votes are reset.
- * Queued movements are canceled. The active one continues if it can, because its pending replicas
- * may hold the last copy of a key.
+ * Returns the next ring state, with `members` force-removed. If the list is empty, it only restores
+ * the owners' right to vote. Queued ring changes are canceled. The active one continues if it can,
+ * because its pending replicas may hold the last copy of a key.
  */
 export function forcedState(
   state: RingState,
@@ -63,7 +69,7 @@ export function isForcedSince(
   return (state.forced?.epoch ?? 0) > epoch && members.every((node) => isForceRemoved(state, node));
 }
 
-/** Why `members` cannot be force-removed now; undefined if they can. */
+/** Returns the reason why `members` cannot be force-removed now, or undefined if they can. */
 export function validateForcedChange(
   state: RingState,
   members: readonly Address[],

@@ -8,7 +8,10 @@
 import type { Address } from '../../address';
 import { invariant } from '../../invariant';
 
-/** A proposal number. Including the boot keeps ballots unique when a proposer restarts. */
+/**
+ * A Paxos proposal number. It includes the proposer's boot number, so that it stays unique across
+ * restarts.
+ */
 export interface Ballot {
   readonly round: number;
   readonly proposer: Address;
@@ -22,7 +25,7 @@ export interface Proposal<Value> {
 
 /** An acceptor's state. It must be durable before the acceptor responds. */
 export interface Vote<Value> {
-  /** The acceptor rejects all lower ballots. Never decreases. */
+  /** The highest ballot promised. The acceptor rejects all lower ballots. Never decreases. */
   readonly promised: Ballot;
   /** The highest-numbered accepted proposal. Its ballot is never higher than `promised`. */
   readonly accepted?: Proposal<Value> | undefined;
@@ -54,7 +57,10 @@ export function afterAccept<V>(vote: Vote<V>, proposal: Proposal<V>): Vote<V> | 
   return { promised: proposal.ballot, accepted: proposal };
 }
 
-/** Compares ballots only, which is sufficient because a ballot has at most one value. */
+/**
+ * Whether two acceptor states are equal. Comparing their ballots is sufficient, because a ballot
+ * has at most one value.
+ */
 export function isSameVote<V>(a: Vote<V>, b: Vote<V>): boolean {
   const accepted = a.accepted?.ballot ?? NO_VOTE.promised;
   const other = b.accepted?.ballot ?? NO_VOTE.promised;

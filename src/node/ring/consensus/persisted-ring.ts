@@ -19,7 +19,10 @@ export interface PersistedRing {
   readonly state: RingState;
   /** This node's acceptor state for the next epoch. */
   readonly vote: Vote<RingState>;
-  /** False while this node must abstain because it may have lost earlier votes. */
+  /**
+   * Whether this node may vote on ring changes. It must abstain while it may have lost earlier
+   * votes with its storage.
+   */
   readonly isVoter: boolean;
 }
 
@@ -48,10 +51,7 @@ export function encodePersistedRing({ state, vote, isVoter }: PersistedRing): st
   return textOf(persistedCatalog.encode({ kind, ...state, ...vote, voter } as PersistedMessage));
 }
 
-/**
- * The inverse of `encodePersistedRing`. Returns undefined for invalid input, such as a corrupt
- * record.
- */
+/** Decodes a stored ring state. Returns undefined for invalid input, such as a corrupt record. */
 export function decodePersistedRing(text: string): PersistedRing | undefined {
   const read = persistedCatalog.decode(bytesOf(text)) as PersistedMessage | undefined;
   if (read === undefined) return undefined;
@@ -60,8 +60,8 @@ export function decodePersistedRing(text: string): PersistedRing | undefined {
 }
 
 /**
- * Encodes the name of a state's ring version. States that differ only in queued changes or votes
- * get the same name. `decodeVersionName` is the inverse.
+ * Returns a string that identifies the current and next ring of a state. Queued changes and Paxos
+ * votes do not affect it. `decodeVersionName` is the inverse.
  */
 export function encodeVersionName(state: RingState): string {
   const { since, moving, replacing } = state;

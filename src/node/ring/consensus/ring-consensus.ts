@@ -40,9 +40,9 @@ import type { PersistedRing } from './persisted-ring';
 export interface ConsensusOptions {
   /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
   persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
-  /** Called as soon as a newer state is known to be decided. */
+  /** Called as soon as this node learns that a newer ring state has been decided. */
   decided(state: RingState): void;
-  /** Called when a decided state has become durable. */
+  /** Called when a decided ring state has been written to disk. */
   stored(state: RingState): void;
 }
 
@@ -52,20 +52,29 @@ export class RingConsensus {
    * and a vote is durable before any proposer learns of it.
    */
   private vote: Vote<RingState> = NO_VOTE;
-  /** False while this node may have lost earlier votes. */
+  /**
+   * Whether this node's Paxos acceptor state can be trusted. It cannot after a loss of storage,
+   * which may have erased earlier votes.
+   */
   private isVoter = true;
-  /** Owners that have reported losing their votes. */
+  /** Owners that have reported losing their Paxos acceptor state along with their storage. */
   private readonly votelessOwners = new Set<Address>();
   private proposer: Proposer<RingState> | undefined;
-  /** The nodes that `proposer` removes by force. Defined only while `proposer` is a forced one. */
+  /**
+   * The nodes that this node's current proposal removes by force; undefined for an ordinary
+   * proposal.
+   */
   private forcing: readonly Address[] | undefined;
-  /** Whether any ballot of this node's proposal reached phase 2, from where another proposer may complete it. */
+  /**
+   * Whether this node has sent accept requests (Paxos phase 2) for its proposal. If so, another
+   * proposer may complete it.
+   */
   hasSentAccept = false;
   /** The highest round seen in the current instance. This node's next ballot is higher. */
   private round = 0;
   /**
-   * Consecutive preemptions, which set the backoff exponent, and the retry periods left to back
-   * off.
+   * How many times in a row this node's ballot was preempted by a higher one. It is the exponent of
+   * the retry backoff.
    */
   private preemptions = 0;
   private backoffPeriods = 0;
@@ -83,12 +92,15 @@ export class RingConsensus {
     this.persisted = { state: newest, vote: NO_VOTE, isVoter: true };
   }
 
-  /** Whether this node is an owner that may have lost its votes. */
+  /** Whether this node is a ring owner that may have lost its Paxos acceptor state. */
   get hasLostVotes(): boolean {
     return !this.isVoter && this.isAcceptor;
   }
 
-  /** False for an owner whose right to vote is not durable yet. */
+  /**
+   * Whether this node's right to vote on ring changes is stored on disk. Always true for a node
+   * that is not an acceptor.
+   */
   get hasVote(): boolean {
     return this.persisted.isVoter || !this.isAcceptor;
   }
@@ -97,7 +109,10 @@ export class RingConsensus {
     return isOwner(this.newest, this.host.self) && !isForceRemoved(this.newest, this.host.self);
   }
 
-  /** Whether this node must not vote. */
+  /**
+   * Whether this node must not vote because it has lost its acceptor state. It may vote if all
+   * other owners have lost theirs too.
+   */
   private get mustAbstain(): boolean {
     const { host, newest, votelessOwners } = this;
     if (!this.hasLostVotes) return false;
@@ -130,7 +145,10 @@ export class RingConsensus {
     return this.proposer !== undefined;
   }
 
-  /** Replaces this node's proposal with one that all participants except `members` must accept. */
+  /**
+   * Proposes a forced removal of `members`, replacing any current proposal. All remaining
+   * participants must accept it, instead of a majority.
+   */
   force(value: RingState, members: readonly Address[]): void {
     invariant(
       instanceOf(value) === this.newest.epoch + 1,
@@ -167,7 +185,7 @@ export class RingConsensus {
     this.send(node, { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised });
   }
 
-  /** Sends the newest state to a node, which responds with its own if that is newer. */
+  /** Sends the newest ring state to a node, which responds with its own if that is newer. */
   sendState(node: Address): void {
     this.send(node, { kind: 'ringState', ...this.newest });
   }
@@ -184,7 +202,8 @@ export class RingConsensus {
         this.onPrepare(from, message.epoch, message.ballot);
         break;
       case 'ringForcePrepare':
-        // The operator has accepted that forgotten votes no longer count.
+        // A forced change restores the right to vote, because the operator has accepted the risk of
+        // lost votes.
         if (message.epoch === this.newest.epoch + 1) this.isVoter = true;
         this.onPrepare(from, message.epoch, message.ballot);
         break;
@@ -227,7 +246,7 @@ export class RingConsensus {
     this.sendRequests();
   }
 
-  /** Sends the current phase's request to every acceptor that has not responded. */
+  /** Sends the prepare or accept request to every acceptor that has not responded to it. */
   private sendRequests(): void {
     const { ballot, proposal, awaited } = this.proposer!;
     const epoch = this.newest.epoch + 1;
@@ -267,7 +286,7 @@ export class RingConsensus {
   /** Whether this node may vote on an epoch. If not, notifies the proposer of the reason. */
   private checkCanVote(from: Address, epoch: number): boolean {
     if (epoch !== this.newest.epoch + 1) {
-      // One of the two nodes has missed a decision.
+      // One of the two nodes has missed a decision, so exchange ring states.
       this.sendState(from);
       return false;
     }
@@ -275,7 +294,10 @@ export class RingConsensus {
     return !this.mustAbstain;
   }
 
-  /** @param then sends the response; called only once the vote is durable */
+  /**
+   * Updates and persists this node's acceptor state.
+   * @param then sends the response; called only once the new state is durable
+   */
   private castVote(vote: Vote<RingState>, then: () => void): void {
     invariant(
       compareBallots(vote.promised, this.vote.promised) >= 0,

@@ -13,7 +13,7 @@ import {
 } from '../placement/token-range';
 import type { Owner, TokenRing } from '../placement/token-ring';
 
-/** Identifies a state, because a node proposes at most one state per epoch and boot. */
+/** Uniquely identifies a ring state. A node proposes at most one state per epoch and boot. */
 export interface RingStateId {
   readonly epoch: number;
   /** The node that proposed the state. */
@@ -22,7 +22,10 @@ export interface RingStateId {
   readonly boot: number;
 }
 
-/** Gives `node` the tokens of node `of` instead of its own, as happens in a replacement. */
+/**
+ * Assigns to `node` the tokens derived from the address `of`. This happens when one node replaces
+ * another.
+ */
 export interface TokenAssignment {
   readonly node: Address;
   readonly of: Address;
@@ -37,8 +40,8 @@ export interface Owners {
 
 export interface RingState extends RingStateId, Owners {
   /**
-   * The epoch in which the current and next rings last changed; never greater than `epoch`. Queuing
-   * a change behind the active movement advances `epoch` but not `since`.
+   * The epoch in which the current or next ring last changed; never greater than `epoch`. Queuing a
+   * change behind the active one advances `epoch` but not `since`.
    */
   readonly since: number;
   /**
@@ -48,14 +51,17 @@ export interface RingState extends RingStateId, Owners {
   readonly moving: readonly Address[];
   /** For each joining node in `moving` that is a replacement, the owner that it replaces. */
   readonly replacing: readonly TokenAssignment[];
-  /** Undefined until an operator first forces a change. */
+  /** The latest forced ring change; undefined if an operator has never forced one. */
   readonly forced?: ForcedChange | undefined;
 }
 
 export interface ForcedChange {
-  /** The epoch of the latest forced state. */
+  /** The epoch of the ring state that the latest forced change created. */
   readonly epoch: number;
-  /** Force-removed nodes that were not added again. Those still in `owners` leave when the active movement ends. */
+  /**
+   * Force-removed nodes that were not added again. Those still in `owners` leave when the active
+   * ring change completes.
+   */
   readonly removed: readonly Address[];
 }
 
@@ -68,7 +74,9 @@ export interface RingDifference {
   readonly places: readonly TokenAssignment[];
 }
 
-/** The state of epoch 1, which is configured rather than decided. */
+/**
+ * Returns the initial ring state (epoch 1), which comes from configuration instead of consensus.
+ */
 export function firstState(initial: TokenRing): RingState {
   const name = { epoch: 1, coordinator: 1, boot: 0 };
   return { ...name, since: 1, owners: initial.addresses, places: [], moving: [], replacing: [] };
@@ -95,24 +103,27 @@ export function isMoving(state: RingState): boolean {
   return state.moving.length > 0 || forcedLeavers(state).length > 0;
 }
 
-/** The owners that decide the next state. */
+/** Returns the owners that vote on the next ring state. */
 export function votersOf(state: RingState): Address[] {
   return [...addressesIn(state.owners)].filter((owner) => !isForceRemoved(state, owner));
 }
 
-/** The node that the active movement adds, if any. */
+/** Returns the node that is currently joining the ring, if any. */
 export function joiningNode(state: RingState): Address | undefined {
   const [member] = state.moving;
   return member === undefined || isOwner(state, member) ? undefined : member;
 }
 
-/** The nodes that hold replicas: the voters and the joining node. */
+/** Returns the nodes that hold replicas: the voting owners and the joining node, if any. */
 export function participantsOf(state: RingState): Address[] {
   const joining = joiningNode(state);
   return joining === undefined ? votersOf(state) : [...votersOf(state), joining];
 }
 
-/** Whether two states have the same owners and queued changes. No-op states only restore votes. */
+/**
+ * Whether two ring states have the same owners and queued changes. Their epochs may differ, because
+ * a no-op proposal also advances the epoch.
+ */
 export function isSameRing(a: RingState, b: RingState): boolean {
   return (
     a.since === b.since &&
@@ -128,7 +139,7 @@ export function* addressesIn(ranges: readonly TokenRange[]): Generator<Address> 
   }
 }
 
-/** Returns the state after the active movement completes and the next queued one becomes active. */
+/** Returns the ring state after the active change completes and the next queued one begins. */
 export function stateAfterMovement(state: RingState): RingState {
   const moved = afterFirstMove(state);
   return forcedLeavers(moved).reduce(
@@ -167,7 +178,8 @@ function withOwner({ owners, places }: Owners, node: Address, of: Address): Owne
 }
 
 /**
- * Picks a joining node's tokens: its own or, if a replacement holds those, that node's unused ones.
+ * Returns the address whose tokens a joining node takes. This is normally its own. If a replacement
+ * node already uses those tokens, it takes the replacement's unused tokens instead.
  */
 function findFreeTokens(state: Owners, of: Address): Address {
   const holder = state.places.find((place) => place.of === of);

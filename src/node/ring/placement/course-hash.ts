@@ -18,13 +18,14 @@ interface Word {
   low: number;
 }
 
-/** The slot of a key, 0..511. */
+/** Returns the ring position of a key, from 0 to 511. */
 export function positionOfKey(key: string): number {
   return hashLow(utf8Bytes(key)) & (RING_SIZE - 1);
 }
 
 /**
- * The slot of a node, 0..511. Hashes its little-endian id as a C string, up to the first zero byte.
+ * Returns the ring position of a node, from 0 to 511. Hashes its little-endian id as a C string, up
+ * to the first zero byte.
  */
 export function positionOfNode(address: Address): number {
   const bytes: number[] = [];
@@ -32,7 +33,7 @@ export function positionOfNode(address: Address): number {
   return hashLow(bytes) & (RING_SIZE - 1);
 }
 
-/** The low 32 bits of the 64-bit hash, which suffice for a ring of up to 2^32 slots. */
+/** Returns the low 32 bits of the 64-bit hash, which suffice for a ring of up to 2^32 positions. */
 function hashLow(bytes: ArrayLike<number>): number {
   const hash = { high: 0, low: bytes.length };
   multiply(hash);
@@ -68,12 +69,12 @@ function absorb(hash: Word, data: Word): void {
   multiply(hash);
 }
 
-/** word ^= word >> 47 */
+/** Computes `word ^= word >> 47` in place. */
 function shiftMix(word: Word): void {
   word.low ^= word.high >>> 15;
 }
 
-/** word *= MUL, modulo 2^64 */
+/** Multiplies `word` in place by the MurmurHash64A constant, modulo 2^64. */
 function multiply(word: Word): void {
   const high =
     highOfProduct(word.low, MUL_LOW) +

@@ -4,7 +4,10 @@ import type { Address } from '../../address';
 import type { TokenSpace } from './token-space';
 import { TokenRing } from './token-ring';
 
-/** @param nodes distinct addresses, in arrival order if ties are broken by arrival */
+/**
+ * Builds a ring in which the given nodes are the owners.
+ * @param nodes distinct addresses. If token ties are broken by arrival, list them in that order.
+ */
 export function ringOf(space: TokenSpace, nodes: Iterable<Address>): TokenRing {
   return TokenRing.of(
     space,

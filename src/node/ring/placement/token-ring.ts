@@ -32,8 +32,8 @@ interface RecentChange extends Required<OwnerChanges> {
 }
 
 /**
- * Size of the change cache. A few entries suffice, because nodes apply the same changes at about
- * the same time.
+ * How many recent ring changes are cached with their results. A few suffice, because simulated
+ * nodes apply the same changes at about the same time.
  */
 const RECENT_MAX = 4;
 
@@ -47,9 +47,12 @@ export class TokenRing {
   private sum: number | undefined;
   /** Cached value of `addresses`. */
   private ranges: readonly TokenRange[] | undefined;
-  /** Each lookup bucket covers 2^bucketBits positions. */
+  /** Token lookup divides the ring into equal buckets of 2^bucketBits positions each. */
   private readonly bucketBits: number;
-  /** For each bucket, the index of the first token in or after it. Built lazily. */
+  /**
+   * Speeds up token lookup. For each equal-sized section of the ring, holds the index of the first
+   * token in or after it. Built lazily.
+   */
   private buckets: Uint32Array | undefined;
   /** Cached preference lists of the most recently requested length, keyed by first token index. */
   private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
@@ -70,7 +73,7 @@ export class TokenRing {
     private readonly holders: Uint32Array,
     private readonly recent: RecentChange[],
   ) {
-    // Use about as many buckets as there are tokens.
+    // Size the lookup table to have about one entry per token.
     const sizeBits = 32 - Math.clz32(space.size - 1);
     const tokenBits = 32 - Math.clz32(tokens.length);
     this.bucketBits = Math.min(31, Math.max(0, sizeBits - tokenBits));
@@ -80,7 +83,10 @@ export class TokenRing {
     return new TokenRing(space, [], new Uint32Array(0), new Uint32Array(0), []);
   }
 
-  /** @param owners distinct nodes, in arrival order if ties are broken by arrival */
+  /**
+   * Builds a ring with the given owners.
+   * @param owners distinct nodes. If token ties are broken by arrival, list them in that order.
+   */
   static of(space: TokenSpace, owners: readonly Owner[]): TokenRing {
     return TokenRing.empty(space).withChanges({ joined: owners });
   }
@@ -236,7 +242,10 @@ export class TokenRing {
     return this.owners[low]?.address === address ? low : -1;
   }
 
-  /** Binary search within the position's bucket, which typically holds one or two tokens. */
+  /**
+   * Returns the index of the first token at or after a position. A lookup table typically
+   * narrows the binary search to one or two tokens.
+   */
   private firstAtOrAfter(position: number): number {
     const { tokens, bucketBits } = this;
     this.buckets ??= this.buildBuckets();
@@ -279,7 +288,8 @@ export class TokenRing {
       const holder = holders[i]!;
       if (holder !== index && !others.includes(holder)) others.push(holder);
       if (holder !== index && others.length < count) continue;
-      // The walk ended at another token with the same position, so the range is empty.
+      // The range is empty if the counterclockwise search stopped at another token with the same
+      // position.
       const isEmpty = tokens[i] === token && i < at;
       return isEmpty ? [] : rangesBetween(tokens[i]!, token, space.size);
     }
@@ -316,7 +326,10 @@ export class TokenRing {
     return moved;
   }
 
-  /** The tokens of new owners as `token * OWNERS_MAX + index`, sorted. */
+  /**
+   * Returns the tokens of the added owners in ascending order, each packed with its owner's index
+   * as `token * OWNERS_MAX + index`.
+   */
   private sortedTokens(owners: readonly Owner[], added: ReadonlySet<Owner>): Float64Array {
     const packed: number[] = [];
     for (const [index, owner] of owners.entries()) {
@@ -410,7 +423,7 @@ export function changedRanges(before: TokenRing, after: TokenRing, count: number
 
 /**
  * Splits sorted, disjoint ranges at the tokens of all given rings, so that each ring has a single
- * preference list within each piece.
+ * preference list within each resulting subrange.
  */
 export function splitRanges(
   arcs: readonly TokenRange[],

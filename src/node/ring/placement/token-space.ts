@@ -8,7 +8,7 @@ import type { RingSettings, RingTies } from '../ring-settings';
 const CACHE_MAX = 4096;
 
 export interface TokenSpace {
-  /** Positions are 0 .. size - 1. */
+  /** The number of ring positions. They range from 0 to size - 1. */
   readonly size: number;
   /** How to order owners that share a token. */
   readonly ties: RingTies;
@@ -18,9 +18,9 @@ export interface TokenSpace {
 }
 
 /**
- * With the `course` hash, each node has one token among 512 slots. With `murmur3`, token i of node
- * n3 is the MurmurHash3_x86_32 (seed 0) of the string `n3#i`, counting i from 0, and a key's
- * position is the hash of the key.
+ * Creates the partitioner. With the `course` hash, each node has one token among 512 positions.
+ * With `murmur3`, token i of node n3 is the MurmurHash3_x86_32 (seed 0) of the string `n3#i`,
+ * counting i from 0, and a key's position is the hash of the key.
  */
 export function createTokenSpace({
   hash,

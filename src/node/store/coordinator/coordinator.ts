@@ -78,7 +78,9 @@ const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
 /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
 const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
 const SPECULATIVE_RETRY_TICKS = 20;
-/** The request, its quorum, its replies and its timer. */
+/**
+ * Estimated memory overhead of one operation in progress: its request, quorum, replies and timer.
+ */
 const OPERATION_OVERHEAD_BYTES = 1_500;
 
 interface OperationInProgress {
@@ -87,24 +89,27 @@ interface OperationInProgress {
   readonly requester: Address | undefined;
   readonly request: ReplicaRequest;
   readonly quorum: Quorum;
-  /** The targets that have been sent the request: a subset of `quorum.targets`. */
+  /** The nodes that have been sent the request so far: a subset of `quorum.targets`. */
   contacted: readonly QuorumTarget[];
-  /** Undefined for writes, and for reads that were sent to all targets at once. */
+  /**
+   * The timer that sends a slow read to the remaining replicas. Undefined for writes, and for reads
+   * that were sent to all replicas at once.
+   */
   readonly speculativeRetry: TimerId | undefined;
   /**
-   * The first reply from each target, so at most one per target. An array is fastest for so few.
+   * The first reply from each contacted node. There are so few that an array is faster than a map.
    */
   readonly replies: ReceivedReply[];
   /**
-   * The targets that acknowledged the write or served the read. Each has an entry in `replies`, and
+   * The nodes that acknowledged the write or served the read. Each has an entry in `replies`, and
    * there are at least `quorum.required` if the outcome is `ok`.
    */
   readonly acknowledged: Address[];
   /** Blocking read repair: the newest record, and the replicas that have not acknowledged it. */
   repair: { readonly record: StoredRecord; readonly lacking: Set<Address> } | undefined;
   /**
-   * Set exactly once, when the client's response is sent. The operation may then remain in progress
-   * to store hints or run read repair.
+   * The operation's outcome, set once when the response is sent to the client. The operation may
+   * then remain in progress to store hints or run read repair.
    */
   outcome: Outcome | undefined;
   /** Identifies the operation in timer callbacks. */
@@ -123,20 +128,20 @@ interface Completion {
   readonly version: Version;
   readonly replaced?: readonly string[] | undefined;
   readonly expiresAt?: number | undefined;
-  /** The version that made a write stale. */
+  /** For a write rejected as stale, the newer version that a replica already has. */
   readonly conflict?: Version | undefined;
 }
 
 export class Coordinator {
   private readonly inProgress = new RequestMap<OperationInProgress>();
-  /** Exactly the operations in `inProgress`, by number and in start order. */
+  /** The same operations as in `inProgress`, keyed by operation number, in start order. */
   private readonly byNumber = new Map<number, OperationInProgress>();
   /** Reads that have started a blocking read repair: a subset of `inProgress`. */
   private readonly repairs = new Set<OperationInProgress>();
   /** Final responses, cached to answer duplicate requests. */
   private readonly responses: ReplyCache<OperationResponse>;
   private readonly fullReplicas: FullReplicas;
-  /** The sum of `bytes` over the operations in progress, so 0 when there are none. */
+  /** Estimated memory use of all operations in progress, in bytes. */
   private bytes = 0;
   private started = 0;
   private readonly readRules: QuorumRules;
@@ -148,7 +153,8 @@ export class Coordinator {
     private readonly clock: VersionClock,
     private readonly view: CoordinatorView,
   ) {
-    // A fallback node holds the writes that its home replica missed, so it always counts for reads.
+    // Under a sloppy quorum, a fallback node holds the writes that the replica it substitutes for
+    // has missed, so its reply always counts for reads.
     this.readRules = { ...rules, countHints: true };
     this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
@@ -176,7 +182,8 @@ export class Coordinator {
     }
     const quorum = this.quorumFor(operation);
     if (quorum.targets.length < quorum.required) {
-      // A write certainly had no effect, but a read cannot tell whether the key exists.
+      // No quorum is possible. A write has definitely failed, but a read is `unknown` because the
+      // key may exist.
       const outcome = isRead(operation) ? 'unknown' : 'fail';
       const end: Completion = { value, outcome, reason: 'no quorum', version: NO_VERSION };
       this.complete(operation, requester, end);
@@ -277,14 +284,15 @@ export class Coordinator {
   }
 
   /**
-   * The targets to contact first. With `readFrom: 'quorum'`, a read prefers this node, then
+   * Returns the nodes to contact first. With `readFrom: 'quorum'`, a read prefers this node, then
    * replicas that are up.
    */
   private initialTargets(operation: Operation, quorum: Quorum): readonly QuorumTarget[] {
     if (storesValue(operation)) return this.fullReplicas.initialTargets(quorum);
     const { targets, required } = quorum;
     const { readFrom = 'all' } = this.options;
-    // During a range movement, an arbitrary set of R targets may not be a joint quorum.
+    // While a node is joining or leaving, an arbitrary set of R nodes may not be a quorum of both
+    // the current and the next ring.
     const isMoving = this.view.ring().next !== undefined;
     if (!isRead(operation) || readFrom === 'all' || isMoving) return targets;
     if (targets.length <= required) return targets;
@@ -302,7 +310,7 @@ export class Coordinator {
     for (const target of targets) this.host.send(target.address, requestTo(target, request));
   }
 
-  /** Sends the request to the targets not yet contacted. Returns false if there are none. */
+  /** Sends the request to the replicas not yet contacted. Returns false if there are none. */
   private sendToRemaining(progress: OperationInProgress): boolean {
     const { contacted, quorum } = progress;
     if (contacted.length === quorum.targets.length) return false;
@@ -410,7 +418,8 @@ export class Coordinator {
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
       conflict: hasConflict ? newestFound(replies)?.version : undefined,
     });
-    // Waiting for a dead replica retains every value until its deadline.
+    // Stop waiting for further replies if memory is short. While a replica is down, every operation
+    // would otherwise keep its value in memory until its deadline.
     const isOverBudget = this.bytes > allowance(this.options, 'operations');
     if (haveAllReplied(progress) || !this.isRepairEnabled(progress) || isOverBudget)
       this.release(progress);
@@ -545,7 +554,10 @@ export class Coordinator {
   }
 }
 
-/** Adds the home replica's address to a request for a fallback node. */
+/**
+ * Returns the request to send to a node. For a fallback node, adds the address of the replica that
+ * it substitutes for.
+ */
 function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
   const { expiresAt, ring } = request.options ?? { expiresAt: 0, ring: 0 };
@@ -553,8 +565,8 @@ function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequ
 }
 
 /**
- * Retries of a write can create different versions on different replicas. Returns the oldest,
- * because every replica that acknowledged has at least that version.
+ * Returns the oldest record that any replica reports having written, since every replica that
+ * acknowledged has at least that version. The versions can differ if the write was retried.
  */
 function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefined {
   let oldest: StoredRecord | undefined;
@@ -567,9 +579,9 @@ function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefi
 }
 
 /**
- * The value that a put replaced, or an empty list if there was none. Undefined if less than a
- * quorum can report it: the others already had a newer record, or had an earlier attempt of this
- * put (from a repair or from before a restart).
+ * Returns the value that a put replaced, or an empty list if there was none. Returns undefined if
+ * fewer than a quorum of replicas know it, because the others already had a newer record or an
+ * earlier attempt of the same put.
  */
 function replacedBy({ quorum, replies }: OperationInProgress): string[] | undefined {
   const made = oldestWritten(replies)?.version ?? NO_VERSION;
@@ -599,8 +611,8 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
   if (transient !== undefined) return transient.reason;
   if (replyMessages.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
-    // A duplicate create may have reached a replica that missed the first one, and then wins with
-    // its newer version.
+    // If most replicas report that the key exists, report that too. The outcome stays unknown,
+    // because a replica that missed the original create may have accepted this one.
     const refusals = replyMessages.filter(({ reason }) => reason === 'exists');
     return 2 * refusals.length > quorum.targets.length ? 'exists' : 'no quorum';
   }
@@ -612,8 +624,9 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
 }
 
 /**
- * Whether a write was applied on some replica or may still be. A request rejected for its ring
- * version or timestamp can be delivered again after the replica's ring or clock has caught up.
+ * Whether a write was applied on some replica or may still be. A request that was rejected for its
+ * ring version or timestamp can be delivered again, and succeed, after the replica's ring or clock
+ * has caught up.
  */
 function mayBeApplied({ acknowledged, replies }: OperationInProgress): boolean {
   const mayBeAcceptedLater = (reason: Reason) =>
@@ -625,7 +638,10 @@ function haveAllReplied({ replies, contacted }: OperationInProgress): boolean {
   return replies.length === contacted.length;
 }
 
-/** Updates a replica's reply to the record it was sent, so that it is not repaired twice. */
+/**
+ * Replaces the record in a replica's reply with the one sent as read repair, so that the replica is
+ * not repaired twice.
+ */
 function markRepaired({ replies }: OperationInProgress, node: Address, record: StoredRecord): void {
   const index = replies.findIndex(({ from }) => from === node);
   replies[index] = { from: node, reply: { ...replies[index]!.reply, found: [record] } };

@@ -8,11 +8,14 @@ import type { Address } from '../../address';
 import type { Host } from '../../host';
 import type { Quorum, QuorumTarget } from './quorum';
 
-/** A replica counts as full for this many operation timeouts. A stale entry costs one round trip. */
+/**
+ * How long a replica is assumed to be out of memory, as a multiple of the operation timeout. A
+ * wrong assumption costs only one extra round trip per write.
+ */
 const FULL_FOR_TIMEOUTS = 60;
 
 export class FullReplicas {
-  /** On the monotonic clock. */
+  /** The monotonic time until which each replica is assumed to be out of memory. */
   private readonly fullUntil = new Map<Address, number>();
 
   constructor(

@@ -41,8 +41,8 @@ export interface QuorumTarget extends Owner {
 }
 
 export interface Quorum {
-  readonly targets: readonly QuorumTarget[];
   /** The nodes that may be sent the request. No address appears twice. */
+  readonly targets: readonly QuorumTarget[];
   /** The minimum number of responses: `isMetBy` is false for any fewer. */
   readonly required: number;
   /** Whether the nodes that have responded form a quorum. */
@@ -52,12 +52,13 @@ export interface Quorum {
 /** Determines which responses count toward a quorum. */
 export interface QuorumRules {
   readonly pending: PendingRule;
-  /** Whether fallback nodes count. */
+  /** Whether responses from a sloppy quorum's fallback nodes count toward the quorum. */
   readonly countHints: boolean;
 }
 
 /**
- * Builds the quorum for a key from the targets for its current replicas, plus any pending replicas.
+ * Builds the quorum for a key from its current replicas (or their fallback nodes) and any pending
+ * replicas.
  * @param required R or W
  */
 export function quorumOf(
@@ -108,12 +109,12 @@ function countedOf(
   return countHints || targets.every(isReplica) ? targets : targets.filter(isReplica);
 }
 
-/** False for a fallback node. */
+/** Whether a request's recipient is one of the key's replicas, as opposed to a fallback node. */
 export function isReplica({ home }: QuorumTarget): boolean {
   return home === undefined;
 }
 
-/** A quorum that any `required` of the counted targets satisfy. */
+/** A quorum that is met once `required` of the eligible nodes have responded. */
 class ThresholdQuorum implements Quorum {
   constructor(
     readonly targets: readonly QuorumTarget[],

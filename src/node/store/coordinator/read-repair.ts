@@ -4,7 +4,7 @@ import type { Address } from '../../address';
 import { compareRecords, compareVersions, newest, type StoredRecord } from '../record';
 import type { ReplicaReply } from '../messages';
 
-/** A target's first reply to a request. */
+/** The first reply that a replica or fallback node sent to a request. */
 export interface ReceivedReply {
   readonly from: Address;
   readonly reply: ReplicaReply;

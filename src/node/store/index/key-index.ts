@@ -13,7 +13,7 @@ import { type MerkleItem, TOKEN_COUNT, MerkleTree, type HashSums } from './merkl
 
 interface Entry extends MerkleItem {
   readonly key: string;
-  /** Increases with each key added. */
+  /** The key's position in insertion order. */
   readonly order: number;
 }
 
@@ -32,7 +32,7 @@ export class KeyIndex {
     return this.entries.size;
   }
 
-  /** Does nothing if the key is already indexed. */
+  /** Adds a key to the index, unless it is already there. */
   add(key: string): void {
     if (this.entries.has(key)) return;
     const entry = { key, point: this.computeToken(key), order: ++this.added, low: 0, high: 0 };
@@ -40,7 +40,7 @@ export class KeyIndex {
     this.tree.add(entry);
   }
 
-  /** Does nothing if the key is not indexed. */
+  /** Removes a key from the index, if it is there. */
   remove(key: string): void {
     const entry = this.entries.get(key);
     if (entry === undefined) return;
@@ -71,8 +71,8 @@ export class KeyIndex {
   }
 
   /**
-   * Splits token ranges in two. `first` covers `keys` keys, rounded up to the end of a tree leaf,
-   * or all keys if there are fewer.
+   * Splits token ranges into one batch of work and the rest. The batch, `first`, contains `keys`
+   * keys, rounded up to the end of a Merkle tree leaf, or all keys if there are fewer.
    * @param keys at least 1
    */
   splitRanges(
@@ -111,7 +111,10 @@ export class KeyIndex {
     return { first: first * tokensPerPosition, last: (last + 1) * tokensPerPosition - 1 };
   }
 
-  /** The token of any key. Tokens of indexed keys are cached. */
+  /**
+   * Returns the 32-bit token of a key, whether or not it is indexed. Tokens of indexed keys are
+   * cached.
+   */
   tokenOf(key: string): number {
     return this.entries.get(key)?.point ?? this.computeToken(key);
   }

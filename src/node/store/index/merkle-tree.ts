@@ -36,7 +36,7 @@ class TreeNode<T extends MerkleItem> implements HashSums {
   count = 0;
   low = 0;
   high = 0;
-  /** Unordered; empty for an inner node. */
+  /** A leaf's items, in no particular order. Empty for an inner node. */
   items: T[] = [];
   children: readonly TreeNode<T>[] | undefined;
 }
@@ -56,7 +56,7 @@ export class MerkleTree<T extends MerkleItem> {
     if (node.items.length > ITEMS_MAX && shift >= 0) splitLeaf(node, shift);
   }
 
-  /** The item must be in the tree. */
+  /** Removes an item, which must be in the tree. */
   remove(item: T): void {
     let node = this.root;
     addItem(node, -1, item);

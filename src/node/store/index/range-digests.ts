@@ -33,7 +33,7 @@ export class RangeDigests {
     digest.reset();
     digest.addText(key);
     versionField.digest(version, digest);
-    // Apply the finalizer, because poorly mixed hashes could cancel out in a sum.
+    // Apply the MurmurHash3 finalizer, because poorly mixed hashes could cancel out in a sum.
     this.index.setHash(key, fmix32(digest.low), fmix32(digest.high));
   }
 

@@ -41,12 +41,12 @@ export interface AntiEntropyOptions {
 }
 
 export interface AntiEntropyDependencies extends KeyListDependencies {
-  /** Defined only for `merkle`. */
+  /** The Merkle digests of the local data; undefined unless Merkle anti-entropy is enabled. */
   readonly digests: RangeDigests | undefined;
   readonly ring: () => RingVersion;
   /** Whether the failure detector considers the node up. */
   readonly isUp: (node: Address) => boolean;
-  /** False while this node is recovering or rebuilding. */
+  /** Whether this node's data is complete, meaning that it is neither recovering nor rebuilding. */
   readonly isWhole: () => boolean;
 }
 
@@ -60,19 +60,25 @@ export interface ComparisonOptions extends AntiEntropyOptions {
 const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
 /** A differing range with at most this many local keys is listed instead of subdivided. */
 const LIST_THRESHOLD_KEYS = 16;
-/** A range in which the peer has more keys is subdivided, or the peer would offer all at once. */
+/**
+ * A differing range is subdivided if the peer has more keys than this in it. Otherwise the peer
+ * would advertise all of them at once.
+ */
 const OFFERED_MAX = 1_000;
-/** Limits the digests per message, because each may make the peer list a range. */
+/**
+ * The maximum number of digests per message. Each mismatch may make the peer list all keys in a
+ * range.
+ */
 const DIGESTS_PER_MESSAGE = 64;
 
 export class AntiEntropy {
   private partners: readonly Owner[] = [];
   /** The ring version for which `partners` and `shared` were computed. */
   private partnersRing: RingVersion | undefined;
-  /** Caches the token ranges shared with each partner. */
+  /** Caches the token ranges that this node replicates together with each peer. */
   private readonly shared = new Map<Address, readonly TokenRange[]>();
   private turn = 0;
-  /** When the last message was sent to each partner, on the monotonic clock. */
+  /** When the last anti-entropy message was sent to each peer, on the monotonic clock. */
   private readonly sentAt = new Map<Address, number>();
 
   constructor(
@@ -82,7 +88,8 @@ export class AntiEntropy {
   ) {}
 
   /**
-   * Randomizes the first round's time and partner, so that nodes started together are staggered.
+   * Schedules the first anti-entropy round. Its time and peer are random, so that nodes started
+   * together do not sync in lockstep.
    */
   start(): void {
     const { random } = this.host;
@@ -101,14 +108,16 @@ export class AntiEntropy {
   }
 
   /**
-   * Syncs with all partners after recovery, to fetch the writes missed while this node was down.
+   * Syncs with all peers that share a token range after recovery, to fetch the writes missed while
+   * this node was down.
    */
   onRecovered(): void {
     for (const { address } of this.currentPartners()) this.syncIfIdle(address);
   }
 
   /**
-   * Syncs with a partner that is up again. Both nodes notice, so only the higher address starts.
+   * Syncs with a peer that has come back up. Both nodes notice the change, so only the one with the
+   * higher address starts the exchange.
    */
   onUp(node: Address): void {
     const isPartner = this.currentPartners().some(({ address }) => address === node);
@@ -116,7 +125,8 @@ export class AntiEntropy {
   }
 
   /**
-   * Compares a partner's digests with local ones, and subdivides or lists the ranges that differ.
+   * Compares a peer's Merkle digests with local ones. Ranges that differ are subdivided or, if
+   * small, compared key by key.
    */
   onDigests(from: Address, ranges: readonly SubrangeDigests[]): void {
     const { digests, isWhole } = this.state;
@@ -137,7 +147,7 @@ export class AntiEntropy {
     this.sendDigests(from, large, this.fanOut);
   }
 
-  /** Compares a partner's key lists with local data, and repairs in both directions. */
+  /** Compares a peer's key lists with local data, and repairs differences in both directions. */
   onKeys(from: Address, lists: readonly KeyList[]): void {
     const { replica, exchange, isWhole } = this.state;
     if (!isWhole()) return;
@@ -236,8 +246,8 @@ export class AntiEntropy {
 
   /**
    * Splits a range's keys into lists that each fit in a message. If the keys of a single token need
-   * several lists, each list is incomplete. The peer then offers keys that this node already has,
-   * which is harmless.
+   * several lists, each list is incomplete. The peer then advertises keys that this node already
+   * has, which is harmless.
    */
   private listsOf(arc: TokenRange): KeyList[] {
     const listed = listRange(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
@@ -246,7 +256,10 @@ export class AntiEntropy {
     });
   }
 
-  /** The local keys in the list's range that the list does not contain. */
+  /**
+   * Returns the local keys that lie in the token range of a peer's key list but are missing from
+   * that list.
+   */
   private unlistedEntries({ first, last, entries }: KeyList): KeyVersion[] {
     const listed = new Set(entries.map(({ key }) => key));
     const here = entriesIn(this.state, { first, last }).map(({ entry }) => entry);

@@ -59,7 +59,7 @@ export interface HintsView {
 const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
 /** Starts a scan for expired hints. */
 const EXPIRE: TimerKind = { name: 'giveUp', layer: 'store' };
-/** Continues the scan with the next batch. */
+/** Continues the scan for expired hints with the next batch. */
 const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
 /**
  * Hints are delivered and scanned in batches, because there may be millions. The next batch is
@@ -69,14 +69,17 @@ const HINTS_PER_BATCH = 1_000;
 /** The prefix of the storage keys of hints. */
 const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
 
-/** The hints for one replica: only the newest record of each key. */
+/** The hints stored for one replica. Only the newest record of each key is kept. */
 class ReplicaHints {
   readonly records = new HashTrie<StoredRecord>();
-  /** The hints not yet sent in the current delivery pass; undefined between passes. */
+  /**
+   * Iterates over the hints that remain to be sent in the current replay; undefined if no replay is
+   * in progress.
+   */
   unsent: Iterator<readonly [string, StoredRecord], void> | undefined;
   /**
-   * The batch size minus the acknowledgments since. Late ones from earlier batches can make it
-   * negative.
+   * The number of hints in the current batch that have not been acknowledged. Late acknowledgments
+   * from earlier batches can make it negative.
    */
   inFlight = 0;
 }
@@ -90,7 +93,7 @@ export class HintedHandoff {
   /** When each node was marked down, on this node's monotonic clock. */
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
-  /** Estimated memory use: the sum of `recordBytes` over all hints, so 0 when there are none. */
+  /** Estimated memory use of all hints, in bytes. */
   private bytes = 0;
   private handOffTimer: TimerId | undefined;
   private expiryTimer: TimerId | undefined;
@@ -151,7 +154,8 @@ export class HintedHandoff {
     this.set(home, key, hint);
     this.systemRecords.put(hintKey(home, key), hint, (ok) => {
       if (!ok) this.rollBack(home, key, hint, kept);
-      // It may have been delivered before it was stored.
+      // Record the event only if the hint still exists, because it may have been delivered before
+      // the disk write completed.
       else if (this.hints.get(home)?.records.has(key) === true) {
         this.record({ kind: 'hinted', key, home, version: hint.version });
       }
@@ -194,7 +198,7 @@ export class HintedHandoff {
     if ([...this.hints.keys()].some((home) => !this.view.isOwner(home))) this.startExpiryScan();
   }
 
-  /** Returns false if the record is not a hint. */
+  /** Loads a hint during recovery. Returns false for any other record. */
   onRecovered(name: string, record: StoredRecord): boolean {
     if (!name.startsWith(PREFIX)) return false;
     const [home] = name.slice(PREFIX.length).split(' ', 1);
@@ -232,9 +236,13 @@ export class HintedHandoff {
     return kept;
   }
 
-  /** Sends a replica its next batch of hints, starting a new pass if the last one is complete. */
+  /**
+   * Sends a replica its next batch of hints. Once all hints have been sent, starts again with the
+   * unacknowledged ones.
+   */
   private handOff(home: Address, replicaHints: ReplicaHints): void {
-    // A hint of unknown age could resurrect a key whose tombstone has been purged.
+    // Wait until the clock is confirmed. Until then a hint's age is unknown, and an old hint could
+    // resurrect a deleted key.
     if (!this.clock.isKnown()) return;
     replicaHints.unsent ??= replicaHints.records[Symbol.iterator]();
     replicaHints.inFlight = 0;

@@ -1,7 +1,7 @@
 /**
- * Tracks which replicas may lack which local keys, and resends offers until they are acknowledged.
- * There may be millions of keys, so offers are sent in batches, with a limit on the number
- * outstanding. Nodes that are down receive no offers.
+ * Tracks which replicas may lack which local keys, and advertises those keys and their versions in
+ * `offer` messages until they are acknowledged. There may be millions of keys, so they are sent in
+ * batches, with a limit on the number outstanding. Nodes that are down are skipped.
  */
 
 import type { Address } from '../../address';
@@ -12,24 +12,30 @@ import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages';
 
 const OFFER: TimerKind = { name: 'offer', layer: 'store' };
-/** Continues with the next batch of keys. */
+/** Timer that advertises the next batch of keys to the replicas that may lack them. */
 const OFFER_NEXT_BATCH: TimerKind = { name: 'offerOn', layer: 'store' };
-/** Keys offered per batch: a few milliseconds of work. */
+/** The number of keys advertised per batch: a few milliseconds of work. */
 const KEYS_PER_BATCH = 1_000;
-/** With more offers outstanding, the next batch waits for acknowledgments or the retry timer. */
+/**
+ * If more advertised keys than this are unacknowledged, the next batch waits for acknowledgments or
+ * the retry timer.
+ */
 const UNANSWERED_MAX = 4_000;
 
 export class Offers {
   /** For each key, the owners that have not acknowledged the local version. */
   private readonly unacknowledged = new HashTrie<readonly Address[]>();
-  /** The keys not yet offered in the current pass; undefined between passes. */
+  /**
+   * Iterates over the keys that remain to be advertised in the current round; undefined between
+   * rounds.
+   */
   private offering: Iterator<string, void> | undefined;
   private unanswered = 0;
   private retry: TimerId | undefined;
   private next: TimerId | undefined;
 
   /**
-   * @param retryTicks the delay before unacknowledged offers are resent
+   * @param retryTicks the delay before unacknowledged keys are advertised again
    * @param isUp whether the failure detector considers a node up
    */
   constructor(
@@ -54,13 +60,15 @@ export class Offers {
     this.unacknowledged.delete(key);
   }
 
-  /** Starts a new pass over all tracked keys. */
+  /** Starts advertising all tracked keys, in batches, to the replicas that may lack them. */
   offerAll(): void {
     this.offering = this.unacknowledged.keys();
     this.offerNextBatch();
   }
 
-  /** Offers keys to the owners that may lack them, and schedules a retry. */
+  /**
+   * Advertises keys and their versions to the replicas that may lack them, and schedules a retry.
+   */
   offer(keys: readonly string[]): void {
     const offers = new Map<Address, KeyVersion[]>();
     for (const key of keys) {
@@ -80,13 +88,16 @@ export class Offers {
     if (offers.size > 0) this.retryLater();
   }
 
-  /** @param count the number of keys that a peer acknowledged */
+  /** Called when a peer acknowledges `count` keys, which may allow the next batch to be sent. */
   onAnswered(count: number): void {
     this.unanswered = Math.max(0, this.unanswered - count);
     this.scheduleNextBatch();
   }
 
-  /** Schedules the offers that were withheld while a node was down. */
+  /**
+   * Called when a node comes back up. Schedules a retry, because no keys were advertised to it
+   * while it was down.
+   */
   onUp(): void {
     if (this.unacknowledged.size > 0) this.retryLater();
   }

@@ -1,6 +1,7 @@
 /**
- * Sends the `offer`, `want`, `copy` and `held` messages that all repair mechanisms share. Splits
- * lists to fit the message size, and requests each key from only one peer at a time.
+ * Sends the messages that all repair mechanisms share: `offer` advertises versions, `want` requests
+ * records, `copy` transfers a record, and `held` acknowledges it. Splits lists to fit the message
+ * size, and requests each key from only one peer at a time.
  */
 
 import type { Address } from '../../address';
@@ -16,11 +17,14 @@ import {
 } from '../messages';
 
 export interface ExchangeOptions {
-  /** Ticks after which a requested copy that has not arrived may be requested again. */
+  /** Ticks after which a requested record that has not arrived may be requested again. */
   readonly offerRetryTicks: number;
 }
 
-/** Limits the values that one event sends to a peer, since all of them are buffered at once. */
+/**
+ * The maximum size of the records sent to a peer in one burst, since all of them are buffered at
+ * once.
+ */
 export const BURST_BYTES = 48 * 1024 * 1024;
 
 export class RecordExchange {
@@ -48,9 +52,13 @@ export class RecordExchange {
     }
   }
 
-  /** Requests copies of the keys, skipping those that already have a request in flight. */
+  /**
+   * Requests the records of these keys from a peer, skipping those that already have a request in
+   * flight.
+   */
   sendWant(to: Address, keys: readonly string[]): void {
-    // A newer version of a stored key may be a delete, so a full replica still requests those.
+    // A replica that is out of memory requests only keys that it already stores, because their
+    // newer version may be a delete.
     const { isExhausted } = this.replica.memory;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
     const wanted = keys.filter((key) => mayFit(key) && this.markRequested(key));
@@ -58,7 +66,10 @@ export class RecordExchange {
       this.send(to, { kind: 'want', keys: part });
   }
 
-  /** Sends up to `BURST_BYTES`; the peer requests the remaining keys again. */
+  /**
+   * Sends the records that a peer has requested, up to `BURST_BYTES`. The peer requests the rest
+   * again later.
+   */
   sendCopies(to: Address, keys: readonly string[]): void {
     let bytes = 0;
     for (const key of keys) {
@@ -74,7 +85,7 @@ export class RecordExchange {
     this.requestedAt.delete(key);
   }
 
-  /** Removes timed-out requests, so that copies that never arrive do not leak memory. */
+  /** Removes timed-out requests, so that records that never arrive do not leak memory. */
   pruneTimedOut(): void {
     for (const [key, asked] of this.requestedAt) {
       if (this.hasTimedOut(asked)) this.requestedAt.delete(key);

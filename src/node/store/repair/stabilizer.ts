@@ -1,8 +1,8 @@
 /**
- * Stabilization restores replication after a ring change. Each holder of a key offers it to the
- * replicas not known to have it, sends copies to those that request them, and retries until all
- * have acknowledged. Only then does a holder that no longer owns the key drop it. Retries resend
- * offers, not copies, and duplicates are harmless because the newest record wins.
+ * Stabilization re-replicates keys after a ring change. Each node that stores a key advertises its
+ * version to the replicas not known to have it, sends the record to those that request it, and
+ * retries until all have acknowledged. Only then does a node that no longer owns the key drop it.
+ * Retries resend only the versions, and duplicates are harmless because the newest record wins.
  */
 
 import type { Address } from '../../address';
@@ -20,7 +20,8 @@ export interface StabilizerOptions extends ExchangeOptions {
   /** The replication factor, N. */
   readonly replicas: number;
   /**
-   * Ticks after which an unacknowledged offer is resent. Should exceed the duration of an exchange.
+   * Ticks after which a key is advertised again to a replica that has not acknowledged it. Should
+   * exceed the time needed to request, transfer and acknowledge a record.
    */
   readonly offerRetryTicks: number;
   /**
@@ -37,8 +38,8 @@ export interface StabilizerDependencies extends KeyListDependencies {
 /** Guarantees of the ring configuration that let the stabilizer skip work. */
 export interface StabilizerRules {
   /**
-   * Whether a restarted owner keeps its data and catches up through anti-entropy, so that it need
-   * not be offered all its keys.
+   * Whether a restarted owner keeps its data and catches up through anti-entropy, so that its keys
+   * need not be re-replicated to it.
    */
   readonly syncsOnReturn: boolean;
   /**
@@ -47,17 +48,21 @@ export interface StabilizerRules {
   readonly isStreamed: boolean;
 }
 
-/** Continues the review with the next batch of keys. */
+/** Timer that checks the next batch of keys for re-replication. */
 const REVIEW: TimerKind = { name: 'review', layer: 'store' };
-/** Keys reviewed per batch: a few milliseconds of work. */
+/** The number of keys checked for re-replication per batch: a few milliseconds of work. */
 const KEYS_PER_BATCH = 1_000;
 
 export class Stabilizer {
   private ring = NO_RING;
-  /** Token ranges whose owners changed and whose keys are not yet reviewed; sorted and disjoint. */
+  /**
+   * Token ranges whose owners changed and whose keys have not yet been checked for re-replication;
+   * sorted and disjoint.
+   */
   private changed: readonly TokenRange[] = [];
   /**
-   * The ring versions replaced since `changed` was last empty. Each may have had different owners.
+   * The previous ring versions whose changes are still being processed. A key may have had
+   * different owners in each.
    */
   private before: readonly RingVersion[] = [];
   private next: TimerId | undefined;
@@ -71,12 +76,15 @@ export class Stabilizer {
     private readonly rules: StabilizerRules,
   ) {}
 
-  /** Reviews the keys whose owners changed, and resends outstanding offers. */
+  /**
+   * Handles a ring change: re-replicates the keys whose owners changed, and retries unacknowledged
+   * ones.
+   */
   onRing(ring: RingVersion): void {
     const before = this.ring;
     this.ring = ring;
     this.state.exchange.pruneTimedOut();
-    // During recovery, the review is left to `onRecovered`.
+    // Do nothing during recovery, because `onRecovered` checks all keys afterward.
     if (this.options.rebalance === false || this.state.replica.recovering) return;
     if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
       this.dropLeftovers(ring);
@@ -84,15 +92,15 @@ export class Stabilizer {
     this.review(before);
   }
 
-  /** Reviews all recovered keys, since any owner may lack them. */
+  /** Checks all recovered keys for re-replication, since any owner may lack them. */
   onRecovered(): void {
-    // Without a ring, the first call to `onRing` does the review.
+    // If there is no ring yet, the first call of `onRing` checks the keys instead.
     if (this.ring !== NO_RING) this.review(NO_RING);
   }
 
   /**
-   * Forwards a written key. If this node does not own the key, offers it to all owners. Otherwise
-   * offers it to the owners that the coordinator omitted, as its ring may be out of date.
+   * Replicates a newly written key to owners that the coordinator did not contact, since its ring
+   * may be out of date. If this node does not own the key, replicates it to all owners.
    */
   onWritten(key: string, asked: readonly ReplicaIdentity[]): void {
     const owners = this.owners(key);
@@ -107,7 +115,10 @@ export class Stabilizer {
     this.state.offers.offer([key]);
   }
 
-  /** Retries drops that were blocked by a write in flight, whether or not the write succeeded. */
+  /**
+   * Called when any write succeeds or fails. Drops handed-off keys that could not be dropped while
+   * a write to them was in flight.
+   */
   onWriteEnded(): void {
     this.dropAcknowledged();
   }
@@ -130,13 +141,13 @@ export class Stabilizer {
     this.state.exchange.sendCopies(from, keys);
   }
 
-  /** Acknowledges a stored copy to its sender. */
+  /** Called when a record from another node has been stored. Acknowledges it to the sender. */
   onCopyStored(key: string, from: Address): void {
     const { replica, exchange } = this.state;
     exchange.onCopy(key);
     const stored = replica.get(key);
     if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
-    // Forward a copy that arrived at a node that does not own the key.
+    // If this node does not own the key, forward the record to its owners.
     if (!this.isOwnedHere(key)) this.onWritten(key, []);
   }
 
@@ -147,7 +158,8 @@ export class Stabilizer {
       const stored = replica.get(key);
       if (stored === undefined) continue;
       const order = compareVersions(version, stored.version);
-      // The peer has a newer version, so fetch it. The offer stays open until the copy arrives.
+      // The peer has a newer version, so fetch it. The key counts as unacknowledged until the
+      // record arrives.
       if (order > 0 && this.isOwnedHere(key)) wanted.push(key);
       else if (order >= 0) this.onAcknowledged(key, from);
     }
@@ -171,12 +183,13 @@ export class Stabilizer {
   }
 
   /**
-   * Drops local keys in the ranges that this node gains in a new movement. They are left over from
-   * earlier ownership and may have been deleted since, so they must not be mistaken for streamed
-   * data. Returns whether there were any.
+   * Drops local keys in the token ranges that this node gains in a new ring change. They are left
+   * over from earlier ownership and may have been deleted since, so they must not be mistaken for
+   * streamed data. Returns whether there were any.
    */
   dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
-    // Data streamed here by an interrupted movement may be the last copy.
+    // After a forced removal, keep the keys: data streamed here by an interrupted ring change may
+    // be the last copy.
     if (isForcedMovement) return false;
     const { self } = this.host;
     const { replicas } = this.options;
@@ -190,7 +203,10 @@ export class Stabilizer {
     return keys.length > 0;
   }
 
-  /** Queues the keys whose owners differ from `before`, then resends outstanding offers. */
+  /**
+   * Schedules re-replication of the keys whose owners differ from those in the ring version
+   * `before`.
+   */
   private review(before: RingVersion): void {
     const points = this.changedArcs(before).map((arc) => this.state.index.toTokenRange(arc));
     this.before = this.changed.length === 0 ? [before] : [...this.before, before];
@@ -198,7 +214,7 @@ export class Stabilizer {
     this.reviewNextBatch();
   }
 
-  /** The ranges of ring positions whose keys may need to be offered. */
+  /** Returns the token ranges whose keys may need to be re-replicated to new owners. */
   private changedArcs(before: RingVersion): readonly TokenRange[] {
     const { ring, options } = this;
     // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
@@ -234,7 +250,7 @@ export class Stabilizer {
     });
   }
 
-  /** Records which owners may lack the key: new ones, and those that have not acknowledged it. */
+  /** Records which owners may lack the key: new owners, and those that have not acknowledged it. */
   private reviewKey(key: string, before: readonly ReplicaIdentity[]): void {
     const { offers } = this.state;
     const owners = this.owners(key);

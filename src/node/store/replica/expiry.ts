@@ -21,7 +21,7 @@ export interface TombstoneGraceOptions {
 /** The scheduler's interface to the replica. */
 export interface ExpiryListener {
   get(key: string): StoredRecord | undefined;
-  /** The number of expiries that storage has not acknowledged yet. */
+  /** Returns the number of expirations whose writes storage has not acknowledged yet. */
   backlog(): number;
   /** Called when a value's TTL has elapsed. */
   expire(key: string, record: StoredRecord): void;
@@ -30,34 +30,39 @@ export interface ExpiryListener {
 }
 
 const SLOT_DUE: TimerKind = { name: 'lifetime', layer: 'store' };
-/** Continues with the keys that are due. */
+/** Timer that processes the next batch of expired keys and tombstones. */
 const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
 
 /**
- * Up to this many keys have exact timers. Further keys share one timer per `SLOT_TICKS`, which
- * delays only the cleanup: reads compare a value's expiry with the clock.
+ * Up to this many keys get their own expiry timer. Further keys share one timer per `SLOT_TICKS`.
+ * That delays only the cleanup, because reads check a value's expiry time themselves.
  */
 const EXACT_KEYS_MAX = 1_000;
 const SLOT_TICKS = 1_000;
 const SLOTS_PER_WIDTH = 256;
-/** Limits the keys per sweep, and the expiries that a client's write can queue behind. */
+/**
+ * The maximum number of keys expired in one batch. It also bounds the disk writes that a client's
+ * write may have to wait for.
+ */
 const SWEEP_KEYS = 250;
 
-/** Keys that share a timer. */
+/** A group of keys that share one expiry timer. */
 interface Slot {
   readonly number: number;
-  /** On the wall clock. */
+  /** When the timer is due, on the wall clock. */
   readonly end: number;
   readonly keys: Set<string>;
-  /** Undefined once the slot is due. */
+  /** The timer for this group of keys; undefined once it has fired. */
   timer: TimerId | undefined;
 }
 
 export class ExpiryScheduler {
   private readonly slotOfKey = new HashTrie<Slot>();
-  /** By the number that the timer carries. */
+  /** The groups of keys whose timer has not fired yet, keyed by the number passed to the timer. */
   private readonly pending = new Map<number, Slot>();
-  /** The pending slots that accept more keys, by their end. */
+  /**
+   * The groups of keys that further keys may join, keyed by the time at which their timer is due.
+   */
   private readonly shared = new Map<number, Slot>();
   private readonly due = new Set<Slot>();
   private sweepTimer: TimerId | undefined;
@@ -70,7 +75,9 @@ export class ExpiryScheduler {
     private readonly listener: ExpiryListener,
   ) {}
 
-  /** Schedules a newly stored record, replacing the key's previous schedule. */
+  /**
+   * Schedules the expiry or purge of a newly stored record, replacing the key's previous schedule.
+   */
   onStored(key: string, record: StoredRecord): void {
     this.onRemoved(key);
     const end = this.deadlineOf(record);
@@ -91,7 +98,10 @@ export class ExpiryScheduler {
     this.due.delete(slot);
   }
 
-  /** Resumes expiry, and resets the timers, which may have been set by a wrong clock. */
+  /**
+   * Called when the wall clock becomes trusted. Resumes expiry and resets all timers, because they
+   * may have been computed from a wrong time.
+   */
   onClockTrusted(): void {
     for (const slot of this.pending.values()) {
       this.host.cancel(slot.timer!);
@@ -153,8 +163,8 @@ export class ExpiryScheduler {
 
   private sharedSlot(exactEnd: number): Slot {
     const now = this.clock.now();
-    // Distant slots are wider, which bounds the number of timers. They end early, and their keys
-    // then move to narrower ones.
+    // Keys that expire far in the future share coarser timers, which bounds the number of timers. A
+    // coarse timer fires early, and its keys are then rescheduled more precisely.
     let width = SLOT_TICKS;
     while (width * SLOTS_PER_WIDTH < exactEnd - now) width *= SLOTS_PER_WIDTH;
     const index = Math.max(exactEnd, now) / width;

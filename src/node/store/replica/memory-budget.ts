@@ -21,14 +21,17 @@ export interface MemoryStatus {
 }
 
 /**
- * The record, its version and its entries in all indexes. It includes those of a tombstone, so
- * that a delete never needs more memory than the value did.
+ * Estimated fixed memory cost of a record, including its version and all index entries. It also
+ * covers a tombstone's entries, so that a delete never increases memory use.
  */
 const RECORD_OVERHEAD_BYTES = 600;
-/** A key may be held as several strings, or with two bytes per character. */
+/**
+ * Estimated memory per key character. It exceeds one byte because a key may be held as several
+ * strings, or with two bytes per character.
+ */
 const BYTES_PER_KEY_CHARACTER = 3;
 
-/** Allowances on top of the limit, as fractions of it. */
+/** Extra memory that each use may take on top of the memory limit, as a fraction of that limit. */
 const SHARES = { repair: 0.1, hints: 0.1, replyCache: 0.05, operations: 0.1 };
 /** `memoryFull` is recorded again only after usage has fallen below this fraction of the limit. */
 const LOW_WATERMARK = 0.9;
@@ -38,17 +41,20 @@ export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | u
   return RECORD_OVERHEAD_BYTES + BYTES_PER_KEY_CHARACTER * key.length + record.value.length;
 }
 
-/** In bytes; Infinity without a limit. */
+/** Returns the extra memory allowed for one use, in bytes, or Infinity if there is no limit. */
 export function allowance(options: MemoryLimitOptions, use: keyof typeof SHARES): number {
   return (options.maxMemoryBytes ?? Infinity) * SHARES[use];
 }
 
-/** The budget of a replica's records. */
+/** Tracks the memory used by a replica's records, and enforces the memory limit. */
 export class MemoryBudget {
-  /** The sum of `recordBytes` over stored records and writes in flight; never negative. */
+  /** Estimated memory use of stored records and writes in flight, in bytes. */
   private usedBytes = 0;
   private readonly writeLimit: number;
-  /** Higher, because a read of a write that only some replicas accepted must repair the others. */
+  /**
+   * The memory limit for repairs. It is higher than the limit for client writes, so that read
+   * repair can complete a write that only some replicas accepted.
+   */
   private readonly repairLimit: number;
   private lastRejectedCopyBytes = 0;
   private isReported = false;
@@ -61,7 +67,7 @@ export class MemoryBudget {
     this.repairLimit = this.writeLimit + allowance(options, 'repair');
   }
 
-  /** Whether a copy of a new key would probably be rejected. */
+  /** Whether memory is so full that a repair that adds a new key would probably be rejected. */
   get isExhausted(): boolean {
     return (
       this.usedBytes >= this.writeLimit * LOW_WATERMARK &&
@@ -69,7 +75,7 @@ export class MemoryBudget {
     );
   }
 
-  /** @param bytes negative to release memory */
+  /** Adds to the memory in use. A negative number releases memory. */
   add(bytes: number): void {
     this.usedBytes += bytes;
     invariant(this.usedBytes >= 0, 'a replica releases no more memory than it reserved');

@@ -7,7 +7,10 @@
 
 import { compareVersions, type Version } from '../record';
 
-/** The size of a generation. Two are kept, so at least this many recent keys are remembered. */
+/**
+ * Purged keys are remembered in two generations of this size, so at least this many recent ones are
+ * known.
+ */
 const KEYS_PER_GENERATION = 16_384;
 
 export class PurgedVersions {
@@ -15,7 +18,8 @@ export class PurgedVersions {
   private earlier: ReadonlyMap<string, Version> = new Map();
 
   add(key: string, version: Version): void {
-    // An older tombstone can arrive and be purged after a newer one.
+    // Keep the newest purged version. An older tombstone can arrive and be purged after a newer
+    // one.
     if (this.supersedes(key, version)) return;
     this.latest.set(key, version);
     if (this.latest.size < KEYS_PER_GENERATION) return;

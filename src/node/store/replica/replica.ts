@@ -54,7 +54,10 @@ export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, Mem
 
 /** Options set by the runtime (simulator or server), not by a scenario. */
 export interface ReplicaRuntimeOptions {
-  /** Whether replies to puts include the replaced value; true by default. Only checks need it. */
+  /**
+   * Whether replies to puts include the replaced value; true by default. Only the simulator's
+   * consistency checks need it.
+   */
   readonly tellsReplaced?: boolean;
 }
 
@@ -84,7 +87,7 @@ interface WriteInProgress {
   readonly key: string;
   readonly record: StoredRecord;
   readonly purpose: WriteOrigin;
-  /** Continuations that depend on this write's result, in arrival order. */
+  /** Callbacks that wait for this write's result, in arrival order. */
   readonly then: ((stored: boolean) => void)[];
 }
 
@@ -98,7 +101,7 @@ interface Removal {
 export interface ReplicaListener {
   /** A client write was stored. `replicas` are the nodes that the coordinator sent it to. */
   written(key: string, replicas: readonly ReplicaIdentity[]): void;
-  /** A copy from another replica was stored, or the local record was already at least as new. */
+  /** A record from another replica was stored, or the local record was already at least as new. */
   copyStored(key: string, from: Address): void;
   /** A write succeeded or failed. Its key can now be dropped, unless another write is in flight. */
   writeEnded(): void;
@@ -112,7 +115,7 @@ export interface ReplicaListener {
 
 export class Replica {
   readonly memory: MemoryBudget;
-  /** Only records that storage has acknowledged. Modified only by `setRecord`. */
+  /** The records that storage has acknowledged, by key. Modified only by `setRecord`. */
   private readonly records = new HashTrie<StoredRecord>();
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
   private readonly accepted = new Map<string, WriteInProgress>();
@@ -132,7 +135,10 @@ export class Replica {
   private expiringKeys = 0;
   private expiriesInFlight = 0;
 
-  /** @param storage shared with other components, so `onDone` may receive their tokens */
+  /**
+   * @param storage the storage engine. Other components share it, so `onDone` may also receive
+   * their results.
+   */
   constructor(
     private readonly host: Host,
     private readonly options: ReplicaOptions & ReplicaRuntimeOptions,
@@ -159,7 +165,7 @@ export class Replica {
     });
   }
 
-  /** True until recovery from storage has finished. Requests are ignored until then. */
+  /** Whether recovery from storage is still in progress. Requests are ignored until it finishes. */
   get recovering(): boolean {
     return this.isRecovering;
   }
@@ -200,20 +206,26 @@ export class Replica {
     else this.execute([from], request);
   }
 
-  /** Merges a copy from another replica. */
+  /**
+   * Stores a record that another replica sent for repair or streaming, unless the local one is at
+   * least as new.
+   */
   onCopy(from: Address, key: string, record: StoredRecord): void {
     if (this.isRecovering) return;
-    // Under the clock guard a future version was stamped while most clocks were ahead, and may be
-    // acknowledged. Without the guard it is offered again until the clocks have caught up.
+    // Without the clock guard, ignore a version from the future; the sender retries until the
+    // clocks catch up. With the guard, accept it, because it was assigned while most clocks were
+    // ahead and the write may have been acknowledged.
     const isGuarded = this.options.clockGuard === true;
     if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
     const stored = this.get(key);
     const isSuperseded = stored === undefined && this.purged.supersedes(key, record.version);
-    // Accept a purged tombstone again, because its sender waits for an acknowledgment.
+    // Ignore a value that a purged tombstone supersedes. A tombstone is stored again instead,
+    // because its sender waits for an acknowledgment.
     if (isSuperseded && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
       if (!this.hasRoomForCopy(key, record)) return;
-      // Store it with the purged version: an older tombstone would admit writes between the two.
+      // Give the tombstone the newer, purged version. With its own older version, it would not
+      // block delayed writes that lie between the two.
       const taken = isSuperseded ? tombstone(this.purged.get(key)!) : record;
       this.write(key, taken, { kind: 'copy', from });
     } else this.listener.copyStored(key, from);
@@ -260,7 +272,7 @@ export class Replica {
     this.listener.recovered();
   }
 
-  /** Returns false for another component's token. */
+  /** Handles the result of a storage operation. Returns false if another component submitted it. */
   onDone(token: StorageToken, ok: boolean): boolean {
     const write = this.writes.get(token);
     const removed = this.removals.get(token);
@@ -283,7 +295,10 @@ export class Replica {
     return Object.fromEntries(this.records);
   }
 
-  /** @param coordinators the nodes to reply to */
+  /**
+   * Executes a read or write request.
+   * @param coordinators the nodes to reply to
+   */
   private execute(coordinators: Address[], request: ReplicaRequest): void {
     const { operation, key, version } = request;
     const now = this.clock.now();
@@ -298,11 +313,12 @@ export class Replica {
     const latest = this.latest(key);
     const exists = isAlive(latest, now);
     const order = latest === undefined ? 1 : compareVersions(version, latest.version);
-    // This write is already stored (by repair or before a restart) and must not conflict with
-    // itself.
+    // An equal version means that this write is already stored, by a repair or before a restart. It
+    // must not be rejected as a conflict with itself.
     const isDone = order === 0;
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
-    // A key that already has a future version can only be overwritten with another one.
+    // If the key's version is already in the future, measure clock skew from that version.
+    // Otherwise the key could not be overwritten.
     const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
     if (isTooFarAhead(version, this.options, Math.max(now, floor)))
       this.reply(coordinators, request, 'clock ahead');
@@ -325,7 +341,8 @@ export class Replica {
   }
 
   private hasRoomForCopy(key: string, record: StoredRecord): boolean {
-    // No replica can purge a tombstone, and so free its memory, until all have stored it.
+    // Accept a tombstone past its grace period even when memory is full, because no replica can
+    // purge it and free memory until all have stored it.
     const isBeingPurged = record.deleted && this.expiryScheduler.isPurgeable(record);
     return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
   }
@@ -335,8 +352,8 @@ export class Replica {
   }
 
   /**
-   * Whether a cached reply can be sent again. Since acknowledging the write, this replica may have
-   * left the ring, dropped the key, and rejoined while no other node had the write.
+   * Whether a cached reply can be sent again. An acknowledgment is valid only if this replica still
+   * has the write. It may have dropped the key by leaving the ring and joining again.
    */
   private isReplyStillValid({ reason, record }: CachedReply, { key }: ReplicaRequest): boolean {
     if (reason !== '') return true;
@@ -351,7 +368,8 @@ export class Replica {
     request: ReplicaRequest,
     { record, replaced }: CachedReply,
   ): void {
-    // Other replicas may have deleted the key and purged the tombstone, so this could resurrect it.
+    // Do not store an old write again. The key may have been deleted and its tombstone purged
+    // since, so this could resurrect it.
     if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
@@ -416,7 +434,7 @@ export class Replica {
     return coordinators;
   }
 
-  /** The key's record in flight, or else its stored record. */
+  /** Returns the record of the key's latest write in flight, or else its stored record. */
   private latest(key: string): StoredRecord | undefined {
     return this.accepted.get(key)?.record ?? this.get(key);
   }
@@ -463,7 +481,10 @@ export class Replica {
     this.listener.changed(key, record);
   }
 
-  /** Every change to `records` goes through here, which keeps the totals exact. */
+  /**
+   * Sets or removes a key's record. All changes to `records` go through this method, which keeps
+   * the key and memory counters exact.
+   */
   private setRecord(key: string, record: StoredRecord | undefined): void {
     const before = this.records.get(key);
     this.memory.add(recordBytes(key, record) - recordBytes(key, before));
@@ -491,7 +512,10 @@ export class Replica {
     else this.record({ kind: 'purged', key, version: purged });
   }
 
-  /** @param waiting the coordinators to reply to */
+  /**
+   * Sends the result of a request to its coordinators.
+   * @param waiting the coordinators to reply to
+   */
   private reply(
     waiting: readonly Address[],
     request: ReplicaRequest,
@@ -518,8 +542,8 @@ export class Replica {
         : ok && operation === 'put' && this.options.tellsReplaced !== false;
     const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
-    // Reads are not cached: a retry may belong to another ring version's quorum and needs current
-    // data.
+    // Do not cache read replies. A retried read may be part of a different quorum after a ring
+    // change, and needs current data.
     if (operation !== 'read') this.cacheReply(carried);
     const reply = replyOf(carried);
     for (const coordinator of waiting) this.host.send(coordinator, reply);
@@ -559,7 +583,10 @@ function replyOf({
   };
 }
 
-/** Replies to writes omit the value, because the coordinator already has it. */
+/**
+ * Returns a record without its value. Replies to writes omit the value, because the coordinator
+ * already has it.
+ */
 function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
   return { version, deleted, value: '', expiresAt };
 }

@@ -7,12 +7,17 @@
 import { RequestMap } from '../request-map';
 import type { RequestId } from '../messages';
 
-/** The number of replies per generation. Two generations are kept. */
+/** The cache keeps two generations of replies, each with at most this many entries. */
 const REPLIES_PER_GENERATION = 16_384;
-/** A generation ends early once its values total this many characters. */
+/**
+ * The cache starts a new generation early once the values in the current one total this many
+ * characters.
+ */
 const CHARACTERS_MAX = 32 * 1024 * 1024;
 const REPLY_OVERHEAD_BYTES = 400;
-/** Even a tiny memory limit leaves room to recognize recent duplicates. */
+/**
+ * The minimum cache size, so that recent duplicates are detected even under a tiny memory limit.
+ */
 const BYTES_MIN = 512 * 1024;
 
 export class ReplyCache<Reply extends RequestId> {
@@ -34,7 +39,7 @@ export class ReplyCache<Reply extends RequestId> {
     return this.latest.get(request) ?? this.earlier?.get(request);
   }
 
-  /** Returns the evicted replies, if any. */
+  /** Caches a reply. Returns the replies evicted to make room, if any. */
   add(reply: Reply): Iterable<Reply> | undefined {
     this.latest.set(reply, reply);
     this.characters += this.charactersOf(reply);

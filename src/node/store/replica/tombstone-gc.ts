@@ -42,11 +42,14 @@ export class TombstoneGc {
   private readonly eligible = new Set<string>();
   /** Keys that became eligible in this tick and will be sent in one batch. */
   private readonly unsent = new Set<string>();
-  /** The phases in progress, for eligible keys of which this node is the primary. */
+  /**
+   * The current GC phase of each tombstone that this node is collecting as the key's primary
+   * replica.
+   */
   private readonly steps = new Map<string, GcPhase>();
   /**
-   * For keys between the two phases, when the first one finished, on the monotonic clock. Oldest
-   * first; disjoint from `steps`.
+   * For tombstones that all replicas have acknowledged but that are not being purged yet, the
+   * monotonic time of the last acknowledgment. Oldest first; these keys are not in `steps`.
    */
   private readonly replicatedAt = new Map<string, number>();
   /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
@@ -119,7 +122,7 @@ export class TombstoneGc {
     this.send(from, 'forgotten', entries);
   }
 
-  /** Handles a replica's acknowledgment of phase 1. */
+  /** Handles a replica's acknowledgment that it has stored tombstones (phase 1). */
   onHeld(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       if (!this.steps.has(key)) continue;
@@ -153,7 +156,7 @@ export class TombstoneGc {
     return true;
   }
 
-  /** Starts a phase if this node is the key's primary replica. */
+  /** Starts a phase of tombstone GC for a key, if this node is its primary replica. */
   private startPhase(key: string, kind: GcPhase['kind']): void {
     const [first, ...others] = this.view.replicasOf(key);
     if (first !== this.host.self) return;
@@ -178,7 +181,7 @@ export class TombstoneGc {
 
   private finishPhase(key: string, kind: GcPhase['kind']): void {
     this.steps.delete(key);
-    // If a write in flight blocks the purge, phase 2 is repeated later.
+    // If a write in flight prevents the local purge, the purge phase is repeated later.
     if (kind === 'forget' && this.replica.purge(key)) return;
     this.replicatedAt.set(key, this.host.monotonicNow());
   }

@@ -57,7 +57,9 @@ export class RangeStreamer {
     this.version = version;
   }
 
-  /** If the node is a source, restarts streaming with newly selected sources. */
+  /**
+   * Called when a node goes down. If this node was streaming from it, restarts with new sources.
+   */
   onDown(node: Address): void {
     const isSource = this.sessions.some(({ source }) => source === node);
     if (isSource && this.version !== undefined) this.restart(this.version);
@@ -69,7 +71,7 @@ export class RangeStreamer {
     if (version.next !== undefined) this.begin(version);
   }
 
-  /** Starts streaming all ranges that this node gains in a movement. */
+  /** Starts streaming all token ranges that this node gains in a ring change. */
   private begin(version: RingVersion): void {
     const { epoch, name } = version;
     const groups = version.isForcedMovement
@@ -86,7 +88,7 @@ export class RangeStreamer {
     onDone();
   }
 
-  /** The ranges that this node gains, grouped by their sources. */
+  /** Returns the token ranges that this node gains, grouped by the nodes to stream them from. */
   private groupsGained(version: RingVersion): StreamGroup[] {
     const { current, next } = version;
     const { replicas } = this.options;
@@ -99,8 +101,9 @@ export class RangeStreamer {
   }
 
   /**
-   * After a forced removal, any one survivor may hold the last copy of a write. So in each range that loses or gains a
-   * replica, every future replica streams from all surviving ones, pending replicas included.
+   * Returns the ranges to stream after a forced removal, grouped by source. Any surviving node may
+   * hold the last copy of a write. So for each range whose replicas change, every future replica
+   * streams from all surviving replicas, including pending ones.
    */
   private groupsToRestore(version: RingVersion): StreamGroup[] {
     const { self } = this.view;
@@ -129,7 +132,8 @@ export class RangeStreamer {
     });
     const replaced = own?.replaced?.address;
     if (streamFrom === 'replaced' && replaced === undefined && present.length <= writeQuorum) {
-      // The ring is growing: a write from when it had fewer than W owners may be on only one of them.
+      // The ring is still growing, so stream from all replicas. A write made when there were fewer
+      // than W owners may be on only one of them.
       return { sources: present, needed: present.length };
     }
     if (streamFrom === 'any' || replaced === undefined) {

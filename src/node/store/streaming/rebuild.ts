@@ -28,14 +28,14 @@ export interface RebuildOptions {
   readonly replicas: number;
   /** The number of acknowledgments that a write needs, W. */
   readonly writeQuorum: number;
-  /** Whether the cluster has grown from one node. */
+  /** Whether the cluster may have started with a single node and grown since. */
   readonly startsSmall?: boolean;
 }
 
 export interface RebuildListener {
-  /** Data in these ranges of ring positions is missing, so requests for them must be ignored. */
+  /** Called with the token ranges whose data is missing. Requests for them must be ignored. */
   onRangesMissing(arcs: readonly TokenRange[]): void;
-  /** The node now has all ranges that it owns in the named ring version. */
+  /** Called once the node has rebuilt all ranges that it owns in the named ring version. */
   onRebuilt(version: string): void;
 }
 
@@ -79,7 +79,8 @@ export class Rebuild {
       this.rebuiltRanges.length === 0 &&
       ringsOf(version).every((ring) => !this.isOwnershipKnown(version, ring))
     ) {
-      // The node owns nothing, or does not yet know what it owns.
+      // The node owns nothing or does not yet know what it owns, so treat the whole ring as
+      // missing.
       this.listener.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
       return;
     }
@@ -113,7 +114,8 @@ export class Rebuild {
   }
 
   /**
-   * Groups the missing ranges by their other replicas. All are asked, and N - W + 1 must finish.
+   * Groups the missing ranges by the other nodes that replicate them. The node streams from all of
+   * those, and N - W + 1 must finish.
    */
   private groups(
     version: RingVersion,
@@ -145,14 +147,15 @@ export class Rebuild {
    * nodes may now own most ranges.
    */
   private isOwnershipKnown(version: RingVersion, ring: TokenRing): boolean {
-    // A forced removal can leave a single owner too.
+    // A ring with a single owner is not necessarily the initial ring: a forced removal can also
+    // produce one.
     const mayBeInitial = this.options.startsSmall === true && version.forceRemoved === undefined;
     if (mayBeInitial && ring.owners.length === 1) return false;
     return ring.ownerOf(this.self) !== undefined;
   }
 }
 
-/** The current ring and, during a range movement, the next one. */
+/** Returns the current ring and, during a ring change, the next one. */
 function ringsOf({ current, next }: RingVersion): TokenRing[] {
   return next === undefined ? [current] : [current, next];
 }

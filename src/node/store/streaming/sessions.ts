@@ -25,7 +25,7 @@ import {
   type StreamRequest,
 } from '../messages';
 
-/** The receiver's state of a session with one source. */
+/** The state of a streaming session with one source, kept by the receiving node. */
 export interface StreamSession {
   readonly source: Address;
   /** The ring epoch that the source must have reached before it responds. */
@@ -38,16 +38,19 @@ export interface StreamSession {
   remaining: readonly TokenRange[];
   /** The keys received so far for ranges that span several lists, by range and checksum. */
   readonly partialLists: Map<string, Set<string>>;
-  /** False if the source was rebuilding when it sent any list. Never returns to true. */
+  /**
+   * Whether the source's data was complete for the whole session. It becomes false permanently if
+   * the source responds while rebuilding.
+   */
   isSourceIntact: boolean;
   /**
-   * Listed keys that are missing or older here. The session is complete when this and `remaining`
-   * are empty.
+   * Keys that the source has listed and that are missing or stale on this node. The session is
+   * complete when this map and `remaining` are both empty.
    */
   readonly missing: Map<string, Version>;
-  /** The number of keys listed since the last request. */
+  /** The number of keys that the source has listed since the last request. */
   listedCount: number;
-  /** Whether a list or a copy has arrived since the last retry timer. */
+  /** Whether a key list or a record has arrived since the retry timer last fired. */
   hasProgressed: boolean;
 }
 
@@ -56,19 +59,28 @@ export interface StreamsView {
   epoch(): number;
   /** Exchanges ring versions with another node. */
   compareWith(node: Address): void;
-  /** False if any of the token ranges is being rebuilt. */
+  /**
+   * Whether this node has complete data for the token ranges, meaning that none of them is being
+   * rebuilt.
+   */
   isIntact(arcs: readonly TokenRange[]): boolean;
 }
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
 
-/** Each boot numbers its sessions in its own block, so late responses do not match new sessions. */
+/**
+ * The number of session ids reserved for each boot, so that a late response from before a restart
+ * cannot match a new session.
+ */
 const STREAMS_PER_BOOT = 0x1_0000;
 
 /** A response with at least this many keys is a full page, and more keys may follow. */
 const KEYS_PER_PAGE = 1_000;
 
-/** The limit on deferred requests. Further ones are dropped, and their senders retry. */
+/**
+ * The maximum number of deferred stream requests. Further ones are dropped, and their senders
+ * retry.
+ */
 const DEFERRED_MAX = 100;
 
 const STREAM: TimerKind = { name: 'stream', layer: 'store' };
@@ -78,8 +90,8 @@ export class StreamSessions {
   private opened: number;
   private timer: TimerId | undefined;
   /**
-   * Requests that wait for this node to reach their epoch, or to drain its writes. At most
-   * `DEFERRED_MAX`.
+   * Stream requests that must wait until this node reaches their ring epoch or finishes its writes
+   * in flight. At most `DEFERRED_MAX`.
    */
   private deferred: { readonly from: Address; readonly request: StreamRequest }[] = [];
   /**
@@ -159,7 +171,7 @@ export class StreamSessions {
     }
   }
 
-  /** Handles a source's key lists, and requests copies of the missing keys. */
+  /** Handles a source's key lists, and requests the records that are missing or stale locally. */
   onKeys(from: Address, { epoch, stream: number, whole, lists }: StreamKeys): void {
     const stream = this.open.get(number);
     if (this.state.replica.recovering || stream?.source !== from) return;
@@ -180,7 +192,7 @@ export class StreamSessions {
     this.advance();
   }
 
-  /** Called when a copy of the key was stored, or the local record was already at least as new. */
+  /** Called when a streamed record was stored, or the local record was already at least as new. */
   onCopyStored(key: string): void {
     for (const stream of this.open.values()) {
       const version = stream.missing.get(key);
@@ -224,7 +236,7 @@ export class StreamSessions {
   }
 
   /**
-   * Marks the tokens of missing keys to be listed again, since the source may no longer have them.
+   * Arranges for the source to list the still missing keys again, since it may no longer have them.
    */
   private relistMissing(stream: StreamSession): void {
     if (stream.missing.size === 0) return;
@@ -265,7 +277,10 @@ export class StreamSessions {
     return stored !== undefined && compareVersions(stored.version, version) >= 0;
   }
 
-  /** Completes, or requests the next page of, each session that has received all listed keys. */
+  /**
+   * For each session that has received all keys listed so far, requests the next page or completes
+   * the session.
+   */
   private advance(): void {
     for (const [number, stream] of this.open) {
       const { remaining, missing, listedCount, isSourceIntact, onDone } = stream;
@@ -282,7 +297,10 @@ export class StreamSessions {
   }
 }
 
-/** Marks a range as listed once the keys received for it match its checksum. */
+/**
+ * Records a key list from the source. Its token range is fully listed once the keys received match
+ * the range's checksum.
+ */
 function recordList(stream: StreamSession, { first, last, sum, entries }: StreamList): void {
   const name = `${first} ${last} ${sum}`;
   const keys = stream.partialLists.get(name) ?? new Set();

@@ -23,8 +23,8 @@ export interface StreamGroup {
 export type SourceSelection = Pick<StreamGroup, 'sources' | 'needed'>;
 
 /**
- * Groups ranges that have the same sources.
- * @param sourcesAt must return the same result for all positions within one piece
+ * Groups token ranges that are streamed from the same nodes.
+ * @param sourcesAt must return the same result for all positions within one of the given ranges
  */
 export function groupBySource(
   pieces: readonly TokenRange[],

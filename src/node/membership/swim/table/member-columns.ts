@@ -14,7 +14,7 @@ export class MemberColumns implements Members {
   private incarnations = new Int32Array(0);
   private states = new Uint8Array(0);
 
-  /** @param directory may be shared with other nodes */
+  /** @param directory maps addresses to indices; it may be shared with other nodes */
   constructor(private readonly directory = new AddressIndex()) {}
 
   /** Creates a converged view in which all given members are alive at incarnation 0. */

@@ -8,7 +8,8 @@ import type { Members } from './members';
 
 export interface MemberStore extends ViewStore {
   /**
-   * Returns the table for a node's first boot. It lists all members if the node starts converged.
+   * Returns the member table for a node's first boot. It is prefilled if the node is configured to
+   * start with a full view.
    */
   firstView(node: Address): Members;
   /** Returns an empty table for a restarted node. */

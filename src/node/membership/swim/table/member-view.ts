@@ -4,7 +4,7 @@ import type { Address } from '../../../address';
 import type { MemberState, View } from '../../membership';
 import { isInView, type Members, stateOf } from './members';
 
-/** Indexed by state: UNKNOWN, ALIVE, SUSPECT, DEAD, LEFT. */
+/** Public state names, indexed by SWIM state: UNKNOWN, ALIVE, SUSPECT, DEAD, LEFT. */
 const NAMES: readonly (MemberState | undefined)[] = [
   undefined,
   'alive',

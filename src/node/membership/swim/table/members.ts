@@ -11,12 +11,12 @@ import type { Update } from '../updates';
 
 /** Member states. For the same incarnation, a higher state overrides a lower one. */
 export const UNKNOWN = 0;
-/** Only ALIVE and SUSPECT members are in the view. */
+/** The member is believed to be up. Only ALIVE and SUSPECT members are in the view. */
 export const ALIVE = 1;
 export const SUSPECT = 2;
-/** Declared failed. */
+/** The member was declared failed. */
 export const DEAD = 3;
-/** Left voluntarily. */
+/** The member left voluntarily. */
 export const LEFT = 4;
 
 export function isInView(state: number): boolean {
@@ -33,9 +33,9 @@ export interface Members {
   /** Adds an unknown address in state ALIVE, and returns its index. */
   add(address: Address, incarnation: number): number;
   addressAt(index: number): Address;
-  /** Returns UNKNOWN if this node does not know the member. */
+  /** Returns a member's state, or UNKNOWN if this node does not know the member. */
   stateAt(index: number): number;
-  /** Returns 0 if this node does not know the member. */
+  /** Returns a member's incarnation, or 0 if this node does not know the member. */
   incarnationAt(index: number): number;
   /** Encodes a member's state as an update and returns the state. Writes nothing for UNKNOWN. */
   write(index: number, accuser: Address, words: Int32Array, at: number): number;
@@ -50,13 +50,19 @@ export function stateOf(members: Members, address: Address): number {
   return index < 0 ? UNKNOWN : members.stateAt(index);
 }
 
-/** Builds an update from a member's stored state. The table does not store the accuser. */
+/**
+ * Builds a gossip update from a member's stored state. The caller supplies the node that suspects
+ * the member, because the table does not store it.
+ */
 export function updateOf(members: Members, index: number, accuser: Address): Update {
   const [state, member] = [members.stateAt(index), members.addressAt(index)];
   return { state, member, incarnation: members.incarnationAt(index), accuser };
 }
 
-/** Returns the indices of up to `count` distinct acceptable members, chosen uniformly at random. */
+/**
+ * Returns the indices of up to `count` distinct members that pass a filter, chosen uniformly at
+ * random.
+ */
 export function sampleMembers(
   members: Members,
   random: Random,

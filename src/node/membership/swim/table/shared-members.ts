@@ -15,31 +15,41 @@ import { writeUpdate } from '../updates';
 const NO_INDEX = -1;
 const NO_FACT = -1;
 const BITS = 32;
-/** Each node's bits are stored in runs of this many words, because a node reads many in a row. */
+/**
+ * The number of consecutive bitmap words that each node has in a page. They are adjacent because a
+ * node usually reads many in a row.
+ */
 const PAGE_WORDS = 8;
 const PAGE_FACTS = PAGE_WORDS * BITS;
 /**
- * Member record: base state, base incarnation, first fact, and the number of nodes unaware of it.
+ * Words per member record: the default state and incarnation, the head of the member's list of
+ * overrides (facts), and the number of nodes that do not know the member.
  */
 const MEMBER_WORDS = 4;
 const [STATE, INCARNATION, FIRST_FACT, UNKNOWN_TO] = [0, 1, 2, 3] as const;
-/** Fact record: member index, state, incarnation, the member's next fact, and the holder count. */
+/**
+ * Words per fact (an override of a member's default state): the member's index, state, incarnation,
+ * the member's next fact, and the number of nodes that hold the fact.
+ */
 const FACT_WORDS = 5;
 const [FACT_MEMBER, FACT_STATE, FACT_INCARNATION, NEXT, HOLDERS] = [0, 1, 2, 3, 4] as const;
 
 export class SharedMembers implements MemberStore {
-  /** Number of facts in use. Every such fact has at least one holder. */
+  /** The number of facts (overrides of a member's default state) that at least one node holds. */
   facts = 0;
   readonly directory = new AddressIndex();
   private members = new Int32Array(0);
   private fact = new Int32Array(0);
-  /** Free list of fact slots. */
+  /** Indices of unused fact records, available for reuse. */
   private readonly free: number[] = [];
-  /** Holder bitmaps. Each page covers 256 facts and has PAGE_WORDS words per node. */
+  /**
+   * Bitmaps that record which nodes hold each fact (an override of a member's default state). Each
+   * page covers 256 facts and has PAGE_WORDS words per node.
+   */
   private pages: Int32Array[] = [];
-  /** Each node's view, by row; undefined while the node is down. */
+  /** Each node's view, indexed by its row in the bitmaps; undefined while the node is down. */
   private readonly views: (SharedView | undefined)[] = [];
-  /** Number of running nodes, plus converged nodes that have not started yet. */
+  /** The number of running nodes, plus nodes that will start with a full view. */
   private live = 0;
   private rows = 0;
 
@@ -74,7 +84,7 @@ export class SharedMembers implements MemberStore {
     return view;
   }
 
-  /** Releases the facts held by a node that went down. */
+  /** Discards the view of a node that went down, and frees the memory that only it was using. */
   discardView(node: Address): void {
     const row = this.directory.find(node);
     const view = this.views[row];
@@ -130,7 +140,10 @@ export class SharedMembers implements MemberStore {
     return index;
   }
 
-  /** @param isLearned whether the member was in the base but unknown to this node */
+  /**
+   * Sets a member's state and incarnation in the view of the node at `row`.
+   * @param isLearned whether that node did not know the member until now
+   */
   set(row: number, index: number, state: number, incarnation: number, isLearned: boolean): void {
     const { members } = this;
     const member = index * MEMBER_WORDS;
@@ -159,7 +172,10 @@ export class SharedMembers implements MemberStore {
     return view;
   }
 
-  /** Returns the fact that a node holds about a member, or NO_FACT if the base applies. */
+  /**
+   * Returns the fact that overrides a member's default state in one node's view, or NO_FACT if the
+   * node sees the default.
+   */
   private heldFact(row: number, index: number): number {
     let fact = this.members[index * MEMBER_WORDS + FIRST_FACT]!;
     while (fact >= 0 && !this.isHeld(fact, row)) fact = this.fact[fact * FACT_WORDS + NEXT]!;
@@ -171,8 +187,8 @@ export class SharedMembers implements MemberStore {
   }
 
   /**
-   * Finds or creates the fact with this state and incarnation. Returns NO_FACT if it equals the
-   * base.
+   * Finds or creates the fact (override) that gives a member this state and incarnation. Returns
+   * NO_FACT if they equal the member's default.
    */
   private findOrCreateFact(index: number, state: number, incarnation: number): number {
     const { members, fact } = this;
@@ -199,14 +215,17 @@ export class SharedMembers implements MemberStore {
     return fact;
   }
 
-  /** Removes one holder from a fact, and frees the fact if no holders remain. */
+  /**
+   * Removes a fact (a member state override) from one node's view, and frees it if no other node
+   * holds it.
+   */
   private releaseFact(fact: number, row: number): void {
     this.pages[pageOf(fact)]![wordOf(fact, row)]! &= ~(1 << (fact & 31));
     const holders = --this.fact[fact * FACT_WORDS + HOLDERS]!;
     if (holders === 0) this.freeFact(fact);
   }
 
-  /** Promotes a fact to the base if every node that knows the member holds it. */
+  /** Makes an override the member's default state if every node that knows the member holds it. */
   private promoteIfUnanimous(fact: number): void {
     const at = fact * FACT_WORDS;
     const holders = this.fact[at + HOLDERS]!;
@@ -220,7 +239,7 @@ export class SharedMembers implements MemberStore {
     this.freeFact(fact);
   }
 
-  /** Frees a fact. All of its holder bits must already be clear. */
+  /** Frees the record of a fact (a member state override). No node may still hold it. */
   private freeFact(fact: number): void {
     const at = fact * FACT_WORDS;
     const first = this.fact[at + FACT_MEMBER]! * MEMBER_WORDS + FIRST_FACT;
@@ -263,7 +282,10 @@ export class SharedMembers implements MemberStore {
   }
 }
 
-/** `pageOf` and `wordOf` locate a node's holder bit for a fact. */
+/**
+ * Returns the bitmap page that records which nodes hold a fact. `wordOf` locates a node's word
+ * within that page.
+ */
 function pageOf(fact: number): number {
   return (fact / PAGE_FACTS) | 0;
 }
@@ -280,7 +302,7 @@ function growArray(words: Int32Array, length: number): Int32Array<ArrayBuffer> {
 
 /** One node's view of the shared table. */
 class SharedView implements Members {
-  /** Bitmap of members that are in the base but unknown to this node. */
+  /** Bitmap of members that are in the shared table but unknown to this node. */
   private unknown: Int32Array | undefined;
   private unknownCount = 0;
 
@@ -301,7 +323,7 @@ class SharedView implements Members {
     return unknown !== undefined && ((unknown[index >> 5] ?? 0) & (1 << (index & 31))) !== 0;
   }
 
-  /** Marks a member of the base as unknown to this node. */
+  /** Marks a member of the shared table as unknown to this node. */
   markUnknown(index: number): void {
     this.unknown ??= new Int32Array(Math.ceil(this.shared.directory.size / BITS));
     this.unknown[index >> 5]! |= 1 << (index & 31);
