@@ -22,7 +22,7 @@ export interface ComparisonReport {
   readonly rows: readonly CompareRow[];
 }
 
-const VALUE_HEADINGS = ['median', '95% interval', 'predicted'];
+const VALUE_HEADINGS = ['median', '95 % interval', 'predicted'];
 
 /** @param style the base CSS shared by all pages */
 export function renderComparisonReport(comparison: ComparisonReport, style: string): string {

@@ -188,7 +188,7 @@ function explainNoDifference(
   saved: SavedRun,
 ): string {
   if (typeof end === 'object') {
-    return `${EVENTS_FILE} is damaged, and all events before the damage match: ${end.damage}`;
+    return `${EVENTS_FILE} is damaged, but all events before the damage match: ${end.damage}`;
   }
   if (end === 'cut off') return `${EVENTS_FILE} is truncated, and all events in it match.`;
   const none = `All events in ${EVENTS_FILE} match`;

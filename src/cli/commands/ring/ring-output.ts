@@ -54,7 +54,7 @@ export function ringLines(
 
 export function describeRing({ ring: of, hash, tokens }: ScenarioRing): string {
   const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
-  return `${count(of.owners.length, 'node')}${placed} on a ring of ${of.space.size} positions (hash function: ${hash})`;
+  return `${count(of.owners.length, 'node')}${placed}, ring size ${of.space.size}, ${hash} hash`;
 }
 
 function tokenRangeLines(found: ScenarioRing): string[] {
