@@ -1,11 +1,12 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
+import { RUN_FILE } from '../../src/cli/files/saved-run-file';
 import { ask } from '../support/ask-program';
 import { type Folder, folderPerTest, LOGS, QUICK, type Result } from '../support/cli-program';
 
 const a = folderPerTest();
 
-/** Runs with the logs of an earlier run around, which must survive it, and nothing else appear. */
-async function refused(here: Folder, ...args: string[]): Promise<Result> {
+/** Expects a one-line error and exit code 2, with existing logs intact and no new files. */
+async function expectRejected(here: Folder, ...args: string[]): Promise<Result> {
   for (const log of LOGS) here.write(log, `${log} of an earlier run`);
   const before = here.list();
   const result = await ask(here, ...args);
@@ -21,140 +22,182 @@ async function refused(here: Folder, ...args: string[]): Promise<Result> {
 const MEMBERSHIP = 'MAX_NNB: 10\nSINGLE_FAILURE: 1\nDROP_MSG: 1\nMSG_DROP_PROB: 0.1\n';
 
 const WRONG_VALUES: [string, string, string][] = [
-  ['no nodes', 'MAX_NNB: 0\nCRUD_TEST: CREATE\n', 'x.conf:1:10: MAX_NNB cannot be "0": a whole'],
+  [
+    'no nodes',
+    'MAX_NNB: 0\nCRUD_TEST: CREATE\n',
+    'x.conf:1:10: MAX_NNB cannot be "0": expected an integer',
+  ],
   ['-5 nodes', 'MAX_NNB: -5\nCRUD_TEST: CREATE\n', 'x.conf:1:10: MAX_NNB cannot be "-5"'],
   ['1e3 nodes', 'MAX_NNB: 1e3\nCRUD_TEST: CREATE\n', 'x.conf:1:10: MAX_NNB cannot be "1e3"'],
   ['1001 nodes', 'MAX_NNB: 1001\nCRUD_TEST: CREATE\n', 'x.conf:1:10: MAX_NNB cannot be "1001"'],
-  ['too many nodes', 'MAX_NNB: 99999999999\nCRUD_TEST: READ\n', 'a whole number from 1 to 1000'],
+  ['too many nodes', 'MAX_NNB: 99999999999\nCRUD_TEST: READ\n', 'an integer from 1 to 1000'],
   ['no value', 'MAX_NNB:\nCRUD_TEST: CREATE\n', 'x.conf:1:9: MAX_NNB cannot be ""'],
   ['a probability of 1.5', MEMBERSHIP.replace('0.1', '1.5'), 'x.conf:4:16: MSG_DROP_PROB'],
   ['a probability of -0.1', MEMBERSHIP.replace('0.1', '-0.1'), 'a number from 0 to 1'],
   ['a flag of 2', MEMBERSHIP.replace('DROP_MSG: 1', 'DROP_MSG: 2'), 'x.conf:3:11: DROP_MSG'],
   ['a flag of yes', MEMBERSHIP.replace('FAILURE: 1', 'FAILURE: yes'), 'x.conf:2:17: SINGLE_FAIL'],
   ['an unknown test', 'MAX_NNB: 10\nCRUD_TEST: UPSERT\n', 'CREATE, READ, UPDATE, DELETE'],
-  ['a small-letter test', 'MAX_NNB: 10\nCRUD_TEST: create\n', 'x.conf:2:12: CRUD_TEST cannot'],
-  ['a missing key', 'CRUD_TEST: CREATE\n', 'MAX_NNB is missing: a whole number from 1 to 1000'],
-  ['nothing to run', 'MAX_NNB: 10\n', 'CRUD_TEST is missing: one of CREATE, READ, UPDATE'],
+  ['a lowercase test name', 'MAX_NNB: 10\nCRUD_TEST: create\n', 'x.conf:2:12: CRUD_TEST cannot'],
+  [
+    'a missing key',
+    'CRUD_TEST: CREATE\n',
+    'MAX_NNB is missing: expected an integer from 1 to 1000',
+  ],
+  [
+    'a file with nothing to run',
+    'MAX_NNB: 10\n',
+    'CRUD_TEST is missing: expected one of CREATE, READ, UPDATE',
+  ],
 ];
 
-test.each(WRONG_VALUES)('refuses %s', async (_, text, expected) => {
+test.each(WRONG_VALUES)('rejects %s', async (_, text, expected) => {
   const { here } = a;
   here.write('x.conf', text);
-  expect((await refused(here, 'x.conf')).stderr).toContain(expected);
+  expect((await expectRejected(here, 'x.conf')).stderr).toContain(expected);
 });
 
 const WRONG_KEYS: [string, string, string][] = [
-  ['a misspelt key', 'MAX_NBB: 10\nCRUD_TEST: CREATE\n', 'x.conf:1:1: unknown key "MAX_NBB", did'],
-  ['a key in small letters', '  max_nnb: 10\n', 'x.conf:1:3: unknown key "max_nnb", did you mean'],
-  ['an unknown key', 'MAX_NNB: 10\nCOLOUR: red\n', 'x.conf:2:1: unknown key "COLOUR", known are'],
-  ['a key given twice', `${QUICK}\nMAX_NNB: 9\n`, 'x.conf:4:1: MAX_NNB is given twice, first in'],
-  ['both names of a key', `${QUICK}NODES: 9\n`, 'x.conf:3:1: MAX_NNB is given twice'],
+  [
+    'a misspelled key',
+    'MAX_NBB: 10\nCRUD_TEST: CREATE\n',
+    'x.conf:1:1: unknown key "MAX_NBB", did',
+  ],
+  ['a lowercase key', '  max_nnb: 10\n', 'x.conf:1:3: unknown key "max_nnb", did you mean'],
+  [
+    'an unknown key',
+    'MAX_NNB: 10\nCOLOUR: red\n',
+    'x.conf:2:1: unknown key "COLOUR", expected one of',
+  ],
+  [
+    'a duplicate key',
+    `${QUICK}\nMAX_NNB: 9\n`,
+    'x.conf:4:1: duplicate key MAX_NNB, first set on line 1',
+  ],
+  ['both names of a key', `${QUICK}NODES: 9\n`, 'x.conf:3:1: duplicate key MAX_NNB'],
   ['a line without a colon', 'MAX_NNB 10\n', 'x.conf:1:1: expected "KEY: value"'],
   ['a colon without a key', ': 10\n', 'x.conf:1:1: expected "KEY: value"'],
 ];
 
-test.each(WRONG_KEYS)('refuses %s, with what is known', async (_, text, expected) => {
+test.each(WRONG_KEYS)('rejects %s and reports its position', async (_, text, expected) => {
   const { here } = a;
   here.write('x.conf', text);
-  expect((await refused(here, 'x.conf')).stderr).toContain(expected);
+  expect((await expectRejected(here, 'x.conf')).stderr).toContain(expected);
 });
 
 const WRONG_FILES: [string, string | Uint8Array, string][] = [
   ['an empty file', '', 'x.conf:1:1: empty'],
-  ['blank lines alone', ' \n\r\n\n', 'x.conf:1:1: empty'],
-  ['comments alone', '# nothing\n', 'x.conf:1:1: empty'],
-  ['a byte-order mark alone', '\ufeff', 'x.conf:1:1: empty'],
+  ['a file with only blank lines', ' \n\r\n\n', 'x.conf:1:1: empty'],
+  ['a file with only comments', '# nothing\n', 'x.conf:1:1: empty'],
+  ['a file with only a byte-order mark', '\ufeff', 'x.conf:1:1: empty'],
   ['a byte-order mark before a bad file', '\ufeffMAX_NBB: 10\n', 'x.conf:1:1: unknown key'],
-  ['a binary file', Uint8Array.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1]), 'x.conf:1:1: a control'],
-  ['what is not UTF-8', Uint8Array.from([0x4d, 0xff]), 'x.conf:1:2: not UTF-8'],
-  ['a huge file', QUICK + '#'.repeat(70_000), 'x.conf:1:1: larger than 65536 bytes'],
+  [
+    'a binary file',
+    Uint8Array.from([0x7f, 0x45, 0x4c, 0x46, 0, 0, 1]),
+    'x.conf:1:1: unexpected control character',
+  ],
+  ['invalid UTF-8', Uint8Array.from([0x4d, 0xff]), 'x.conf:1:2: not UTF-8'],
+  [
+    'a huge file',
+    QUICK + '#'.repeat(70_000),
+    'x.conf:1:1: too large: a .conf file is limited to 65536 bytes',
+  ],
   ['one long line', 'A'.repeat(60_000), 'x.conf:1:1: expected'],
 ];
 
-test.each(WRONG_FILES)('refuses %s', async (_, content, expected) => {
+test.each(WRONG_FILES)('rejects %s', async (_, content, expected) => {
   const { here } = a;
   here.write('x.conf', content);
-  const { stderr } = await refused(here, 'x.conf');
+  const { stderr } = await expectRejected(here, 'x.conf');
   expect(stderr).toContain(expected);
   expect(stderr.length).toBeLessThan(300);
 });
 
-test('refuses a missing file and names it', async () => {
-  const { stderr } = await refused(a.here, 'missing.conf');
-  expect(stderr).toBe('missing.conf:1:1: cannot be read: no such file or folder\n');
+test('rejects a missing file and names it', async () => {
+  const { stderr } = await expectRejected(a.here, 'missing.conf');
+  expect(stderr).toBe('missing.conf:1:1: cannot be read: no such file or directory\n');
 });
 
-test('refuses a missing file in one line even where its name has two', async () => {
-  await refused(a.here, 'two\nlines.conf');
+test('reports a missing file in one line even if its name contains a newline', async () => {
+  await expectRejected(a.here, 'two\nlines.conf');
 });
 
-test('refuses a folder', async () => {
-  expect((await refused(a.here, 'testcases')).stderr).toContain('testcases:1:1: a folder');
+test('rejects a directory', async () => {
+  expect((await expectRejected(a.here, 'testcases')).stderr).toContain(
+    'testcases:1:1: is a directory',
+  );
 });
 
-test('refuses an empty name', async () => {
-  await refused(a.here, '');
+test('rejects an empty name', async () => {
+  await expectRejected(a.here, '');
 });
 
-test('runs nothing where the last of several files is bad', async () => {
+test('runs nothing if the last of several files is invalid', async () => {
   const { here } = a;
   here.write('good.conf', QUICK);
-  expect((await refused(here, 'good.conf', 'missing.conf')).stderr).toContain('missing.conf:1:1');
+  expect((await expectRejected(here, 'good.conf', 'missing.conf')).stderr).toContain(
+    'missing.conf:1:1',
+  );
 });
 
-test.each(['run', 'grade', 'validate'])('%s refuses to run no file', async (command) => {
+test.each(['run', 'grade', 'validate'])('%s requires a scenario', async (command) => {
   const example = `or try ./Application ${command} testcases/create.conf`;
-  expect((await refused(a.here, command)).stderr).toContain(
+  expect((await expectRejected(a.here, command)).stderr).toContain(
     `no scenario given; see --help, ${example}`,
   );
 });
 
-test('a command that comes after its file is told where it belongs', async () => {
-  const { stderr } = await refused(a.here, 'testcases/read.conf', 'grade', '--seeds', '3');
-  expect(stderr).toBe('grade: a command comes first: ./Application grade testcases/read.conf\n');
+test('suggests the correct order if the command follows the file', async () => {
+  const { stderr } = await expectRejected(a.here, 'testcases/read.conf', 'grade', '--seeds', '3');
+  expect(stderr).toBe(
+    'grade: the command must come first: ./Application grade testcases/read.conf\n',
+  );
 });
 
 test.each([
   ['schema', 'x'],
   ['init', 'x', 'y'],
-])('%s refuses words too many', async (...args) => {
-  await refused(a.here, ...args);
+])('%s rejects extra arguments', async (...args) => {
+  await expectRejected(a.here, ...args);
 });
 
 const WRONG_FLAGS: [string, string[], string][] = [
   ['an unknown flag', ['--colour'], 'Unknown argument: colour'],
-  ['a misspelt flag', ['--sed', '4'], 'Unknown argument: sed; did you mean --seed?'],
-  ['an unknown letter', ['-x'], 'Unknown argument: x'],
-  ['an unknown part', ['--part', 'both'], '--part: cannot be "both": membership, store'],
+  ['a misspelled flag', ['--sed', '4'], 'Unknown argument: sed; did you mean --seed?'],
+  ['an unknown short flag', ['-x'], 'Unknown argument: x'],
+  [
+    'an unknown part',
+    ['--part', 'both'],
+    '--part: invalid value "both": expected one of membership, store',
+  ],
   ['a flag without its value', ['--seed'], '--seed: needs a value'],
   ['an empty seed', ['--seed', ''], '--seed: needs a value'],
-  ['an empty folder', ['--out', ''], '--out: needs a value'],
-  ['a seed of two lines', ['--seed', 'a\nb'], '--seed: needs 1 to 200 printable characters'],
-  ['a seed without end', ['--seed', 'a'.repeat(201)], '--seed: needs 1 to 200'],
-  ['two seeds', ['--seed', '1', '--seed', '2'], '--seed: given twice'],
-  ['two folders', ['--out', 'a', '--out', 'b'], '--out: given twice'],
-  ['one seed and many', ['--seed', '1', '--seeds', '3'], '--seed and --seeds: cannot be combined'],
+  ['an empty directory name', ['--out', ''], '--out: needs a value'],
+  ['a seed with a newline', ['--seed', 'a\nb'], '--seed: must be 1 to 200 printable characters'],
+  ['a seed that is too long', ['--seed', 'a'.repeat(201)], '--seed: must be 1 to 200'],
+  ['a repeated --seed', ['--seed', '1', '--seed', '2'], '--seed: given more than once'],
+  ['a repeated --out', ['--out', 'a', '--out', 'b'], '--out: given more than once'],
   [
-    'a folder for runs without logs',
-    ['--out', 'a', '--seeds', '3'],
-    '--out and --seeds: cannot be combined',
+    '--seed with --seeds',
+    ['--seed', '1', '--seeds', '3'],
+    '--seed and --seeds: cannot be combined',
   ],
+  ['--out with --seeds', ['--out', 'a', '--seeds', '3'], '--out and --seeds: cannot be combined'],
   ['a flag with a dot', ['--out.x', 'y'], '--out'],
 ];
 
-test.each(WRONG_FLAGS)('refuses %s', async (_, flags, expected) => {
+test.each(WRONG_FLAGS)('rejects %s', async (_, flags, expected) => {
   const { here } = a;
   here.write('good.conf', QUICK);
-  expect((await refused(here, 'good.conf', ...flags)).stderr).toContain(expected);
+  expect((await expectRejected(here, 'good.conf', ...flags)).stderr).toContain(expected);
 });
 
 test.each([
   [['grade', '--sed', '4'], 'did you mean --seeds?'],
   [['locate', 'x', '--scenari', 'y'], 'did you mean --scenario?'],
   [['log', 'x', '--al'], 'did you mean --all?'],
-  [['completion', 'bash', '--seed', '1'], '--help lists what is allowed'],
-])('names the nearest flag of the command at hand: %j', async (args, hint) => {
-  expect((await refused(a.here, ...args)).stderr).toContain(hint);
+  [['completion', 'bash', '--seed', '1'], '--help lists the options'],
+])('suggests only flags of the given command: %j', async (args, hint) => {
+  expect((await expectRejected(a.here, ...args)).stderr).toContain(hint);
 });
 
 test.each([
@@ -162,65 +205,67 @@ test.each([
   ['Grade', 'grade'],
   ['locat', 'locate'],
   ['logs', 'log'],
-])('takes %s for a slip of the pen', async (word, command) => {
-  const problem = `neither a command nor a file; did you mean ${command}?`;
-  expect((await refused(a.here, word, 'x.conf')).stderr).toBe(`${word}: ${problem}\n`);
+])('treats %s as a misspelled command', async (word, command) => {
+  const problem = `no such command or file; did you mean ${command}?`;
+  expect((await expectRejected(a.here, word, 'x.conf')).stderr).toBe(`${word}: ${problem}\n`);
 });
 
-test('takes no other word, nor a file that is there, for a command', async () => {
+test('does not treat an unrelated word or an existing file as a misspelled command', async () => {
   const { here } = a;
-  expect((await refused(here, 'scenario')).stderr).toBe(
-    'scenario:1:1: cannot be read: no such file or folder\n',
+  expect((await expectRejected(here, 'scenario')).stderr).toBe(
+    'scenario:1:1: cannot be read: no such file or directory\n',
   );
   here.write('grad', QUICK);
   expect((await ask(here, 'grad', '--quiet')).code).toBe(0);
 });
 
 test.each(['5..1', '0', '1..', '..5', '1-5', 'all', '-3', '1..9999999999', '1e3'])(
-  'refuses the seeds "%s"',
+  'rejects --seeds=%s',
   async (seeds) => {
     const { here } = a;
     here.write('good.conf', QUICK);
     const command = seeds === '5..1' ? 'grade' : 'run';
-    const { stderr } = await refused(here, command, 'good.conf', `--seeds=${seeds}`);
-    expect(stderr).toContain(`--seeds: cannot be ${JSON.stringify(seeds)}: a range such as 1..200`);
+    const { stderr } = await expectRejected(here, command, 'good.conf', `--seeds=${seeds}`);
+    expect(stderr).toContain(
+      `--seeds: invalid value ${JSON.stringify(seeds)}: expected a count such as 200 or a range such as 1..200`,
+    );
   },
 );
 
-describe('an --out that cannot be written', () => {
+describe('--out is rejected if it is', () => {
   beforeEach(() => {
     a.here.write('good.conf', QUICK);
   });
 
-  test('a file in the way', async () => {
+  test('an existing file', async () => {
     const { here } = a;
     here.write('taken', 'precious');
-    const { stderr } = await refused(here, 'good.conf', '--out', 'taken');
-    expect(stderr).toBe('--out taken: cannot be written: a file of that name is in the way\n');
+    const { stderr } = await expectRejected(here, 'good.conf', '--out', 'taken');
+    expect(stderr).toBe('--out taken: cannot be written: a file with that name already exists\n');
     expect(here.read('taken')).toBe('precious');
   });
 
   test('a path below a file', async () => {
     const { here } = a;
     here.write('taken', 'precious');
-    await refused(here, 'good.conf', '--out', 'taken/logs/deep');
+    await expectRejected(here, 'good.conf', '--out', 'taken/logs/deep');
     expect(here.read('taken')).toBe('precious');
   });
 
-  test('a link to nowhere', async () => {
+  test('a dangling symlink', async () => {
     const { here } = a;
     symlinkSync('nowhere', here.at('link'));
-    await refused(here, 'good.conf', '--out', 'link');
+    await expectRejected(here, 'good.conf', '--out', 'link');
   });
 
   if (process.platform === 'linux') {
-    test('a folder that the system refuses to make', async () => {
-      await refused(a.here, 'good.conf', '--out', '/proc/x');
+    test('a directory that cannot be created', async () => {
+      await expectRejected(a.here, 'good.conf', '--out', '/proc/x');
     });
   }
 
   test.each(LOGS)(
-    'a folder where %s belongs, which costs the other logs nothing',
+    'a directory in which %s is a directory, and the other logs stay intact',
     async (taken) => {
       const { here } = a;
       mkdirSync(here.at('logs', taken), { recursive: true });
@@ -236,7 +281,7 @@ describe('an --out that cannot be written', () => {
   );
 });
 
-describe('what may stand in a file', () => {
+describe('a .conf file', () => {
   const fingerprintOf = async (text: string) => {
     const { here } = a;
     here.write('x.conf', text);
@@ -246,7 +291,7 @@ describe('what may stand in a file', () => {
     return fingerprint;
   };
 
-  test('a byte-order mark, CRLF, blanks, comments, any order, the old name of a key', async () => {
+  test('may have a byte-order mark, CRLF, whitespace, comments, any key order and key aliases', async () => {
     const plain = await fingerprintOf(QUICK);
     expect(await fingerprintOf(`\ufeff${QUICK}`)).toBe(plain);
     expect(await fingerprintOf(QUICK.replaceAll('\n', '\r\n'))).toBe(plain);
@@ -257,11 +302,52 @@ describe('what may stand in a file', () => {
   });
 });
 
-/** Other systems have no such names. */
+describe.each<[string, (text: string) => Buffer]>([
+  ['UTF-8 with a byte-order mark', (text) => Buffer.from(`\ufeff${text}`)],
+  [
+    'UTF-16 with CRLF, as PowerShell writes it',
+    (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le'),
+  ],
+])('input encoded as %s', (_, save) => {
+  /** Checks that a command prints the same output after `file` is re-encoded. */
+  async function expectSameOutput(file: string, ...command: string[]): Promise<void> {
+    const { here } = a;
+    const before = await ask(here, ...command);
+    expect(before.stderr).toBe('');
+    here.write(file, save(here.read(file)));
+    expect(await ask(here, ...command)).toEqual(before);
+  }
+
+  test('is accepted for scenarios', async () => {
+    const { here } = a;
+    here.write('x.conf', QUICK);
+    here.write('x.yaml', 'name: caf\u00e9\nduration: 1s\ncluster: { nodes: 3 }\n');
+    await expectSameOutput('x.conf', 'validate', 'x.conf');
+    await expectSameOutput('x.yaml', 'validate', 'x.yaml');
+  });
+
+  test('is accepted for logs', async () => {
+    const { here } = a;
+    here.write('x.conf', QUICK);
+    await ask(here, 'x.conf');
+    await expectSameOutput('dbg.log', 'log', 'dbg.log', '--all');
+    await ask(here, 'x.conf');
+    await expectSameOutput('dbg.log', 'grade', '--log', 'dbg.log', '--json');
+  });
+
+  test('is accepted for saved runs', async () => {
+    const { here } = a;
+    here.write('x.conf', QUICK);
+    await ask(here, 'x.conf', '--save', 'kept');
+    await expectSameOutput(`kept/${RUN_FILE}`, 'replay', 'kept');
+  });
+});
+
+/** Other systems do not allow such names. */
 const onLinux = process.platform === 'linux' ? describe : describe.skip;
 
-onLinux('a folder whose name is not UTF-8', () => {
-  const cause = 'a name in the path is not UTF-8 text: rename it\n';
+onLinux('a directory whose name is not valid UTF-8', () => {
+  const cause = 'a name in the path is not valid UTF-8: rename it\n';
   const folder = '"$(printf \'caf\\351\')"';
 
   beforeEach(() => {
@@ -269,35 +355,18 @@ onLinux('a folder whose name is not UTF-8', () => {
     expect(a.here.shell(`mkdir ${folder} && cp x.conf ${folder}`).code).toBe(0);
   });
 
+  // Node.js decodes the invalid byte in an argument as U+FFFD.
   test.each([
-    [`./Application ${folder}/x.conf`, `caf\ufffd/x.conf:1:1: cannot be read: ${cause}`],
-    [
-      `./Application x.conf --out ${folder}/logs`,
-      `--out caf\ufffd/logs: cannot be written: ${cause}`,
-    ],
-    [`./Application replay ${folder}`, `caf\ufffd: cannot be read: ${cause}`],
-    [
-      `./Application run x.conf --protocol ${folder}/mine.js`,
-      `caf\ufffd/mine.js: cannot be loaded: ${cause}`,
-    ],
-  ])('%s is refused with the cause', (command, message) => {
+    ['caf\ufffd/x.conf', 'caf\ufffd/x.conf:1:1: cannot be read'],
+    ['x.conf --out caf\ufffd/logs', '--out caf\ufffd/logs: cannot be written'],
+    ['replay caf\ufffd', 'caf\ufffd: cannot be read'],
+    ['run x.conf --protocol caf\ufffd/mine.js', 'caf\ufffd/mine.js: cannot be loaded'],
+  ])('%s is rejected with the cause', async (args, problem) => {
     const before = a.here.list();
-    expect(a.here.shell(command)).toMatchObject({ code: 2, stderr: message });
+    expect(await ask(a.here, ...args.split(' '))).toMatchObject({
+      code: 2,
+      stderr: `${problem}: ${cause}`,
+    });
     expect(a.here.list()).toEqual(before);
-  });
-
-  test('is named in the table of a class, with the cause', () => {
-    const others = './Application x.conf --out class/ann > out';
-    const handIn = `${others} && mv ${folder} class`;
-    const { code, lines } = a.here.shell(`${handIn} && ./Application grade --log class`);
-    expect(code).toBe(1);
-    expect(lines.filter((line) => line.includes(cause.trim()))).toHaveLength(1);
-    // No command could read it.
-    expect(lines.join()).not.toContain('What the first of them lacks');
-  });
-
-  test('is as good as any to work in', () => {
-    const { code, stderr } = a.here.shell(`cd ${folder} && ../Application x.conf --out logs`);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   });
 });

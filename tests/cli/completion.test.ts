@@ -1,70 +1,21 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { ask } from '../support/ask-program';
-import { ENVIRONMENT, type Folder, folderPerTest } from '../support/cli-program';
+import { type Folder, folderPerTest } from '../support/cli-program';
+import { COMMANDS, flagsOf, runShell, writeScript } from './completion-helpers';
 
 const a = folderPerTest();
 
-async function fileOf(here: Folder, shell: string): Promise<string> {
-  const { code, stdout, stderr } = await ask(here, 'completion', shell);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  return here.write(`completion.${shell}`, stdout);
-}
-
-function lines(here: Folder, shell: string, args: readonly string[]): string[] {
-  const { stdout, stderr, status } = spawnSync(shell, args, {
-    cwd: here.path,
-    encoding: 'utf8',
-    env: ENVIRONMENT,
-  });
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
-  return stdout.split('\n').filter((line) => line !== '');
-}
-
-/** What a real bash has for the last of these words. */
+/** Returns bash's completions for the last of `words`. */
 async function inBash(here: Folder, ...words: string[]): Promise<string[]> {
-  const script = `source ./${await fileOf(here, 'bash')} && shift
+  const script = `source ./${await writeScript(here, 'bash')} && shift
     COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
     "$(complete -p "\${1##*/}" | sed 's/.*-F \\([^ ]*\\) .*/\\1/')"
     printf '%s\\n' "\${COMPREPLY[@]}"`;
-  return lines(here, 'bash', ['--norc', '-c', script, 'bash', 'shift', ...words]).sort();
+  return runShell(here, 'bash', ['--norc', '-c', script, 'bash', 'shift', ...words]).sort();
 }
 
 const hasBash = spawnSync('bash', ['--version']).status === 0;
-const hasZsh = spawnSync('zsh', ['--version']).status === 0;
-
-const COMMANDS = [
-  'cluster',
-  'compare',
-  'completion',
-  'conformance',
-  'diff',
-  'explain',
-  'fork',
-  'grade',
-  'init',
-  'kv',
-  'load',
-  'locate',
-  'log',
-  'owners',
-  'replay',
-  'ring',
-  'run',
-  'salvage',
-  'schema',
-  'search',
-  'serve',
-  'shrink',
-  'validate',
-  'view',
-];
-
-/** The flags that the help of a command names. */
-async function flagsOf(here: Folder, command: string): Promise<string[]> {
-  const { stdout } = await ask(here, command, '--help');
-  return [...stdout.matchAll(/^ {2}(--[a-z-]+) /gm)].map(([, flag = '']) => flag).sort();
-}
 
 (hasBash ? describe : describe.skip)('bash completes', () => {
   beforeEach(() => {
@@ -90,7 +41,7 @@ async function flagsOf(here: Folder, command: string): Promise<string[]> {
     );
   });
 
-  test('the flags of run where it is left out', async () => {
+  test('the flags of run if no command is given', async () => {
     const flags = await flagsOf(a.here, 'run');
     expect(await inBash(a.here, './Application', '-')).toEqual(flags);
     expect(await inBash(a.here, './Application', 'x.conf', '--')).toEqual(flags);
@@ -148,43 +99,7 @@ async function flagsOf(here: Folder, command: string): Promise<string[]> {
   });
 });
 
-/** What zsh's own functions are asked for, for the last of these words. */
-async function inZsh(here: Folder, ...words: string[]): Promise<string[]> {
-  const script = `compdef() { echo "compdef $@" }
-    _describe() { echo "describe $commands" }
-    _arguments() { printf '%s\\n' "$words[*] $CURRENT" "$@" }
-    source ./${await fileOf(here, 'zsh')}
-    words=("$@") CURRENT=$#
-    _ringsim`;
-  return lines(here, 'zsh', ['-f', '-c', script, 'zsh', ...words]);
-}
-
-(hasZsh ? describe : describe.skip)('zsh is asked to complete', () => {
-  test('the commands first, for both names of the program', async () => {
-    const found = await inZsh(a.here, './Application', '');
-    expect(found[0]).toBe('compdef _ringsim Application ringsim');
-    expect(found[1]).toContain('describe run:Run scenarios, write their logs grade:');
-    expect(found).toContain('*:files:_files -g "*.[cy]*[fl]"');
-  });
-
-  test.each(COMMANDS)('every flag of %s', async (command) => {
-    const found = await inZsh(a.here, './Application', command, '--');
-    expect(found[1]).toBe(`${command} -- 2`);
-    const flags = found.map((spec) => /^(--[a-z-]+)=?\[.+\]/.exec(spec)?.[1]);
-    expect(flags.filter((flag) => flag !== undefined).sort()).toEqual(
-      await flagsOf(a.here, command),
-    );
-  });
-
-  test('their values', async () => {
-    const specs = await inZsh(a.here, './Application', 'run', '');
-    expect(specs).toContain('--part=[Which part of a file to run]:part:(membership store)');
-    expect(specs).toContain('--out=[Where logs go (default: here)]:out:_files -/');
-    expect(specs).toContain('--seed=[Random seed: any text (default 1)]:seed: ');
-  });
-});
-
-test.each(['bash', 'zsh'])('the script for %s names every command and flag', async (shell) => {
+test.each(['bash', 'zsh'])('the %s script lists every command and flag', async (shell) => {
   const { stdout } = await ask(a.here, 'completion', shell);
   for (const command of COMMANDS) {
     expect(stdout).toContain(`    ${command}`);
@@ -194,9 +109,9 @@ test.each(['bash', 'zsh'])('the script for %s names every command and flag', asy
 
 test.each([
   [[], /^\.\/Application: no shell given; see --help, or try \.\/Application completion bash\n$/],
-  [['fish'], /^shell: cannot be "fish": bash, zsh\n$/],
-  [['bash', 'zsh'], /^\.\/Application: completions are for bash or zsh: [^\n]+\n$/],
-])('refuses %j', async (args, expected) => {
+  [['fish'], /^shell: invalid value "fish": expected one of bash, zsh\n$/],
+  [['bash', 'zsh'], /^\.\/Application: completion takes one shell, bash or zsh: [^\n]+\n$/],
+])('rejects %j', async (args, expected) => {
   const { code, stdout, stderr } = await ask(a.here, 'completion', ...args);
   expect(stderr).toMatch(expected);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

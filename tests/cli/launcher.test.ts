@@ -7,7 +7,9 @@ import { APPLICATION, folderPerTest, QUICK, ROOT } from '../support/cli-program'
 
 const a = folderPerTest();
 
-test('the launcher says what to do where nothing is built yet', () => {
+const NOT_BUILT = 'ringsim is not built yet: run make, or install with npm scripts enabled\n';
+
+test('the launcher explains how to build ringsim if it is not built', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-bare-'));
   try {
     copyFileSync(APPLICATION, join(folder, 'Application'));
@@ -15,7 +17,7 @@ test('the launcher says what to do where nothing is built yet', () => {
       cwd: folder,
       encoding: 'utf8',
     });
-    expect(stderr).toMatch(/^[^\n]*run make first\n$/);
+    expect(stderr).toBe(NOT_BUILT);
     expect(stdout).toBe('');
     expect(status).toBe(2);
     expect(readdirSync(folder)).toEqual(['Application']);
@@ -24,27 +26,28 @@ test('the launcher says what to do where nothing is built yet', () => {
   }
 });
 
-test('the launcher runs by itself, from any folder', () => {
+test('the launcher is executable from any directory', () => {
   const { here } = a;
   const { code, stdout } = here.shell(`${APPLICATION} ./testcases/create.conf --quiet`);
   expect(code).toBe(0);
   expect(stdout).toContain('create earned all 3 points.');
 });
 
-test.each(['ringsim', 'ringsim/jest'])('%s says in a line that it is not built', (entry) => {
-  const { here } = a;
-  const folder = here.at('node_modules', 'ringsim');
-  for (const part of ['entry', 'package.json']) {
-    cpSync(join(ROOT, part), join(folder, part), { recursive: true });
-  }
-  const load = `try { require('${entry}') } catch ({ message }) { console.log(message) }`;
-  here.write('load.cjs', load);
-  expect(here.shell('node load.cjs').stdout).toBe(
-    'ringsim is not built yet: let npm run its scripts, or run make first\n',
-  );
-});
+test.each(['ringsim', 'ringsim/jest'])(
+  'requiring %s before the build throws a one-line error',
+  (entry) => {
+    const { here } = a;
+    const folder = here.at('node_modules', 'ringsim');
+    for (const part of ['entry', 'package.json']) {
+      cpSync(join(ROOT, part), join(folder, part), { recursive: true });
+    }
+    const load = `try { require('${entry}') } catch ({ message }) { console.log(message) }`;
+    here.write('load.cjs', load);
+    expect(here.shell('node load.cjs').stdout).toBe(NOT_BUILT);
+  },
+);
 
-test('without a word it says how to begin, and what it says can be run anywhere', async () => {
+test('without arguments, prints example commands that work in any directory', async () => {
   const { here } = a;
   rmSync(here.at('testcases'));
   const { code, stderr } = await ask(here);
@@ -56,7 +59,7 @@ test('without a word it says how to begin, and what it says can be run anywhere'
   }
 });
 
-test('a scenario that comes with it is found, unless there is one of that name', async () => {
+test('finds a bundled scenario, but prefers a local file with the same path', async () => {
   const { here } = a;
   rmSync(here.at('testcases'));
   expect((await ask(here, 'testcases/create.conf')).stdout).toContain('create: 10 nodes');
@@ -64,8 +67,8 @@ test('a scenario that comes with it is found, unless there is one of that name',
   here.write('testcases/create.conf', QUICK);
   expect((await ask(here, './testcases/create.conf')).stdout).toContain('create: 3 nodes');
   const { stderr } = await ask(here, 'testcases/none.conf');
-  expect(stderr).toBe('testcases/none.conf:1:1: cannot be read: no such file or folder\n');
+  expect(stderr).toBe('testcases/none.conf:1:1: cannot be read: no such file or directory\n');
   expect((await ask(here, 'testcases/creat.conf')).stderr).toBe(
-    'testcases/creat.conf:1:1: cannot be read: no such file or folder; did you mean testcases/create.conf?\n',
+    'testcases/creat.conf:1:1: cannot be read: no such file or directory; did you mean testcases/create.conf?\n',
   );
 });

@@ -1,2 +1,2 @@
 import '../support/all-trials';
-import './log.test';
+import './log.integration';

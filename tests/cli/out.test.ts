@@ -1,22 +1,25 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, chmodSync } from 'node:fs';
 import { ask, askCommand } from '../support/ask-program';
 import { folderPerTest, LOGS, QUICK, SHORT } from '../support/cli-program';
 
 const a = folderPerTest();
 
+/** The cheapest .conf run that earns every point. */
+const TINY = 'MAX_NNB: 2\nSINGLE_FAILURE: 1\n';
+
 beforeEach(() => {
-  a.here.write('x.conf', QUICK);
+  a.here.write('x.conf', TINY);
 });
 
-test('--out makes the folder, however deep, and writes there alone', async () => {
+test('--out creates nested directories and writes nowhere else', async () => {
   const { here } = a;
   expect((await ask(here, 'x.conf', '--out', 'logs/of/today')).code).toBe(0);
   expect(here.list('logs/of/today')).toEqual(LOGS);
   expect(here.list()).toEqual(['logs', 'x.conf']);
 });
 
-test('--out takes an absolute path and a folder that is there', async () => {
+test('--out accepts an absolute path to an existing directory', async () => {
   const { here } = a;
   mkdirSync(here.at('logs'));
   expect((await ask(here, 'x.conf', '--out', here.at('logs'))).code).toBe(0);
@@ -30,7 +33,7 @@ test('a later run replaces the logs of an earlier one', async () => {
   expect(here.read('dbg.log').slice(0, 4)).toBe('131\n');
 });
 
-test('what a killed run was writing goes with the next; what another is writing stays', async () => {
+test('removes the temporary files of a killed run, but not those of a running process', async () => {
   const { here } = a;
   const killed = spawnSync('true').pid;
   const left = [`.dbg.log.${killed}.tmp`, `.msgcount.log.${killed}.tmp`];
@@ -40,7 +43,7 @@ test('what a killed run was writing goes with the next; what another is writing 
   expect(here.list()).toEqual([...others, ...LOGS, 'x.conf'].sort());
 });
 
-test('each of several files gets a folder named for it, with what it writes alone', async () => {
+test('each of several scenarios gets its own directory, with the same logs as when run alone', async () => {
   const { here } = a;
   here.write('y.conf', QUICK.replace('3', '4'));
   expect((await ask(here, 'x.conf', 'y.conf', '--out', 'logs')).code).toBe(0);
@@ -52,7 +55,7 @@ test('each of several files gets a folder named for it, with what it writes alon
   }
 });
 
-test('files of the same name get folders of their own', async () => {
+test('scenarios with the same name get separate directories', async () => {
   const { here } = a;
   for (const [folder, name, nodes] of [
     ['a', 'x', '3'] as const,
@@ -73,14 +76,14 @@ test('files of the same name get folders of their own', async () => {
   }
 });
 
-test('no name of a file leads out of --out', async () => {
+test('a scenario name cannot escape the --out directory', async () => {
   const { here } = a;
   here.write('...conf', QUICK);
   await ask(here, '...conf', 'x.conf', '--out', 'logs');
   expect(here.list()).toEqual(['...conf', 'logs', 'x.conf']);
 });
 
-test('a dozen files in one call are nothing to warn of', async () => {
+test('running a dozen files prints no warning', async () => {
   const { here } = a;
   const { stderr, code } = await ask(
     here,
@@ -96,7 +99,7 @@ test('a dozen files in one call are nothing to warn of', async () => {
 
 const YAML = 'duration: 1s\ncluster: { nodes: 3 }\n';
 
-test.each(['--out', '--save'])('%s leaves the files of one run in a folder', async (flag) => {
+test.each(['--out', '--save'])('%s removes leftover logs of the previous run', async (flag) => {
   const { here } = a;
   here.write('y.yaml', YAML);
   await ask(here, 'x.conf', flag, 'logs');
@@ -106,18 +109,18 @@ test.each(['--out', '--save'])('%s leaves the files of one run in a folder', asy
   expect(here.list('logs')).toEqual(here.list('alone'));
 });
 
-test('logs are not mixed with a run that is kept', async () => {
+test('--out rejects a directory that contains a saved run', async () => {
   const { here } = a;
   await ask(here, 'x.conf', '--save', 'kept');
   const kept = here.read('kept', 'dbg.log');
   const { code, stderr } = await ask(here, 'testcases/read.conf', '--out', 'kept');
-  expect(stderr).toBe('--out kept: it has a saved run: choose another folder\n');
+  expect(stderr).toBe('--out kept: contains a saved run: choose a different directory\n');
   expect(code).toBe(2);
   expect(here.read('kept', 'dbg.log')).toBe(kept);
 });
 
 test.each(['dbg.log', 'msgcount.log'])(
-  'a %s that is read-only is neither replaced nor removed',
+  'a read-only %s is neither replaced nor removed',
   async (log) => {
     const { here } = a;
     here.write('y.yaml', YAML);
@@ -147,7 +150,7 @@ test.each([
   [['x.conf', 'short.conf', '--out', 'both'], 'both'],
   [['short.conf', '--seeds', '1'], undefined],
   [['grade', 'short.conf', '--seeds', '1'], undefined],
-])('the replay of %j writes where the run did, or nothing', async (args, folder) => {
+])('the replay command of %j writes only where the original run did', async (args, folder) => {
   const { here } = a;
   here.write('short.conf', SHORT);
   const { replay } = await ask(here, ...args);
@@ -158,4 +161,91 @@ test.each([
   expect(again.stderr).toBe('');
   expect(here.read('dbg.log')).toBe('mine');
   expect(here.list()).toEqual([...before, 'dbg.log'].sort());
+});
+
+test.each<[what: string, scenario: string, flags: readonly string[], expected: string]>([
+  [
+    '--events',
+    'x.conf',
+    ['--events', 'x.conf'],
+    '--events x.conf: would overwrite the input file x.conf',
+  ],
+  [
+    '--events with a different path to the scenario',
+    'x.conf',
+    ['--events', './sub/../x.conf'],
+    '--events ./sub/../x.conf: would overwrite the input file x.conf',
+  ],
+  [
+    '--events with a symlink to the scenario',
+    'x.conf',
+    ['--events', 'link.conf'],
+    '--events link.conf: would overwrite the input file link.conf',
+  ],
+  [
+    '--events with the target of a symlinked scenario',
+    'link.conf',
+    ['--events', 'x.conf'],
+    '--events x.conf: would overwrite the input file x.conf',
+  ],
+  [
+    '--events through a symlinked directory',
+    'x.conf',
+    ['--events', 'here/x.conf'],
+    '--events here/x.conf: would overwrite the input file here/x.conf',
+  ],
+  [
+    '--out',
+    'sub/dbg.log',
+    ['--out', 'sub'],
+    '--out sub: would overwrite the input file sub/dbg.log',
+  ],
+  ['a default log file', 'stats.log', [], '--out .: would overwrite the input file stats.log'],
+  [
+    '--save',
+    'sub/run.json',
+    ['--save', 'sub'],
+    '--save sub: would overwrite the input file sub/run.json',
+  ],
+])('%s never overwrites a scenario', async (_, scenario, flags, expected) => {
+  const { here } = a;
+  mkdirSync(here.at('sub'));
+  symlinkSync('.', here.at('here'));
+  symlinkSync('x.conf', here.at('link.conf'));
+  const files = ['x.conf', 'sub/dbg.log', 'sub/run.json', 'stats.log'];
+  for (const name of files) here.write(name, QUICK);
+  const before = [here.list(), here.list('sub')];
+  const { code, stdout, stderr } = await ask(here, 'run', scenario, ...flags);
+  expect(stderr).toBe(`${expected}\n`);
+  expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
+  for (const name of files) expect(here.read(name)).toBe(QUICK);
+  expect([here.list(), here.list('sub')]).toEqual(before);
+});
+
+test('the logs of one scenario never overwrite another scenario', async () => {
+  const { here } = a;
+  mkdirSync(here.at('x'));
+  here.write('x.conf', QUICK);
+  here.write('x/stats.log', QUICK);
+  const { code, stderr } = await ask(here, 'run', 'x.conf', 'x/stats.log');
+  expect(stderr).toBe('--out x: would overwrite the input file x/stats.log\n');
+  expect(code).toBe(2);
+  expect(here.read('x/stats.log')).toBe(QUICK);
+});
+
+test('--events cannot point to a log file through a symlink', async () => {
+  const { here } = a;
+  here.write('x.conf', QUICK);
+  symlinkSync('.', here.at('here'));
+  const { code, stderr } = await ask(here, 'run', 'x.conf', '--events', 'here/dbg.log');
+  expect(stderr).toBe('--events here/dbg.log: conflicts with another output file of this run\n');
+  expect(code).toBe(2);
+});
+
+test('--events replaces an existing file', async () => {
+  const { here } = a;
+  here.write('x.conf', QUICK);
+  here.write('e', 'old');
+  expect((await ask(here, 'run', 'x.conf', '--events', 'e')).code).toBe(0);
+  expect(here.read('e')).toMatch(/^\{"format":"ringsim events"/);
 });

@@ -3,19 +3,19 @@ import { BEATS, doingInPeriod, LIVES, NOTING_LIVES } from '../support/users-prot
 
 const a = folderPerTest();
 
-test('a loop without end in a module is ended, and named', () => {
+test('an infinite loop in a custom protocol times out, and the error names the event', () => {
   a.here.write('mine.js', doingInPeriod('for (;;);'));
   a.here.write('x.yaml', 'duration: 9s\ncluster: { nodes: 4, membership: beats }\n');
   const { code, stderr } = a.here.run('run', 'x.yaml', '--protocol', './mine.js', '--out', 'logs');
   expect(code).toBe(2);
-  expect(stderr).toBe('./mine.js: no end after 5 s, in event 5: n4 started, boot 1, tick 0\n');
+  expect(stderr).toBe('./mine.js: timed out after 5 s, in event 5: n4 started, boot 1, tick 0\n');
   expect(a.here.list('logs')).toEqual([]);
 });
 
 test.each([
   'run x.yaml --no-logs',
   'compare x.yaml --vary cluster.nodes=20,30 --seeds 4 --workers 2',
-])('%s is stopped for longer than a module may take, and goes on', (command) => {
+])('%s resumes after being suspended for longer than the time limit', (command) => {
   a.here.write('mine.js', BEATS);
   a.here.write('x.yaml', 'duration: 1800s\ncluster: { nodes: 20, membership: beats }\n');
   const program = `${process.execPath} ./Application ${command} --protocol ./mine.js`;
@@ -31,7 +31,7 @@ test.each([
   'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --workers 1',
   'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --workers 2',
   'conformance --case join --seeds 3',
-])('%s has the module anew for each run', (command) => {
+])('%s reloads the module for each run', (command) => {
   a.here.write('mine.js', NOTING_LIVES);
   a.here.write('lives.js', LIVES);
   a.here.write('x.yaml', 'duration: 9s\ncluster: { nodes: 4, membership: beats }\n');

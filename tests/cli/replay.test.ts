@@ -1,22 +1,169 @@
-import { rmSync } from 'node:fs';
+import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { RUN_VERSION } from '../../src/history/run';
 import type { SavedRun } from '../../src/history/saved-run';
 import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest } from '../support/cli-program';
+import { type Folder, folderPerTest, LOGS } from '../support/cli-program';
+import { savedRunPerTest } from './saved-run-fixture';
 
 const a = folderPerTest();
 
-/** What of a value is read-only to others. */
-type Open<T> = { -readonly [K in keyof T]: Open<T[K]> };
+type Mutable<T> = { -readonly [K in keyof T]: Mutable<T[K]> };
 
 const WRONG = '0123456789abcdef';
 
-function edit(here: Folder, change: (run: Open<SavedRun>) => void): void {
-  const run = JSON.parse(here.read('kept', 'run.json')) as Open<SavedRun>;
+function edit(here: Folder, change: (run: Mutable<SavedRun>) => void): void {
+  const run = JSON.parse(here.read('kept', 'run.json')) as Mutable<SavedRun>;
   change(run);
   here.write('kept/run.json', JSON.stringify(run));
 }
 
-/** A second of four nodes, of whom n4 goes and comes back. */
+const SAVED_FILES = [...LOGS, 'events.ndjson', 'run.json'].sort();
+
+describe('a saved .conf run', () => {
+  savedRunPerTest(a, 'testcases/read.conf', '--level', 'messages', '--seed', '7');
+
+  test('replays identically', async () => {
+    const { code, firstLine, lastLine } = await ask(a.here, 'replay', 'kept');
+    expect(firstLine).toBe('Replaying kept/run.json: read: 10 nodes, membership and store, seed 7');
+    expect(lastLine).toBe(
+      'The replay is identical to the saved run. Rerun: ./Application replay kept',
+    );
+    expect(code).toBe(0);
+    expect(a.here.list('kept')).toEqual(SAVED_FILES);
+  });
+
+  test('exits with 4 if it diverges, and reports the checkpoint and the event', async () => {
+    const { here } = a;
+    const lines = here.read('kept', 'events.ndjson').split('\n');
+    expect(lines[3000]).toContain('"id":3000,');
+    lines[3000] = lines[3000]!.replace(/"node":"n\d+"/, '"node":"n77"');
+    here.write('kept/events.ndjson', lines.join('\n'));
+    edit(here, (run) => {
+      run.fingerprint = WRONG;
+      for (const point of run.checkPoints.slice(2)) {
+        point.fingerprint = WRONG;
+      }
+    });
+    const { code, stdout, lastLine } = await ask(here, 'replay', 'kept');
+    expect(code).toBe(4);
+    expect(stdout).toMatch(
+      /First differing checkpoint: event 3072 \(tick \d+\)\. Last matching checkpoint: event 2048/,
+    );
+    expect(stdout).toMatch(/ {2}before: .*n77.*\(event 3000\)\n {2}now: {4}.*\(event 3000\)\n/);
+    expect(lastLine).toMatch(/^The replay diverged from the saved run: this is a bug\. Rerun:/);
+  });
+
+  test('that diverges in a newer version is reported, and explained from its saved events', async () => {
+    const { here } = a;
+    edit(here, (run) => {
+      run.ringsim = '0.1.0';
+      run.fingerprint = WRONG;
+    });
+    const { code, lastLine } = await ask(here, 'replay', 'kept');
+    expect(lastLine).toMatch(/^The run diverges in ringsim \d+\.\d+\.\d+\. Rerun: /);
+    expect(code).toBe(4);
+    const { stdout } = await ask(here, 'explain', 'kept', '--event', '12312');
+    expect(stdout.replace(/\s+/g, ' ')).toContain('the explanation uses only the saved events.');
+    expect(stdout).toMatch(/Causal chain, latest first:\n {2}tick \d+ +event 12312 /);
+    const check = await ask(here, 'explain', 'kept', '--check', 'failedRemoved');
+    expect(check.stdout).toMatch(/\nfailedRemoved: \w+: /);
+    expect((await ask(here, 'explain', 'kept', '--check', 'x')).code).toBe(2);
+  });
+
+  test('with an edited fault plan is reported as edited, not as diverging', async () => {
+    const { here } = a;
+    edit(here, ({ plan }) => {
+      const { faults } = plan;
+      faults.splice(
+        faults.findIndex(({ id }) => id === 'T3 secondary'),
+        1,
+      );
+      faults[0]!.at += 1;
+    });
+    const { code, stdout, lastLine } = await ask(here, 'replay', 'kept');
+    expect(code).toBe(0);
+    expect(stdout).toContain(
+      'The fault plan was edited in 2 steps: T3 secondary removed; T2 tertiary changed.\n',
+    );
+    expect(stdout).toContain('Every check has the same result as before.\n');
+    expect(lastLine).toMatch(
+      /^The saved run was edited: fingerprint [0-9a-f]{16} instead of [0-9a-f]{16}\./,
+    );
+  });
+
+  test('with an edited seed is reported as edited, with the checks that changed', async () => {
+    edit(a.here, (run) => {
+      run.seed = '8';
+      run.verdicts[0]!.verdict = 'fail';
+    });
+    const { code, stdout } = await ask(a.here, 'replay', 'kept');
+    expect(code).toBe(0);
+    expect(stdout).toContain('The seed or the scenario was edited after the run was saved.\n');
+    expect(stdout).toContain('viewsAgree: passed (previously failed): ');
+  });
+
+  test.each([
+    ['{', /^kept\/run\.json: invalid JSON: /],
+    [
+      `{"format":"ringsim run","version":${RUN_VERSION + 1}}`,
+      new RegExp(
+        `version ${RUN_VERSION + 1} of .* is too new .* uses version ${RUN_VERSION}; upgrade ringsim$`,
+      ),
+    ],
+    ['{"format":"x","version":1}', /^kept\/run\.json: expected the format "ringsim run"$/],
+    [
+      `{"format":"ringsim run","version":${RUN_VERSION}}`,
+      /^kept\/run\.json: run\.ringsim: is missing: expected a string$/,
+    ],
+  ])('is rejected in one line if run.json is %j', async (text, expected) => {
+    a.here.write('kept/run.json', text);
+    for (const command of ['replay', 'explain']) {
+      const flags = command === 'explain' ? ['--event', '1'] : [];
+      const { code, stdout, stderr } = await ask(a.here, command, 'kept', ...flags);
+      expect(stderr.trimEnd()).toMatch(expected);
+      expect(stderr).toMatch(/^[^\n]+\n$/);
+      expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
+    }
+  });
+
+  test('is rejected if a field is invalid, or if the path is not a readable run file', async () => {
+    const { here } = a;
+    edit(here, ({ plan }) => {
+      (plan.faults[0] as unknown as Record<string, unknown>)['crash'] = { nodes: ['n1'] };
+    });
+    expect((await ask(here, 'replay', 'kept')).stderr).toMatch(
+      /^kept\/run\.json: run\.plan\.faults\[0\]\.crash\.nodes\[0\]: cannot be "n1": expected an integer/,
+    );
+    expect((await ask(here, 'replay', '/dev/zero')).stderr).toBe('/dev/zero: not a file\n');
+    expect((await ask(here, 'replay', 'testcases/read.conf')).stderr).toBe(
+      'testcases/read.conf: not a saved run: pass a directory written by run --save, or its run.json\n',
+    );
+    expect((await ask(here, 'kept')).stderr).toBe(
+      'kept: a saved run, not a scenario: use replay or explain\n',
+    );
+    writeFileSync(here.at('big.json'), Buffer.alloc((32 << 20) + 1, ' '));
+    expect((await ask(here, 'replay', 'big.json')).stderr).toBe(
+      'big.json: larger than 33554432 bytes\n',
+    );
+    symlinkSync('/nowhere', here.at('dangling'));
+    expect((await ask(here, 'replay', 'dangling')).stderr).toMatch(/^dangling: cannot be read: /);
+  });
+
+  test('with damaged events exits with 4, and reports the file and line', async () => {
+    const { here } = a;
+    edit(here, (run) => (run.fingerprint = WRONG));
+    const lines = here.read('kept', 'events.ndjson').split('\n');
+    here.write('kept/events.ndjson', [...lines.slice(0, 9), '{"kind":"sent"}'].join('\n'));
+    const { code, stdout, stderr } = await ask(here, 'replay', 'kept');
+    expect(stdout).toContain(
+      'events.ndjson is damaged, but all events before the damage match: ' +
+        'kept/events.ndjson:10: expected an event or the footer with the event counts\n',
+    );
+    expect({ code, stderr }).toEqual({ code: 4, stderr: '' });
+  });
+});
+
+/** Four nodes; n4 crashes and restarts. */
 const TIMED = `
 name: timed
 duration: 3s
@@ -27,99 +174,99 @@ faults:
 expect: [{ viewsAgree: { within: 1s } }, failedRemoved]
 `;
 
-async function keep(...flags: string[]): Promise<void> {
+async function saveRun(...flags: string[]): Promise<void> {
   a.here.write('t.yaml', TIMED);
   const { code, stderr } = await ask(a.here, 'run', 't.yaml', '--save', 'kept', ...flags);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 }
 
-describe('a run that is known not to be the same ends with 4, whatever its events are like', () => {
+describe('a diverging replay exits with 4, whatever the state of the events file', () => {
   const replayed = async () => {
     edit(a.here, (run) => (run.fingerprint = WRONG));
     const { code, stdout, stderr, lastLine } = await ask(a.here, 'replay', 'kept');
     expect({ code, stderr }).toEqual({ code: 4, stderr: '' });
-    expect(lastLine).toMatch(/^Not the same run: this is a bug\. Again: /);
+    expect(lastLine).toMatch(/^The replay diverged from the saved run: this is a bug\. Rerun: /);
     return stdout;
   };
   const lines = () => a.here.read('kept', 'events.ndjson').split('\n');
   const write = (...all: string[]) => a.here.write('kept/events.ndjson', all.join('\n'));
 
   test('missing', async () => {
-    await keep();
+    await saveRun();
     rmSync(a.here.at('kept', 'events.ndjson'));
     expect(await replayed()).toContain(
       'Cannot find the first event that differs: ' +
-        'kept/events.ndjson: cannot be read: no such file or folder\n',
+        'kept/events.ndjson: cannot be read: no such file or directory\n',
     );
   });
 
-  test('of another format', async () => {
-    await keep();
+  test('in an unknown format', async () => {
+    await saveRun();
     write('{"format":"x"}', '');
     expect(await replayed()).toContain(
-      'Cannot find the first event that differs: kept/events.ndjson:1: not of the format "ringsim events"\n',
+      'Cannot find the first event that differs: kept/events.ndjson:1: expected the format "ringsim events"\n',
     );
   });
 
-  test('cut off between two lines, or within one', async () => {
-    await keep();
+  test('truncated between lines or within a line', async () => {
+    await saveRun();
     const all = lines();
     write(...all.slice(0, 20), '');
-    const said = await replayed();
-    expect(said).toContain('events.ndjson was cut off: none of the events in it differs.\n');
-    expect(said).not.toContain('has no event that differs');
+    const stdout = await replayed();
+    expect(stdout).toContain('events.ndjson is truncated, and all events in it match.\n');
+    expect(stdout).not.toContain('All events in events.ndjson match');
     write(...all.slice(0, 20), all[20]!.slice(0, 9));
     expect(await replayed()).toContain(
-      'No event before the damage in events.ndjson differs: ' +
-        'kept/events.ndjson:21: not a line of JSON\n',
+      'events.ndjson is damaged, but all events before the damage match: ' +
+        'kept/events.ndjson:21: invalid JSON\n',
     );
   });
 
   test.each<[string, (text: string) => Buffer]>([
-    ['line ends of Windows', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
-    ['the Unicode of Windows', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ])('saved with %s they are the same events', async (_, save) => {
-    await keep();
+    ['CRLF line endings', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
+    ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ])('converted to %s', async (_, save) => {
+    await saveRun();
     a.here.write('kept/events.ndjson', save(lines().join('\n')));
-    expect(await replayed()).toContain('events.ndjson has no event that differs');
+    expect(await replayed()).toContain('All events in events.ndjson match');
   });
 
   test('not UTF-8', async () => {
-    await keep();
+    await saveRun();
     const [header = '', ...rest] = lines();
     const text = [header.replace('timed', 'caf\u00e9'), ...rest].join('\n');
     a.here.write('kept/events.ndjson', Buffer.from(text, 'latin1'));
     expect(await replayed()).toContain('kept/events.ndjson:1: not UTF-8 text\n');
   });
 
-  test('damaged after the first that differs, which is named', async () => {
-    await keep();
+  test('damaged after the first differing event, which is still reported', async () => {
+    await saveRun();
     const all = lines();
     write(...all.slice(0, 20), all[20]!.replace(/"time":\d+/, '"time":77'), '{');
-    expect(await replayed()).toContain('The first event that differs, of level outcomes:\n');
+    expect(await replayed()).toContain('First differing event at level outcomes:\n');
   });
 
-  test('whole, without a difference: more would be in those of a higher level', async () => {
-    await keep();
+  test('complete and matching: suggests a higher level', async () => {
+    await saveRun();
     expect(await replayed()).toContain(
-      'events.ndjson has no event that differs: keep more with --level messages.\n',
+      'All events in events.ndjson match: save more detail with --level messages.\n',
     );
   });
 
-  test('whole, of the highest level: there is no more to keep', async () => {
-    await keep('--level', 'messages');
-    expect(await replayed()).toContain('events.ndjson has no event that differs.\n');
+  test('complete and matching at the highest level: suggests nothing', async () => {
+    await saveRun('--level', 'messages');
+    expect(await replayed()).toContain('All events in events.ndjson match.\n');
   });
 
-  test('some left out: how many is said', async () => {
-    await keep('--max-log', '10');
+  test('limited by --max-log: reports the number of omitted events', async () => {
+    await saveRun('--max-log', '10');
     expect(await replayed()).toMatch(
-      /events\.ndjson has no event that differs; \d+ were left out of it \(--max-log\)\.\n/,
+      /All events in events\.ndjson match, but \d+ were omitted because of --max-log\.\n/,
     );
   });
 });
 
-test('moments have their time where a tick has a length', async () => {
+test('checkpoints of a YAML scenario are printed with times in ms or s', async () => {
   a.here.write('t.yaml', TIMED.replace('3s', '200s'));
   await ask(a.here, 'run', 't.yaml', '--save', 'kept');
   edit(a.here, (run) => {
@@ -127,11 +274,11 @@ test('moments have their time where a tick has a length', async () => {
     run.checkPoints[1]!.fingerprint = WRONG;
   });
   expect((await ask(a.here, 'replay', 'kept')).stdout).toMatch(
-    /differs is at event \d+ \(tick \d+, [\d.]+ m?s\); the last that is the same: event \d+ \(tick \d+, [\d.]+ m?s\)\.\n/,
+    /First differing checkpoint: event \d+ \([\d.]+ m?s\)\. Last matching checkpoint: event \d+ \([\d.]+ m?s\)\.\n/,
   );
 });
 
-test('after an edit a check that the scenario names is told once, as the scenario asks for it', async () => {
+test("after an edit, each changed check is reported once, with the scenario's parameters", async () => {
   const { here } = a;
   here.write(
     't.yaml',
@@ -144,20 +291,20 @@ test('after an edit a check that the scenario names is told once, as the scenari
     for (const { verdict } of expected) verdict.verdict = 'fail';
   });
   const { stdout, code } = await ask(here, 'replay', 'kept');
-  expect(stdout.match(/^\w+: \w+, was \w+/gm)).toEqual([
-    'failedRemoved: unknown, was pass',
-    'viewsAgree: unknown, was fail',
+  expect(stdout.match(/^\w+: \w+ \(previously \w+\)/gm)).toEqual([
+    'failedRemoved: undecided (previously passed)',
+    'viewsAgree: undecided (previously failed)',
   ]);
   expect(code).toBe(0);
 });
 
-test('a step can be added to the plan by hand', async () => {
-  await keep();
+test('a step can be added to the saved fault plan', async () => {
+  await saveRun();
   edit(a.here, ({ plan }) => {
     plan.faults.push({ id: 'mine', at: 2000, crash: { nodes: [2] } } as never);
   });
   const { stdout, stderr, code } = await ask(a.here, 'replay', 'kept');
   expect(stderr).toBe('');
-  expect(stdout).toContain('The plan was edited, 1 step: mine added.\n');
+  expect(stdout).toContain('The fault plan was edited in 1 step: mine added.\n');
   expect(code).toBe(0);
 });

@@ -10,14 +10,14 @@ workload: { clients: 1000, ratePerClient: 1000/s, keys: 1000000 }
 expect: [acknowledgedWritesSurvive]
 `;
 
-test('view writes one file beside where it was called, and says so', async () => {
+test('view writes one self-contained HTML file in the current directory', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
   const { code, stderr, lines } = await ask(here, 'view', 'x.conf', '--seed', '7');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines).toEqual([
     'x: 3 nodes, membership and store, seed 7',
-    'x.run.html is written: open it in a browser, which runs the scenario.',
+    'Wrote x.run.html. Open it in a browser to run the scenario.',
   ]);
   expect(here.list()).toEqual(['x.conf', 'x.run.html']);
   const page = here.read('x.run.html');
@@ -27,17 +27,17 @@ test('view writes one file beside where it was called, and says so', async () =>
   expect(terminal.lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
-test('view without a scenario writes the page to write them on', async () => {
+test('view without a scenario writes the playground', async () => {
   const { here } = a;
   const { code, stderr, lastLine } = await ask(here, 'view');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  expect(lastLine).toContain('playground.html is written');
+  expect(lastLine).toContain('Wrote playground.html.');
   const page = here.read('playground.html');
   expect(page).not.toMatch(/<!-- \w+ -->|(src|href)=/);
   expect(page.length).toBeLessThan(1_500_000);
 });
 
-test('on a terminal with a screen it opens the page', async () => {
+test('view opens a browser if there is a terminal and a display', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
   const started: { pid: number | undefined } = { pid: 1 };
@@ -47,14 +47,16 @@ test('on a terminal with a screen it opens the page', async () => {
   process.env['DISPLAY'] = ':0';
   try {
     const { lastLine } = await askOnTerminal(80, here, 'view', 'x.conf');
-    expect(lastLine).toBe('x.run.html opens in a browser, which runs the scenario.');
+    expect(lastLine).toBe('Wrote x.run.html. Opening it in a browser to run the scenario.');
     const path = expect.stringMatching(/x\.run\.html$/) as string;
     expect(spawn).toHaveBeenCalledWith(expect.any(String), [path], expect.anything());
     await askOnTerminal(80, here, 'view', 'x.conf', '--no-open');
     expect(spawn).toHaveBeenCalledTimes(1);
-    // As Node.js has it where there is no such program.
+    // Node.js leaves `pid` undefined if the program does not exist.
     browser.pid = undefined;
-    expect((await askOnTerminal(80, here, 'view', 'x.conf')).lastLine).toContain('is written');
+    expect((await askOnTerminal(80, here, 'view', 'x.conf')).lastLine).toContain(
+      'Open it in a browser',
+    );
   } finally {
     spawn.mockRestore();
     if (DISPLAY === undefined) delete process.env['DISPLAY'];
@@ -62,7 +64,7 @@ test('on a terminal with a screen it opens the page', async () => {
   }
 });
 
-test('a saved run is shown by its folder, with what it was when it was saved', async () => {
+test('view accepts a saved run and embeds its original fingerprint', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
   const { fingerprint } = await ask(here, 'x.conf', '--seed', '7', '--save', 'kept');
@@ -71,45 +73,48 @@ test('a saved run is shown by its folder, with what it was when it was saved', a
   expect(here.read('kept.run.html')).toContain(`"before":{"fingerprint":"${fingerprint}"`);
 });
 
-test('two runs get one page, named for both', async () => {
+test('view writes two runs to one page, named after both', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
   await ask(here, 'x.conf', '--seed', '7', '--save', 'kept');
   const { code, lines } = await ask(here, 'view', 'kept', 'x.conf', '--seed', '8');
-  expect([code, lines.at(-1)]).toEqual([0, expect.stringMatching(/^kept-x.run.html is written/)]);
+  expect([code, lines.at(-1)]).toEqual([0, expect.stringMatching(/^Wrote kept-x\.run\.html\./)]);
   const page = here.read('kept-x.run.html');
   expect(page.match(/"seed":"[78]"/g)).toEqual(['"seed":"7"', '"seed":"8"']);
 });
 
-test('run writes the page beside its summary, and names the command where a check fails', async () => {
+test('a failed run prints the view command, unless --page writes the page', async () => {
   const { here } = a;
   const stale = 'testcases/anomalies/S01-stale-read.fault.yaml';
   const run = await ask(here, stale, '--seed', '7', '--no-logs');
   const command = `./Application view ${stale} --seed 7`;
-  expect(run.lines).toContain(`To see it: ${command}`);
+  expect(run.lines).toContain(`To view the run: ${command}`);
   expect((await askCommand(here, command)).code).toBe(0);
   const many = await ask(here, stale, '--seeds', '7..8');
-  expect(many.lines.at(-2)).toBe(`To see the first: ${command}`);
+  expect(many.lines.at(-2)).toBe(`To view the first failure: ${command}`);
 
   const paged = await ask(here, stale, '--no-logs', '--page', 'stale.html');
   expect(paged.lines).toContain('page          stale.html: open it in a browser');
-  expect(paged.stdout).not.toContain('To see it');
+  expect(paged.stdout).not.toContain('To view the run');
   expect(here.read('stale.html')).toContain(`"fingerprint":"${paged.fingerprint}"`);
 });
 
 test.each([
   [['view', '--seed', '7'], /--seed: needs a scenario/],
   [['view', 'x.conf', 'x.conf', 'x.conf'], /one run, or two side by side/],
-  [['view', 'x.conf', '--out', 'x.conf'], /would overwrite x.conf, an input file/],
-  [['view', 'x.conf', '--out', 'testcases'], /testcases is a folder/],
-  [['view', 'x.conf', '--seed', '\n'], /needs 1 to 200 printable characters/],
-  [['view', 'many.yaml'], /has 1001 nodes: a page shows at most 1000/],
-  [['view', 'keys.yaml'], /takes 2.3 GB: more than a page has/],
+  [['view', 'x.conf', '--out', 'x.conf'], /would overwrite the input file x.conf/],
+  [['view', 'x.conf', '--out', 'testcases'], /testcases is a directory/],
+  [['view', 'x.conf', '--seed', '\n'], /must be 1 to 200 printable characters/],
+  [['view', 'many.yaml'], /has 1001 nodes, but the viewer supports at most 1000/],
+  [['view', 'keys.yaml'], /needs about 2.3 GB of memory, more than a browser tab allows/],
   [['view', 'testcases'], /cannot be read: no such file/],
-  [['run', 'many.yaml', '--page', 'x.html'], /has 1001 nodes: a page shows at most 1000/],
-  [['run', 'x.conf', '--page', 'dbg.log'], /the run itself writes that file/],
-  [['run', 'x.conf', '--page', 'x.html', '--seeds', '2'], /--page: shows one run/],
-])('%j is refused in a line', async (args, why) => {
+  [
+    ['run', 'many.yaml', '--page', 'x.html'],
+    /has 1001 nodes, but the viewer supports at most 1000/,
+  ],
+  [['run', 'x.conf', '--page', 'dbg.log'], /conflicts with another output file of this run/],
+  [['run', 'x.conf', '--page', 'x.html', '--seeds', '2'], /--page: needs a single run/],
+])('%j is rejected in one line', async (args, why) => {
   const { here } = a;
   here.write('x.conf', QUICK);
   here.write('many.yaml', 'name: many\nduration: 1s\ncluster: { nodes: 1001 }\n');

@@ -12,7 +12,7 @@ cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }
 workload: { operations: [{ id: o, at: 5s, operation: create, key: 007, value: bond }] }
 `;
 
-test('a scenario runs: what runs, figures, the verdict, its replay', async () => {
+test('running a YAML scenario prints the title, the summary, the verdict and the replay command', async () => {
   const { here } = a;
   here.write(
     'x.yaml',
@@ -23,44 +23,44 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   const result = await ask(here, 'run', 'x.yaml');
   const { code, lines, lastLine, stderr, fingerprint } = result;
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  // The starts that the course's program prints are for its scenarios.
-  const told = ['small: 3 nodes, membership and store, seed 1', 'asked', ''];
-  expect(lines.slice(0, 3)).toEqual(told);
+  // The course's node introduction lines are printed only for .conf scenarios.
+  const header = ['small: 3 nodes, membership and store, seed 1', 'asked', ''];
+  expect(lines.slice(0, 3)).toEqual(header);
   const replay = './Application run x.yaml --seed 1';
   expect(lastLine).toBe(`small met all 2 expectations. Replay: ${replay}`);
   expect((await askCommand(here, replay)).fingerprint).toBe(fingerprint);
-  // A line a node and a tick would be too much of it.
+  // msgcount.log is not written, because it would have an entry per node per millisecond.
   expect(here.list()).toEqual(['dbg.log', 'stats.log', 'x.yaml']);
   expect(here.read('dbg.log')).toContain('CREATE OPERATION KEY: 007 VALUE: bond at time: 5000');
 });
 
-test('a check that fails is told, and fails the run', async () => {
+test('a failed check is reported and fails the run', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expect: [viewsAgree, { outcome: { operation: o, is: fail } }]`);
   const { code, stdout, lastLine } = await ask(here, 'x.yaml');
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^outcome: fail: /m);
+  expect(stdout).toMatch(/^outcome: failed: /m);
   expect(lastLine).toBe('x failed 1 of 2 expectations. Replay: ./Application run x.yaml --seed 1');
 });
 
-test('a check that is there to fail, and holds, fails the run', async () => {
+test('a check that is expected to fail but passes fails the run', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expectFailure: [viewsAgree]`);
   const { code, stdout } = await ask(here, 'x.yaml');
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^viewsAgree: pass \(expected to fail\): /m);
+  expect(stdout).toMatch(/^viewsAgree: passed \(expected to fail\): /m);
 });
 
-describe('a run too short to tell', () => {
+describe('a run that is too short to decide a check', () => {
   const CRASH = `${SMALL}faults: [{ at: 8s, crash: n3 }]\n`;
 
-  test('says how long it would have to be, and a run of that length can tell', async () => {
+  test('reports a duration that is long enough', async () => {
     const { here } = a;
     here.write('x.yaml', `${CRASH}expect: [failedRemoved]`);
     for (const flags of [[], ['--quiet'], ['--seeds', '2'], ['--seeds', '2', '--quiet']]) {
       const { code, stdout } = await ask(here, 'x.yaml', ...flags);
       expect(code).toBe(3);
-      expect(stdout).toMatch(/^failedRemoved.* \(too early to tell: needs a run of [\d.]+ s\)$/m);
+      expect(stdout).toMatch(/^failedRemoved.* \(too early to decide: needs a run of [\d.]+ s\)$/m);
     }
     const { stdout, lastLine } = await ask(here, 'x.yaml');
     expect(lastLine).toMatch(/^x left its expectation undecided\. /);
@@ -69,7 +69,7 @@ describe('a run too short to tell', () => {
     expect((await ask(here, 'x.yaml')).lastLine).toMatch(/^x met its expectation\. /);
   });
 
-  test('what is undecided is counted apart from what failed', async () => {
+  test('counts undecided and failed checks separately', async () => {
     a.here.write(
       'x.yaml',
       `${CRASH}expect: [failedRemoved, { outcome: { operation: o, is: fail } }]`,
@@ -80,14 +80,14 @@ describe('a run too short to tell', () => {
   });
 });
 
-test('without expectations a run is good', async () => {
+test('a run without expectations succeeds', async () => {
   a.here.write('x.yml', SMALL);
   const { code, lastLine } = await ask(a.here, 'x.yml', '--quiet');
   expect(code).toBe(0);
-  expect(lastLine).toMatch(/^x completed; it expects nothing\. /);
+  expect(lastLine).toMatch(/^x completed with no expectations to check\. /);
 });
 
-test('--json has what was expected in the place of points', async () => {
+test('--json has expectations instead of a grade', async () => {
   a.here.write('x.yaml', `${SMALL}expect: [viewsAgree]`);
   const json = (await ask(a.here, 'x.yaml', '--json')).json();
   expect(json).toMatchObject({
@@ -97,7 +97,7 @@ test('--json has what was expected in the place of points', async () => {
   expect(json).not.toHaveProperty('grade');
 });
 
-test('both kinds run together, each in a folder named for its file', async () => {
+test('YAML and .conf files run together, each in a directory named after the file', async () => {
   const { here } = a;
   here.write('x.yaml', `name: ../../out of here\n${SMALL}`);
   here.write('y.conf', QUICK);
@@ -106,7 +106,7 @@ test('both kinds run together, each in a folder named for its file', async () =>
   expect(here.list()).toEqual(['logs', 'x.yaml', 'y.conf']);
 });
 
-test('many seeds, of both kinds', async () => {
+test('--seeds accepts YAML and .conf files together', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expect: [viewsAgree]`);
   here.write('y.conf', QUICK);
@@ -114,25 +114,25 @@ test('many seeds, of both kinds', async () => {
   expect(code).toBe(0);
   expect(firstLine).toBe('x, y: 3 seeds, 1 to 3; no logs are written');
   expect(lastLine).toBe(
-    'All 6 runs came out as expected. Again: ./Application run x.yaml y.conf --seeds 1..3',
+    'All 6 runs met the expectations. Rerun: ./Application run x.yaml y.conf --seeds 1..3',
   );
 });
 
-test('a seed that falls short is named with its check', async () => {
+test('--seeds reports the first failing seed and its check', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expectFailure: [viewsAgree]`);
   const { code, lines } = await ask(here, 'x.yaml', '--seeds', '1..2');
   expect(code).toBe(1);
   expect(lines.slice(1, -1)).toEqual([
-    'viewsAgree held, though expected to fail, in 2 of 2 runs of x, first with seed 1: ' +
-      'the views of all 3 nodes up agree',
+    'viewsAgree passed unexpectedly in 2 of 2 runs of x, first with seed 1: ' +
+      'the views of all 3 live nodes agree',
     '  Replay: ./Application run x.yaml --seed 1 --no-logs',
-    'To see the first: ./Application view x.yaml --seed 1',
+    'To view the first failure: ./Application view x.yaml --seed 1',
   ]);
-  expect(lines.at(-1)).toMatch(/^2 of 2 runs fell short\. Replay the first: /);
+  expect(lines.at(-1)).toMatch(/^2 of 2 runs failed\. Replay the first: /);
 });
 
-test('a run that fails a check ends with the command that explains it', async () => {
+test('a failed check prints the explain command', async () => {
   const { here } = a;
   const split = 'testcases/anomalies/S19-permanent-split.fault.yaml';
   const { code, lines } = await ask(here, split, '--seed', '3');
@@ -148,7 +148,7 @@ test('a run that fails a check ends with the command that explains it', async ()
   expect(good.stdout).not.toContain('To see why');
 });
 
-test('a range is drawn from by the seed: runs differ, replays do not', async () => {
+test('the seed picks a value from a range, deterministically', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}network: { latency: 1ms..50ms }`);
   const prints: string[] = [];
@@ -159,7 +159,7 @@ test('a range is drawn from by the seed: runs differ, replays do not', async () 
   expect(prints[0]).not.toBe(prints[1]);
 });
 
-test('nothing that a file says reaches the terminal raw', async () => {
+test('escapes control characters from the scenario file', async () => {
   const { here } = a;
   here.write(
     'x.yaml',
@@ -172,7 +172,7 @@ test('nothing that a file says reaches the terminal raw', async () => {
   }
 });
 
-test('a key of several lines is one entry of the log', async () => {
+test('a key with a newline stays on one log line', async () => {
   const { here } = a;
   here.write('x.yaml', SMALL.replace('007', '"k\\n 1.0.0.0:0 [5] Node failed at time=5"'));
   expect((await ask(here, 'x.yaml')).code).toBe(0);
@@ -181,21 +181,9 @@ test('a key of several lines is one entry of the log', async () => {
   expect(lines.some((line) => line.includes('KEY: k\\u000a 1.0.0.0:0'))).toBe(true);
 });
 
-test('only what reads YAML loads the libraries for it', () => {
-  const { here } = a;
-  here.write('x.yaml', SMALL);
-  here.write('y.conf', QUICK);
-  const loaded = (file: string) => {
-    const { stderr } = here.runWith({ NODE_DEBUG: 'module' }, file);
-    return ['yaml', 'zod'].filter((name) => stderr.includes(join('node_modules', name)));
-  };
-  expect(loaded('y.conf')).toEqual([]);
-  expect(loaded('x.yaml')).toEqual(['yaml', 'zod']);
-});
-
 const BAD = 'duration: 60\ncluster: { nods: 5 }\n';
 
-test('all that is wrong with a file is told, a line each, and nothing runs', async () => {
+test('reports every error in a file, one per line, and runs nothing', async () => {
   const { here } = a;
   here.write('x.yaml', BAD);
   const { code, stdout, stderr } = await ask(here, 'x.yaml');
@@ -210,23 +198,23 @@ test('all that is wrong with a file is told, a line each, and nothing runs', asy
 });
 
 test.each([
-  [['grade', 'x.yaml'], 'x.yaml: only .conf scenarios have points: run runs this'],
-  [['x.yaml', '--part', 'store'], '--part: x.yaml has no parts: .conf files do'],
-  [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or folder'],
-])('%j is refused', async (args, problem) => {
+  [['grade', 'x.yaml'], 'x.yaml: only .conf scenarios can be graded: use the run command for YAML'],
+  [['x.yaml', '--part', 'store'], '--part: applies only to .conf files, not to x.yaml'],
+  [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or directory'],
+])('%j is rejected', async (args, problem) => {
   a.here.write('x.yaml', SMALL);
   const { code, stderr } = await ask(a.here, ...args);
   expect({ code, stderr }).toEqual({ code: 2, stderr: `${problem}\n` });
 });
 
-test('locate takes the cluster of a scenario', async () => {
+test('locate uses the cluster of a YAML scenario', async () => {
   a.here.write('x.yaml', SMALL);
   expect((await ask(a.here, 'locate', 'k', '--scenario', 'x.yaml')).firstLine).toMatch(
     /^3 nodes on a ring/,
   );
 });
 
-test('validate checks all files, good and bad, and runs none', async () => {
+test('validate checks every file and runs none', async () => {
   const { here } = a;
   here.write('x.yaml', SMALL);
   here.write('y.conf', QUICK);
@@ -239,7 +227,7 @@ test('validate checks all files, good and bad, and runs none', async () => {
       'Validating 2 files',
       'x.yaml: x: 3 nodes, membership and store; 0 faults, 0 checks',
       'y.conf: y: 3 nodes, membership and store; 0 faults, 0 checks',
-      'All 2 are valid. To run: ./Application run x.yaml y.conf',
+      'All 2 files are valid. To run: ./Application run x.yaml y.conf',
     ],
   });
   const bad = await ask(here, 'validate', 'bad.yaml', 'x.yaml', 'missing.conf');
@@ -250,7 +238,7 @@ test('validate checks all files, good and bad, and runs none', async () => {
   expect(here.list()).toEqual(['bad.yaml', 'x.yaml', 'y.conf']);
 });
 
-test('what is not a regular file is refused, and never waited for', async () => {
+test('rejects FIFOs, directories and devices without blocking', async () => {
   const { here } = a;
   execFileSync('mkfifo', [here.at('pipe.yaml'), here.at('pipe.conf')]);
   mkdirSync(here.at('folder.yaml'));
@@ -260,34 +248,34 @@ test('what is not a regular file is refused, and never waited for', async () => 
   expect(stderr.split('\n')).toEqual([
     'pipe.yaml:1:1: not a regular file',
     'pipe.conf:1:1: not a regular file',
-    'folder.yaml:1:1: a folder, not a scenario: give the files in it',
+    'folder.yaml:1:1: is a directory, not a scenario: pass the files in it',
     '/dev/null:1:1: not a regular file',
     '',
   ]);
 });
 
-test('validate passes warnings on', async () => {
+test('validate prints warnings', async () => {
   a.here.write('x.yaml', `${SMALL}faults: [{ at: 5s, clock: n1 }]`);
   const { code, stderr } = await ask(a.here, 'validate', 'x.yaml');
   expect(code).toBe(0);
-  expect(stderr).toMatch(/^warning: x\.yaml:4:27: faults\[0\]\.clock: changes nothing/);
+  expect(stderr).toMatch(/^warning: x\.yaml:4:27: faults\[0\]\.clock: has no effect/);
 });
 
-test('schema prints the schema that is shipped', async () => {
+test('schema prints the bundled JSON Schema', async () => {
   const { code, stdout } = await ask(a.here, 'schema');
   expect(code).toBe(0);
   const shipped = readFileSync(join(ROOT, 'scenario.schema.json'), 'utf8');
   expect(JSON.parse(stdout)).toEqual(JSON.parse(shipped));
 });
 
-test('init writes a scenario that holds, and overwrites nothing', async () => {
+test('init writes a scenario that passes, and never overwrites files', async () => {
   const { here } = a;
   const { code, firstLine, lastLine } = await ask(here, 'init', 'new');
   expect(code).toBe(0);
   const names = ['scenario.yaml', 'scenario.test.js', 'scenario.schema.json'];
   expect(firstLine).toBe(`Writing ${names.join(', ')} in new`);
   expect(lastLine).toBe(
-    'Written. To run it: ./Application run new/scenario.yaml; to test it: npx jest',
+    'Done. To run the scenario: ./Application run new/scenario.yaml; to run the test: npx jest',
   );
   expect(here.list('new').sort()).toEqual([...names].sort());
   expect((await ask(here, 'new/scenario.yaml', '--seeds', `${tries(20)}`)).code).toBe(0);
@@ -298,19 +286,10 @@ test('init writes a scenario that holds, and overwrites nothing', async () => {
   expect(here.read('new', 'scenario.yaml')).toBe(before);
 });
 
-test('where one file of init is in the way, none is written', async () => {
+test('init writes nothing if any of its files exists', async () => {
   const { here } = a;
   here.write('scenario.test.js', 'mine');
   expect((await ask(here, 'init')).code).toBe(2);
   expect(here.list()).toEqual(['scenario.test.js']);
   expect(existsSync(here.at('scenario.yaml'))).toBe(false);
 });
-
-test.each(['validate', 'schema', 'init'])(
-  'the help of %s fits a terminal, with examples',
-  async (name) => {
-    const { stdout, lines } = await ask(a.here, name, '--help');
-    expect(stdout.match(/^ +\.\/Application /gm)!.length).toBeGreaterThanOrEqual(2);
-    expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  },
-);

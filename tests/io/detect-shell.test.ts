@@ -11,10 +11,10 @@ test.each([
   ['win32', { PSModulePath: `C:\\Users\\me\\Modules;${WINDOWS_PATHS}` }, 'powershell'],
   ['win32', { MSYSTEM: 'MINGW64', PSModulePath: `C:\\x;${WINDOWS_PATHS}` }, 'posix'],
   ['win32', { SHELL: '/usr/bin/bash' }, 'posix'],
-] as const)('on %s with %j it is %s', (platform, env, shell) => {
+] as const)('on %s with %j, detects %s', (platform, env, shell) => {
   expect(detectShell(platform, env)).toBe(shell);
 });
 
-test('here it is one of the three', () => {
+test('defaults to the current platform and environment', () => {
   expect(['posix', 'cmd', 'powershell']).toContain(detectShell());
 });

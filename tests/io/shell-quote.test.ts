@@ -6,7 +6,7 @@ import { tries } from '../support/trials';
 
 const SHELLS: readonly Shell[] = ['posix', 'cmd', 'powershell'];
 
-/** What shells trip over, and anything else. */
+/** Strings of shell metacharacters, or of arbitrary characters. */
 const anyWord = fc.oneof(
   fc
     .array(
@@ -18,11 +18,11 @@ const anyWord = fc.oneof(
       },
     )
     .map((characters) => characters.join('')),
-  // eslint-disable-next-line no-control-regex -- no environment holds these, and cmd no line break
+  // eslint-disable-next-line no-control-regex -- arguments cannot contain NUL, or line breaks in cmd
   fc.string({ unit: 'grapheme', maxLength: 12 }).filter((text) => !/[\u0000\r\n]/.test(text)),
 );
 
-/** What cmd passes on: names between signs replaced, then carets outside of quotes taken. */
+/** Models cmd.exe: expands %NAME% variables, then removes carets outside quotes. */
 function throughCmd(line: string): string {
   const variables: Readonly<Record<string, string>> = { PATH: 'expanded', a: 'expanded' };
   const replaced = line.replace(/%([^%:]+)(?::[^%]*)?%/g, (whole, name: string) => {
@@ -40,7 +40,7 @@ function throughCmd(line: string): string {
   return passed;
 }
 
-/** The arguments that a Windows program makes of its command line: the rules of Microsoft's C. */
+/** Splits a command line by the rules of the Microsoft C runtime. */
 function windowsArguments(line: string): string[] {
   const found: string[] = [];
   for (let i = 0; i < line.length;) {
@@ -67,7 +67,7 @@ function windowsArguments(line: string): string[] {
   return found;
 }
 
-test.each(SHELLS)('plain words stay as they are in %s', (shell) => {
+test.each(SHELLS)('plain words are not quoted in %s', (shell) => {
   for (const word of ['7', '007', 'testcases/create.conf', './x.conf', 'a_b-c.d:e']) {
     expect(quoteShellArg(word, shell)).toBe(word);
   }
@@ -94,27 +94,26 @@ test.each([
   ['posix', 'two\nlines\n', `"$(printf 'two\\012lines')"$'\\n'`],
   ['powershell', "it's\u202e", "('it''s'+[char]0x202e+'')"],
   ['cmd', 'a\u202eb', '"a\\u202eb"'],
-] as const)('%s takes %j as %s', (shell, text, word) => {
+] as const)('%s quotes %j as %s', (shell, text, word) => {
   expect(quoteShellArg(text, shell)).toBe(word);
 });
 
-test('a real shell takes back any words', () => {
-  const print = 'process.stdout.write(JSON.stringify(process.argv.slice(1)))';
+test('any arguments round-trip through a real POSIX shell', () => {
   fc.assert(
     fc.property(fc.array(anyWord, { minLength: 40, maxLength: 80 }), (words) => {
       const spelled = words.map((word) => quoteShellArg(word, 'posix')).join(' ');
-      const command = `'${process.execPath}' -e '${print}' -- ${spelled}`;
+      const command = `printf '%s\\0' ${spelled}`;
       const { stdout } = spawnSync('sh', ['-c', command], { encoding: 'utf8' });
-      expect(JSON.parse(stdout)).toEqual(words);
+      expect(stdout.split('\0').slice(0, -1)).toEqual(words);
     }),
     { seed: 1, numRuns: 10 },
   );
 });
 
-/** What cmd has a way to write. */
+/** cmd.exe cannot quote control characters. */
 const cmdWord = anyWord.filter((text) => escapeControlCharacters(text) === text);
 
-test('cmd and the program behind it take back any words', () => {
+test('any arguments round-trip through cmd.exe and the C runtime', () => {
   fc.assert(
     fc.property(fc.array(cmdWord, { maxLength: 6 }), (words) => {
       const spelled = words.map((word) => quoteShellArg(word, 'cmd')).join(' ');
@@ -124,10 +123,10 @@ test('cmd and the program behind it take back any words', () => {
   );
 });
 
-test('cmd takes them back from a batch file, such as npx is', () => {
+test('any argument round-trips through a batch file such as npx.cmd', () => {
   fc.assert(
     fc.property(cmdWord, (word) => {
-      // A batch file passes its arguments on without looking for names again.
+      // A batch file forwards its arguments without expanding variables again.
       const once = throughCmd(quoteShellArg(word, 'cmd'));
       const twice = throughCmd(once.replaceAll('%', '\ue000')).replaceAll('\ue000', '%');
       expect(windowsArguments(twice)).toEqual([word]);
@@ -136,7 +135,7 @@ test('cmd takes them back from a batch file, such as npx is', () => {
   );
 });
 
-/** What PowerShell makes of a quoted text or, in parentheses, of several and characters by number. */
+/** Evaluates a PowerShell string literal, or a concatenation of literals and [char] codes. */
 function throughPowershell(spelled: string): string {
   const term = /'(?:[^'\u2018-\u201b]|['\u2018-\u201b]{2})*'|\[char\]0x[0-9a-f]+/g;
   const terms = spelled.match(term) ?? [];
@@ -149,7 +148,7 @@ function throughPowershell(spelled: string): string {
   return read.join('');
 }
 
-test('PowerShell takes back any words', () => {
+test('any argument round-trips through PowerShell', () => {
   fc.assert(
     fc.property(anyWord, (word) => {
       const spelled = quoteShellArg(word, 'powershell');
@@ -160,7 +159,7 @@ test('PowerShell takes back any words', () => {
   );
 });
 
-describe('a command with variables set', () => {
+describe('withEnvironment', () => {
   test.each([
     ['posix', '7', 'RINGSIM_SEED=7 npx jest x'],
     ['cmd', '7', 'set "RINGSIM_SEED=7" && npx jest x'],
@@ -169,11 +168,11 @@ describe('a command with variables set', () => {
     ['cmd', 'a & b', 'set "RINGSIM_SEED=a & b" && npx jest x'],
     ['cmd', '100% "a" & b', 'set RINGSIM_SEED=100^% ^"a^" ^& b&& npx jest x'],
     ['powershell', "it's", "$env:RINGSIM_SEED='it''s'; npx jest x"],
-  ] as const)('in %s, to %j', (shell, value, command) => {
+  ] as const)('sets a variable in %s to %j', (shell, value, command) => {
     expect(withEnvironment({ RINGSIM_SEED: value }, 'npx jest x', shell)).toBe(command);
   });
 
-  test('takes several, or none', () => {
+  test('accepts any number of variables', () => {
     const two = { A: '1', B: '2' };
     expect(withEnvironment(two, 'x', 'posix')).toBe('A=1 B=2 x');
     expect(withEnvironment(two, 'x', 'cmd')).toBe('set "A=1" && set "B=2" && x');
@@ -181,7 +180,7 @@ describe('a command with variables set', () => {
     expect(withEnvironment({}, 'x', 'cmd')).toBe('x');
   });
 
-  test('reaches the command in a real shell, whatever the value', () => {
+  test('passes any value to the command in a real shell', () => {
     fc.assert(
       fc.property(anyWord, (value) => {
         const command = withEnvironment({ GIVEN: value }, 'printenv GIVEN', 'posix');

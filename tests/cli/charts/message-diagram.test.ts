@@ -13,7 +13,7 @@ function drawn(nodes: readonly string[], marks: readonly DiagramMark[]) {
 
 const SENT = { id: 7, from: 'n1', to: 'n2', sentAt: 1 } as const;
 
-test('a message is one arrow, whichever of its ends are marked', () => {
+test('draws one arrow per message, whether one or both ends are marked', () => {
   const start = { ...SENT, fate: 'under way', fateAt: 1 } as const;
   const end = { ...SENT, fate: 'arrived', fateAt: 3 } as const;
   const marks: DiagramMark[] = [
@@ -22,18 +22,18 @@ test('a message is one arrow, whichever of its ends are marked', () => {
   ];
   const both = drawn(['n1', 'n2'], marks);
   expect(both).toEqual({ texts: ['n1', 'n2', 'tick', '1', '3'], arrived: 1, late: 0, lost: 0 });
-  // So many weightier ticks leave no room for that of its arrival.
+  // Rows with a higher weight push out the row of the arrival.
   const others = Array.from({ length: 30 }, (_, i): DiagramMark => {
     return { time: 10 + i, node: 'n1', text: 'asked', weight: 3 };
   });
   const cropped = drawn(['n1', 'n2'], [...marks, ...others]);
   expect(cropped).toMatchObject({ arrived: 1, late: 0 });
   expect(cropped.texts).not.toContain('3');
-  expect(cropped.texts).toContain('7 ticks are left out.');
+  expect(cropped.texts).toContain('7 rows omitted.');
   expect(drawn(['n1', 'n2'], marks.slice(0, 1))).toMatchObject({ arrived: 0, late: 1 });
 });
 
-test('what did not arrive says to whom, and why', () => {
+test('labels an undelivered message with its destination and the reason', () => {
   const marks = (['lost', 'cut', 'link full'] as const).map((fate, time): DiagramMark => {
     return {
       time,
@@ -45,10 +45,12 @@ test('what did not arrive says to whom, and why', () => {
   });
   const { texts, lost } = drawn(['n1', 'n2'], marks);
   expect(lost).toBe(3);
-  expect(texts).toEqual(expect.arrayContaining(['to n2: lost', 'to n2: cut', 'to n2: dropped']));
+  expect(texts).toEqual(
+    expect.arrayContaining(['to n2: lost', 'to n2: blocked', 'to n2: dropped']),
+  );
 });
 
-test('signs are words, and those of hosts without a line name them', () => {
+test('expands marks into words, and names nodes that have no lifeline', () => {
   const message = { ...SENT, from: 'n9', fate: 'arrived', fateAt: 5 } as const;
   const marks: DiagramMark[] = [
     { time: 5, node: 'n2', text: '<9', weight: 1, message },
@@ -60,7 +62,7 @@ test('signs are words, and those of hosts without a line name them', () => {
   ];
   expect(drawn(['n1', 'n2'], marks).texts.filter((text) => !/^(n|tick|\d)/.test(text!))).toEqual([
     'removed n3, from n9',
-    'client told ok',
+    'client received ok',
     'timer',
     'crashes',
   ]);

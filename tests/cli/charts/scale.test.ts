@@ -2,11 +2,15 @@ import { scaleOf } from '../../../src/cli/charts/scale';
 
 test.each([
   ['round numbers around the values', [321.4, 336.2], ['320', '325', '330', '335', '340']],
-  ['as many decimals for each', [1.82, 2.74], ['1.8', '2.0', '2.2', '2.4', '2.6', '2.8']],
-  ['nothing between whole values', [3, 4, 4], ['3', '4']],
-  ['nothing finer than the values', [0.019, 0.02], ['0.019', '0.020']],
-  ['a single value alone', [19, 19], ['19']],
-  ['nothing where there is no value', [], []],
+  [
+    'the same number of decimals on every tick',
+    [1.82, 2.74],
+    ['1.8', '2.0', '2.2', '2.4', '2.6', '2.8'],
+  ],
+  ['no fractional ticks for integer values', [3, 4, 4], ['3', '4']],
+  ['no more precision than the values', [0.019, 0.02], ['0.019', '0.020']],
+  ['one tick for a single value', [19, 19], ['19']],
+  ['no ticks if there are no values', [], []],
 ])('a scale has %s', (_, values, texts) => {
   const { at, ticks } = scaleOf(values);
   expect(ticks.map(({ text }) => text)).toEqual(texts);

@@ -6,6 +6,42 @@ afterAll(() => {
   here.remove();
 });
 
+describe.each([
+  [[], ['--seeds', '--part', '--json']],
+  [['run'], ['--seeds', '--part', '--json']],
+  [['view'], ['--seed', '--out', '--no-open']],
+  [['grade'], ['--seeds', '--part', '--json']],
+  [['locate'], ['--scenario', '--json']],
+  [['ring'], ['--join', '--leave', '--keys', '--json']],
+  [['log'], ['--node', '--key', '--from', '--to', '--grep', '--all']],
+  [['cluster'], ['nodes', '--port', '--data-dir']],
+  [['kv'], ['--host', '--port']],
+  [['load'], ['--port', '--threads', '--ops', '--ratio', '--keys', '--value-size', '--seed']],
+  [['compare'], ['--vary', '--seeds', '--workers', '--csv', '--json']],
+  [['validate'], []],
+  [['schema'], []],
+  [['init'], []],
+  [['completion'], ['bash', 'zsh']],
+])('the help of %j', (command, flags) => {
+  test('fits 80 columns and has at least two examples', async () => {
+    const { stdout, stderr, code, lines } = await ask(here, ...command, '--help');
+    expect(code).toBe(0);
+    expect(stderr).toBe('');
+    const [, examples = ''] = stdout.split('\nExamples:\n');
+    const shown = examples.split('\n').filter((line) => line.includes('./Application'));
+    expect(shown.length).toBeGreaterThanOrEqual(2);
+    for (const flag of flags) expect(stdout).toContain(flag);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+});
+
+test('the top-level help lists the commands and the flags of run', async () => {
+  const { stdout } = await ask(here, '--help');
+  const commands = ['run', 'grade', 'locate', 'ring', 'log', 'completion'];
+  const flags = ['--seed ', '--seeds', '--out', '--quiet', '--version'];
+  for (const word of [...commands, ...flags]) expect(stdout).toContain(word);
+});
+
 test('the top-level help lists the commands in groups', async () => {
   const { stdout } = await ask(here, '--help');
   expect(stdout).toContain('\nRun and grade:\n  ./Application run [files..]  ');

@@ -1,14 +1,17 @@
 import { escapeControlCharacters } from '../../../src/common/input-error';
 import { ask, askCommand } from '../../support/ask-program';
-import { folderPerTest, QUICK, type Result, SHORT } from '../../support/cli-program';
+import { folderPerTest, type Result, SHORT } from '../../support/cli-program';
 
 const a = folderPerTest();
 
+/** A cheap run that earns every point. Message loss gives each seed its own fingerprint. */
+const TINY = 'MAX_NNB: 2\nSINGLE_FAILURE: 1\nDROP_MSG: 1\nMSG_DROP_PROB: 0.1\n';
+
 beforeEach(() => {
-  a.here.write('x.conf', QUICK);
+  a.here.write('x.conf', TINY);
 });
 
-test('a seed is text: 007, 7 and 0x7 are three runs', async () => {
+test('a seed is a string, so 007, 7, 0x7 and 7.0 give different runs', async () => {
   const { here } = a;
   const runs: Result[] = [];
   for (const seed of ['007', '7', '0x7', '7.0']) {
@@ -47,7 +50,7 @@ test.each(['two words.conf', "it's.conf", '007', '$HOME.conf', '#.conf', 'a\tb\n
   'a file named %j is replayed by the printed command',
   async (file) => {
     const { here } = a;
-    here.write(file, QUICK);
+    here.write(file, TINY);
     const run = await ask(here, file);
     expect(run.code).toBe(0);
     const again = await askCommand(here, run.replay);
@@ -56,12 +59,12 @@ test.each(['two words.conf', "it's.conf", '007', '$HOME.conf', '#.conf', 'a\tb\n
   },
 );
 
-test.each(['--', 'run --', '--quiet --'])('what follows "%s" is a file', async (flags) => {
+test.each(['--', 'run --', '--quiet --'])('an argument after "%s" is a file', async (flags) => {
   const { here } = a;
-  here.write('-x.conf', QUICK);
+  here.write('-x.conf', TINY);
   const run = await ask(here, ...flags.split(' '), '-x.conf');
   expect(run.stderr).toBe('');
-  expect(run.lastLine).toContain('earned all 3 points.');
+  expect(run.lastLine).toContain('earned all 30 points.');
   const again = await askCommand(here, run.replay);
   expect(again.lastLine).toBe(run.lastLine);
 });
@@ -71,20 +74,20 @@ test('--seeds runs each seed, writes no logs, ends with totals', async () => {
   const { lines, code, stderr } = await ask(here, 'x.conf', '--seeds', '3..12');
   expect(lines).toEqual([
     'x: 10 seeds, 3 to 12; no logs are written',
-    'All 10 runs earned every point. Again: ./Application run x.conf --seeds 3..12',
+    'All 10 runs earned every point. Rerun: ./Application run x.conf --seeds 3..12',
   ]);
   expect(stderr).toBe('');
   expect(code).toBe(0);
   expect(here.list()).toEqual(['x.conf']);
 });
 
-test('--seeds 5 means 1..5, and a range of one is fine', async () => {
+test('--seeds 5 means 1..5, and a range may have one seed', async () => {
   const { here } = a;
   expect((await ask(here, 'x.conf', '--seeds', '5')).firstLine).toContain('5 seeds, 1 to 5');
   expect((await ask(here, 'x.conf', '--seeds', '9..9')).firstLine).toContain('1 seed, 9 to 9');
 });
 
-test('--seeds tells of each test that lost points, however many runs, with what replays it', async () => {
+test('--seeds reports each test that lost points once, with a replay command', async () => {
   const { here } = a;
   here.write('short.conf', SHORT);
   const { lines, code, replay, lastLine } = await ask(here, 'x.conf', 'short.conf', '--seeds', '2');
@@ -96,19 +99,19 @@ test('--seeds tells of each test that lost points, however many runs, with what 
       '  Replay: ./Application run short.conf --seed 1 --no-logs',
     ]),
   );
-  expect(lastLine).toMatch(/^2 of 4 runs fell short\. Replay the first: /);
+  expect(lastLine).toMatch(/^2 of 4 runs failed\. Replay the first: /);
   expect(replay).toBe('./Application run short.conf --seed 1 --no-logs');
   const again = await askCommand(here, replay);
   expect(again.code).toBe(1);
   expect(again.lastLine).toContain('short earned 21 of 40 points.');
 });
 
-test('--seeds --quiet prints the verdict, and what did nothing', async () => {
+test('--seeds --quiet prints only the idle steps and the verdict', async () => {
   const { here } = a;
   here.write('short.conf', SHORT);
   expect((await ask(here, 'short.conf', '--seeds', '2', '--quiet')).lines).toEqual([
-    'steps that did nothing: T4 other (no node to act on)',
-    '2 of 2 runs fell short. Replay the first: ./Application run short.conf --seed 1 --no-logs',
+    'steps that had no effect: T4 other (no node to act on)',
+    '2 of 2 runs failed. Replay the first: ./Application run short.conf --seed 1 --no-logs',
   ]);
 });
 

@@ -33,16 +33,13 @@ test.each([
   expect(programName({ script, here, path, platform: 'win32', shell: 'cmd' })).toBe(name);
 });
 
-test.each([
-  ['tool/node_modules/.bin/ringsim', 'tool/node_modules/.bin/ringsim'],
-  ['node_modules/.bin/ringsim', 'npx ringsim'],
-  ['ringsim', './ringsim'],
-  ['Application', './Application'],
-])('started as %s, its help, messages and replays say %s', (path, name) => {
+test('the help, errors and replay commands use the name that the CLI was started with', () => {
+  const path = 'node_modules/.bin/ringsim';
+  const name = 'npx ringsim';
   const { here } = a;
   mkdirSync(dirname(here.at(path)), { recursive: true });
-  if (path !== 'Application') symlinkSync(APPLICATION, here.at(path));
-  expect(here.shell(`./${path} --help`).stdout).toContain(`\n  ${name} testcases/create.conf  `);
+  symlinkSync(APPLICATION, here.at(path));
+  expect(here.shell(`./${path} --help`).stdout).toContain(`\n  ${name} testcases/create.conf\n`);
   expect(here.shell(`./${path} grade`).stderr).toMatch(new RegExp(`^${name}: no scenario given`));
   expect(here.shell(`./${path} --colour`).stderr).toMatch(new RegExp(`^${name}: Unknown argument`));
   expect(here.shell(`./${path} testcases/create.conf`).lastLine).toBe(

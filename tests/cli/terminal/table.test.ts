@@ -1,6 +1,6 @@
 import { formatTable } from '../../../src/cli/terminal/table';
 
-test('columns are as wide as what stands in them on the screen', () => {
+test('column widths use the display width of the cells', () => {
   const columns = [
     { head: 'key', align: 'left' },
     { head: 'count', align: 'right' },
@@ -19,7 +19,7 @@ test('columns are as wide as what stands in them on the screen', () => {
   ]);
 });
 
-test('a table that is too wide has its heads folded, then its widest column', () => {
+test('a table that is too wide wraps its headers first, then its widest column', () => {
   const columns = [
     { head: 'measure', align: 'left' },
     { head: 'cluster.membership.remove', align: 'right' },
@@ -41,6 +41,6 @@ test('a table that is too wide has its heads folded, then its widest column', ()
   ]);
 });
 
-test('a table without rows is its head', () => {
+test('a table without rows has only the header', () => {
   expect(formatTable([{ head: 'key', align: 'left' }], [])).toBe('key');
 });

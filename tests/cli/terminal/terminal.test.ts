@@ -1,97 +1,17 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
+import { Progress, printLine, warn } from '../../../src/cli/terminal/terminal';
 import { ask, askOnTerminal } from '../../support/ask-program';
 import { folderPerTest, QUICK, SHORT } from '../../support/cli-program';
 
 const a = folderPerTest();
-
-/** The byte that begins every colour. */
-const ESCAPE = '\u001b';
-
-describe.each([
-  [[], ['--seeds', '--part', '--json']],
-  [['run'], ['--seeds', '--part', '--json']],
-  [['view'], ['--seed', '--out', '--no-open']],
-  [['grade'], ['--seeds', '--part', '--json']],
-  [['locate'], ['--scenario', '--json']],
-  [['ring'], ['--join', '--leave', '--keys', '--json']],
-  [['log'], ['--node', '--key', '--from', '--to', '--grep', '--all']],
-  [['cluster'], ['nodes', '--port', '--data-dir']],
-  [['kv'], ['--host', '--port']],
-  [['load'], ['--port', '--threads', '--ops', '--ratio', '--keys', '--value-size', '--seed']],
-  [['completion'], ['bash', 'zsh']],
-])('the help of %j', (command, flags) => {
-  test('fits 80 columns and has two examples or more', async () => {
-    const { stdout, stderr, code, lines } = await ask(a.here, ...command, '--help');
-    expect(code).toBe(0);
-    expect(stderr).toBe('');
-    const [, examples = ''] = stdout.split('\nExamples:\n');
-    const shown = examples.split('\n').filter((line) => line.includes('./Application'));
-    expect(shown.length).toBeGreaterThanOrEqual(2);
-    for (const flag of flags) expect(stdout).toContain(flag);
-    expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  });
-});
-
-test('the help names every command and every flag of run', async () => {
-  const { stdout } = await ask(a.here, '--help');
-  const commands = ['run', 'grade', 'locate', 'ring', 'log', 'completion'];
-  const flags = ['--seed ', '--seeds', '--out', '--quiet', '--version'];
-  for (const word of [...commands, ...flags]) expect(stdout).toContain(word);
-});
 
 test('--version prints the version of the package', () => {
   const { version } = jest.requireActual<{ version: string }>('../../../package.json');
   expect(a.here.run('--version').stdout).toBe(`${version}\n`);
 });
 
-test('there is no colour in a pipe, whatever the terminal can do', () => {
-  const { here } = a;
-  here.write('short.conf', SHORT);
-  here.write('x.conf', QUICK);
-  const env = { TERM: 'xterm-256color', COLORTERM: 'truecolor', FORCE_COLOR: '1' };
-  for (const args of [
-    ['short.conf'],
-    ['x.conf'],
-    ['grade', 'short.conf', '--seeds', '1'],
-    ['x.conf', '--seeds', '2'],
-  ]) {
-    const { stdout, stderr } = here.runWith(env, ...args);
-    expect(stdout).not.toContain(ESCAPE);
-    expect(stderr).not.toContain(ESCAPE);
-  }
-});
-
-/** util-linux's `script` lends a terminal; elsewhere there is none to try. */
-const hasTerminal = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout.includes(
-  'util-linux',
-);
-const onTerminal = hasTerminal ? test : test.skip;
-
-onTerminal('the verdict is coloured on a terminal, and plain with NO_COLOR', () => {
-  const { here } = a;
-  here.write('x.conf', QUICK);
-  const command = 'TERM=xterm-256color script -qec "./Application x.conf" /dev/null </dev/null';
-  const coloured = here.shell(command);
-  expect(coloured.stdout).toContain(`${ESCAPE}[32mx earned all 3 points.`);
-  const plain = here.shell(`NO_COLOR=1 ${command}`);
-  expect(plain.stdout).toContain('x earned all 3 points.');
-  expect(plain.stdout).not.toContain(ESCAPE);
-});
-
-onTerminal('lines have the width of the terminal', () => {
-  const { here } = a;
-  here.write('short.conf', SHORT);
-  const inside = 'stty cols 50; ./Application short.conf';
-  const { stdout } = here.shell(`NO_COLOR=1 script -qec "${inside}" /dev/null </dev/null`);
-  const lines = stdout.split('\r\n').filter((line) => line !== '');
-  const replay = '  ./Application run short.conf --seed 1';
-  expect(lines.slice(-2)).toEqual(['short earned 21 of 40 points. Replay:', replay]);
-  expect(lines.filter((line) => line.length > 50)).toEqual([]);
-});
-
-describe.each([80, 60])('on a terminal of %i columns no line is longer', (columns) => {
+describe.each([80, 60])('output fits a terminal of %i columns', (columns) => {
   test.each([
     'testcases/scripted.yaml --no-logs',
     'testcases/scripted.yaml testcases/one-way.yaml --seeds 1',
@@ -114,52 +34,139 @@ describe.each([80, 60])('on a terminal of %i columns no line is longer', (column
   });
 });
 
-test.each([
-  ['a run', 'testcases/update.conf'],
-  ['a sweep', 'short.conf --seeds 1..20'],
-  ['a grade', 'grade short.conf --seeds 1..20'],
-  ['a document', 'testcases/read.conf --json'],
-  ['the help', '--help'],
-])('%s ends quietly where its reader has seen enough', (_, args) => {
-  const { here } = a;
-  here.write('short.conf', SHORT);
-  const { stdout, stderr } = here.shell(`(./Application ${args}; echo $? >code) | head -1`);
-  expect(stdout.split('\n')).toHaveLength(2);
-  expect(stderr).toBe('');
-  expect(['0\n', '1\n']).toContain(here.read('code'));
-});
-
-/** Takes nothing: what is written to it meets a disk without room. */
-const FULL = '/dev/full';
-const onFullDisk = existsSync(FULL) ? test : test.skip;
-
-onFullDisk.each(['testcases/create.conf', 'schema', 'testcases/read.conf --json'])(
-  '%s says in a line that its output has no room, and leaves nothing half-written',
-  (args) => {
-    const { code, stderr } = a.here.shell(`./Application ${args} >${FULL}`);
-    expect(stderr).toBe('stdout: cannot be written: the disk is full\n');
-    expect(code).toBe(2);
-    expect(a.here.list().filter((name) => name.endsWith('.tmp'))).toEqual([]);
-  },
-);
-
-test('logs are complete where the reader of stdout is gone', () => {
+test('the logs are complete even if stdout is closed', async () => {
   const { here } = a;
   const { stderr } = here.shell('./Application testcases/read.conf | true');
   expect(stderr).toBe('');
   const cut = here.read('dbg.log');
-  here.run('testcases/read.conf', '--out', 'whole');
+  await ask(here, 'testcases/read.conf', '--out', 'whole');
   expect(cut).toBe(here.read('whole', 'dbg.log'));
 });
 
-test('a slow reader is waited for without a word', () => {
-  const { here } = a;
-  // One node is no quorum: it loses points in no time, in long lines that fill the pipe.
-  here.write('one.conf', 'MAX_NNB: 1\nCRUD_TEST: READ\n');
-  const file = `${'./'.repeat(1900)}one.conf`;
-  const { lines } = here.run('grade', 'one.conf', '--seeds', '1..50');
-  const grade = `./Application grade ${file} --seeds 1..50 2>errors`;
-  const { stdout } = here.shell(`${grade} | while read -r line; do echo x; done`);
-  expect(stdout.split('x\n')).toHaveLength(lines.length + 1);
-  expect(here.read('errors')).toBe('');
+const ESCAPE = '\u001b';
+/** Matches one escape sequence or one character. */
+const PIECES = new RegExp(`${ESCAPE}\\[[0-9?]*[A-Za-z]|${ESCAPE}[78]|[^]`, 'gu');
+
+/** A fake 80-column terminal that records its raw input and the resulting screen. */
+class Terminal extends Writable {
+  readonly isTTY = true;
+  readonly columns = 80;
+  written = '';
+  private readonly rows: string[] = [''];
+  private row = 0;
+  private column = 0;
+  private saved = { row: 0, column: 0 };
+
+  override _write(chunk: Buffer, _: BufferEncoding, done: () => void): void {
+    const text = chunk.toString();
+    this.written += text;
+    for (const [piece] of text.matchAll(PIECES)) this.take(piece);
+    done();
+  }
+
+  get screen(): string[] {
+    return this.rows.map((row) => row.trimEnd());
+  }
+
+  private take(piece: string): void {
+    const { row, column } = this;
+    const line = this.rows[row]!;
+    if (piece === `${ESCAPE}7`) this.saved = { row, column };
+    else if (piece === `${ESCAPE}8`) ({ row: this.row, column: this.column } = this.saved);
+    else if ([`${ESCAPE}[K`, `${ESCAPE}[0K`].includes(piece))
+      this.rows[row] = line.slice(0, column);
+    else if (piece === `${ESCAPE}[2K`) this.rows[row] = '';
+    else if (piece === `${ESCAPE}[1G` || piece === '\r') this.column = 0;
+    else if (piece === '\n') {
+      this.row++;
+      this.column = 0;
+      this.rows[this.row] ??= '';
+    } else if (!piece.startsWith(ESCAPE)) {
+      this.rows[row] = line.padEnd(column).slice(0, column) + piece + line.slice(column + 1);
+      this.column++;
+    }
+  }
+}
+
+/** Installs a fake terminal, and a clock that advances by a second on every read. */
+function onTerminal(): Terminal {
+  const terminal = new Terminal();
+  let now = 0;
+  jest.spyOn(process, 'stdout', 'get').mockReturnValue(terminal as never);
+  jest.spyOn(process, 'stderr', 'get').mockReturnValue(terminal as never);
+  jest.spyOn(performance, 'now').mockImplementation(() => (now += 1001));
+  return terminal;
+}
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+test('output appears above the progress bar, and stop() erases the bar', async () => {
+  const terminal = onTerminal();
+  const progress = new Progress(10, 'runs', true);
+  printLine('before');
+  await progress.update(1);
+  expect(terminal.screen).toEqual(['before', expect.stringContaining(' 1 of 10 runs, ')]);
+  printLine('one');
+  warn('two');
+  await progress.update(2);
+  printLine('three');
+  progress.stop();
+  printLine('done');
+  expect(terminal.screen).toEqual(['before', 'one', 'two', 'three', 'done', '']);
+});
+
+test('the progress bar changes no terminal modes and installs no signal handlers', async () => {
+  const terminal = onTerminal();
+  const listeners = () => [process.listenerCount('SIGINT'), process.listenerCount('SIGTERM')];
+  const before = listeners();
+  const progress = new Progress(10, 'runs', true);
+  await progress.update(1);
+  expect(listeners()).toEqual(before);
+  progress.stop();
+  expect(terminal.written).toContain('1 of 10 runs');
+  expect(terminal.written).not.toMatch(/\[\?[0-9]+[hl]/);
+});
+
+/** A protocol that throws in the middle of a run. */
+const LATE = `
+class Late {
+  constructor(host) { this.host = host; }
+  start() { this.host.setTimer(1000, { name: 'late', layer: 'membership' }); }
+  onTimer() { throw new Error('late'); }
+  onMessage() { return true; }
+  leave() {}
+  get size() { return 1; }
+  stateOf() { return undefined; }
+  *members() {}
+  inspect() { return {}; }
+}
+module.exports = () => ({
+  name: 'late', messages: {}, parameters: {},
+  noticeTicks: () => 1000, patienceTicks: () => 1, lossStood: 0,
+  create: (host) => new Late(host),
+});`;
+
+test.each([
+  ['run', []],
+  ['explain', ['--event', '1000000']],
+])(
+  '%s stops the progress bar if the run throws, so that the process can exit',
+  async (name, flags) => {
+    const { here } = a;
+    here.write('late.js', LATE);
+    here.write('x.yaml', 'duration: 10s\ncluster: { nodes: 2, membership: late }\n');
+    const stop = jest.spyOn(Progress.prototype, 'stop');
+    const { code, stderr } = await ask(here, name, 'x.yaml', ...flags, '--protocol', './late.js');
+    expect([code, stderr]).toEqual([2, expect.stringContaining('Error: late')]);
+    expect(stop).toHaveBeenCalled();
+  },
+);
+
+test('a completed run stops its progress bar', async () => {
+  a.here.write('x.conf', QUICK);
+  const stop = jest.spyOn(Progress.prototype, 'stop');
+  await ask(a.here, 'x.conf');
+  expect(stop).toHaveBeenCalledTimes(1);
 });

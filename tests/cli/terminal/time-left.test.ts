@@ -1,7 +1,11 @@
 import { formatRoughDuration, TimeLeft } from '../../../src/cli/terminal/time-left';
 
-/** What is told when so much is done, and what is true, of work that takes `secondsAt`. */
-function told(total: number, steps: readonly number[], secondsAt: (done: number) => number) {
+/** Returns the ratio of estimated to actual time left at each step. */
+function estimateRatios(
+  total: number,
+  steps: readonly number[],
+  secondsAt: (done: number) => number,
+) {
   const timeLeft = new TimeLeft(total);
   return steps.map((done) => {
     const left = timeLeft.estimate(done, secondsAt(done));
@@ -11,17 +15,18 @@ function told(total: number, steps: readonly number[], secondsAt: (done: number)
 
 const HUNDREDTHS = Array.from({ length: 99 }, (_, i) => i + 1);
 
-test('of work that goes on as it began it is right all the time', () => {
-  for (const ratio of told(100, HUNDREDTHS, (done) => 3 * done)) expect(ratio).toBeCloseTo(1);
+test('the estimate is exact for work at a constant rate', () => {
+  for (const ratio of estimateRatios(100, HUNDREDTHS, (done) => 3 * done))
+    expect(ratio).toBeCloseTo(1);
 });
 
-test('a dear beginning is not taken for the rest of the run', () => {
-  // 2,000 nodes that join, measured: half the time went into the first thousandth of the run.
+test('a slow start is not extrapolated to the rest of the run', () => {
+  // Measured with 2,000 joining nodes: the first 0.1% of the ticks took half of the time.
   const ticks = [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 60_000];
   const seconds = [0.6, 1.9, 7.1, 7.4, 7.8, 9.3, 10.6, 12.6, 14.3, 15.5, 17.1, 19.1];
   const secondsAt = (done: number) => seconds[ticks.indexOf(done)]!;
-  const ratios = told(60_000, ticks.slice(0, -1), secondsAt);
-  // Nobody can know while all join.
+  const ratios = estimateRatios(60_000, ticks.slice(0, -1), secondsAt);
+  // There is no estimate while the nodes are joining.
   expect(ratios.slice(0, 6)).toEqual(Array(6).fill(undefined));
   for (const ratio of ratios.slice(6)) {
     expect(ratio).toBeGreaterThan(1 / 3);
@@ -29,9 +34,9 @@ test('a dear beginning is not taken for the rest of the run', () => {
   }
 });
 
-test('a cheap beginning promises no cheap rest', () => {
+test('a fast start is not extrapolated to the rest of the run', () => {
   const secondsAt = (done: number) => Math.max(0.1, done - 10);
-  for (const ratio of told(100, HUNDREDTHS.slice(20), secondsAt)) {
+  for (const ratio of estimateRatios(100, HUNDREDTHS.slice(20), secondsAt)) {
     expect(ratio).toBeGreaterThan(0.4);
     expect(ratio).toBeLessThan(1.1);
   }
@@ -43,6 +48,6 @@ test.each([
   [100, '2 min'],
   [5000, '83 min'],
   [52_200, '15 h'],
-])('%d seconds are roughly %s', (seconds, words) => {
+])('formats %d seconds as %s', (seconds, words) => {
   expect(formatRoughDuration(seconds)).toBe(words);
 });

@@ -9,7 +9,7 @@ test.each([
   ['a line that fits', 'four words are here', ['four words are here']],
   ['words', 'one two three four five six', ['one two three four', '  five six']],
   [
-    'what a name stands before',
+    'a labeled value',
     'ops ok   1 of 4 came to an end',
     ['ops ok   1 of 4 came', '         to an end'],
   ],
@@ -24,15 +24,15 @@ test.each([
     ['It failed. Replay:', '  ./Application \\', '    run x.conf \\', '    --seed 7'],
   ],
   [
-    'a command that a name stands before',
+    'a labeled command',
     'replay   ./Application run x.conf',
     ['replay   ./Application \\', '           run \\', '           x.conf'],
   ],
-])('of %s', (_, line, lines) => {
+])('wraps %s', (_, line, lines) => {
   expect(wrapTerminalLine(line, 20, width)).toEqual(lines);
 });
 
-test('a shell takes a broken command for the whole one', () => {
+test('a shell parses a wrapped command into the original arguments', () => {
   const words = ['run', "it's", 'a  b', '7\u200b x', 'C:\\x', '"$HOME"', '--seed=-1 2'];
   const command = `./Application ${words.map((word) => quoteShellArg(word, 'posix')).join(' ')}`;
   const lines = wrapTerminalLine(`Replay: ${command}`, 20, width);
@@ -41,10 +41,10 @@ test('a shell takes a broken command for the whole one', () => {
   expect(spawnSync('sh', ['-c', print], { encoding: 'utf8' }).stdout).toBe(`${words.join('\n')}\n`);
 });
 
-test('a command stays on the line where there is room for it', () => {
-  const line = 'Some of it failed for want of time. Replay: ./Application run x.conf';
+test('a command is not split if it fits on one line', () => {
+  const line = 'Two of the five runs had timed out. Replay: ./Application run x.conf';
   expect(wrapTerminalLine(line, 50, width)).toEqual([
-    'Some of it failed for want of time. Replay:',
+    'Two of the five runs had timed out. Replay:',
     '  ./Application run x.conf',
   ]);
   expect(wrapTerminalLine(line, 68, width)).toEqual([line]);

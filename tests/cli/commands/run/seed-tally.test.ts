@@ -2,18 +2,21 @@ import type { UnmetExpectation } from '../../../../src/experiment/run-evaluator'
 import type { CheckedRun } from '../../../../src/cli/workers/checked-runs';
 import { SeedTally } from '../../../../src/cli/commands/run/seed-tally';
 
-interface Told {
+interface RunSpec {
   readonly file?: string;
   readonly fails?: readonly string[];
   readonly open?: readonly string[];
   readonly idle?: readonly string[];
 }
 
-/** A run with a seed in which these checks failed, those are open, and these steps did nothing. */
-function runOf(seed: string, { file = 'x', fails = [], open = [], idle = [] }: Told): CheckedRun {
+/** Builds a run with the given failed checks, undecided (`open`) checks and idle steps. */
+function runOf(
+  seed: string,
+  { file = 'x', fails = [], open = [], idle = [] }: RunSpec,
+): CheckedRun {
   const unmet = [...fails, ...open].map((name): UnmetExpectation => {
     const isUndecided = open.includes(name);
-    const verb = isUndecided ? 'is open' : 'failed';
+    const verb = isUndecided ? 'is undecided' : 'failed';
     const reason = `seen with ${seed}`;
     const index = name.charCodeAt(0);
     return { name, verb, reason, line: '', isUndecided, isExplainable: !isUndecided, index };
@@ -37,7 +40,7 @@ function tallyOf(...runs: readonly CheckedRun[]): SeedTally {
   return tally;
 }
 
-test('of each check: in how many runs it failed, the first of them, and its commands', () => {
+test("reports each check's failure count, first failing seed and commands", () => {
   const tally = tallyOf(
     runOf('1', { open: ['c'] }),
     runOf('2', { fails: ['a'] }),
@@ -51,15 +54,15 @@ test('of each check: in how many runs it failed, the first of them, and its comm
     'b failed in 1 of 4 runs of x, first with seed 3: seen with 3',
     '  Replay: run 3',
     '  To see why: explain 3 b',
-    'c is open in 1 of 4 runs of x, first with seed 1: seen with 1',
+    'c is undecided in 1 of 4 runs of x, first with seed 1: seen with 1',
     '  Replay: run 1',
   ]);
   expect(tally.lines(true)).toEqual([
-    'c is open in 1 of 4 runs of x, first with seed 1: seen with 1',
+    'c is undecided in 1 of 4 runs of x, first with seed 1: seen with 1',
   ]);
 });
 
-test('scenarios are told apart, and a check that failed from one that could not be told', () => {
+test('counts each scenario separately, and failed checks separately from undecided ones', () => {
   const tally = tallyOf(
     runOf('1', { fails: ['a'] }),
     runOf('1', { file: 'y', fails: ['a'] }),
@@ -68,20 +71,20 @@ test('scenarios are told apart, and a check that failed from one that could not 
   expect(tally.lines(false).filter((line) => !line.startsWith(' '))).toEqual([
     'a failed in 1 of 1 runs of x, first with seed 1: seen with 1',
     'a failed in 1 of 2 runs of y, first with seed 1: seen with 1',
-    'a is open in 1 of 2 runs of y, first with seed 2: seen with 2',
+    'a is undecided in 1 of 2 runs of y, first with seed 2: seen with 2',
   ]);
 });
 
-test('beyond 20 they are counted', () => {
+test('lists at most 20 checks and counts the rest', () => {
   const fails = Array.from({ length: 23 }, (_, i) => String.fromCharCode(97 + i));
   const lines = tallyOf(runOf('1', { fails })).lines(false);
   expect(lines).toHaveLength(61);
   expect(lines.at(-1)).toBe('... and 3 more: --json lists all');
 });
 
-test('steps that did nothing, and in how many runs where that is not in all', () => {
+test('lists idle steps, with a run count unless they were idle in every run', () => {
   const runs = [runOf('1', { idle: ['p', 'q'] }), runOf('2', { idle: ['p'] })];
-  const steps = 'steps that did nothing: ';
+  const steps = 'steps that had no effect: ';
   expect(tallyOf(...runs).lines(true)).toEqual([
     `${steps}p (no such message); q (no such message, in 1 of 2 runs)`,
   ]);

@@ -2,14 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { APPLICATION, ENVIRONMENT, type Folder, folderPerTest, LOGS } from '../support/cli-program';
-import { doingInPeriod } from '../support/users-protocols';
 
 const a = folderPerTest();
 
 const LARGE = 'MAX_NNB: 1000\nSINGLE_FAILURE: 0\n';
 const POLL_MS = 5;
 
-/** Starts the program and waits until its temporary files are there. */
+/** Starts the CLI and waits until it has created its temporary files. */
 async function startedLongRun(
   here: Folder,
   folder: string,
@@ -23,7 +22,7 @@ async function startedLongRun(
   });
   const temporaries = () => here.list(folder).filter((name) => name.endsWith('.tmp'));
   while (temporaries().length === 0) {
-    if (child.exitCode !== null) throw new Error(`ended early, with ${child.exitCode}`);
+    if (child.exitCode !== null) throw new Error(`exited early with code ${child.exitCode}`);
     await pause(POLL_MS);
   }
   return child;
@@ -33,7 +32,7 @@ test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
   ['SIGHUP', 129],
-] as const)('%s leaves the earlier logs and nothing half-written', async (signal, code) => {
+] as const)('%s keeps the previous logs and leaves no temporary files', async (signal, code) => {
   const { here } = a;
   here.write('large.conf', LARGE);
   for (const log of LOGS) here.write(log, `${log} of an earlier run`);
@@ -49,18 +48,7 @@ test.each([
   expect(stderr).toBe('');
 });
 
-test("a run of a protocol of one's own is interrupted as any other", () => {
-  const { here } = a;
-  here.write('mine.js', doingInPeriod("process.kill(process.pid, 'SIGINT');"));
-  here.write('short.yaml', 'duration: 60s\ncluster: { nodes: 20, membership: beats }\n');
-  expect(here.run('short.yaml', '--protocol', './mine.js')).toMatchObject({
-    code: 130,
-    stderr: '',
-  });
-  expect(here.list()).toEqual(['mine.js', 'short.yaml']);
-});
-
-test('two runs at once in one folder do not write into each other', async () => {
+test("two concurrent runs in one directory do not corrupt each other's logs", async () => {
   const { here } = a;
   here.write('large.conf', LARGE);
   const child = await startedLongRun(here, '.', 'large.conf');

@@ -18,7 +18,7 @@ import { ENVIRONMENT, LOGS, ROOT } from '../support/cli-program';
 
 let copy: string;
 
-/** A copy of the checkout, its dependencies there, and an npm that must not be asked. */
+/** Copies the repository with its dependencies, and puts an npm that always fails on the PATH. */
 beforeAll(() => {
   copy = mkdtempSync(join(tmpdir(), 'ringsim-make-'));
   const parts = [
@@ -31,7 +31,7 @@ beforeAll(() => {
     'testcases',
   ];
   for (const part of parts) cpSync(join(ROOT, part), join(copy, part), { recursive: true });
-  // Links to each, not to all: whatever happens to the copy's folder, the checkout's stays.
+  // Link each package separately, so that the repository's node_modules is never modified.
   mkdirSync(join(copy, 'node_modules'));
   for (const name of readdirSync(join(ROOT, 'node_modules'))) {
     if (name === '.package-lock.json') continue;
@@ -39,7 +39,7 @@ beforeAll(() => {
   }
   writeFileSync(join(copy, 'node_modules', '.package-lock.json'), '{}');
   mkdirSync(join(copy, 'bin'));
-  writeFileSync(join(copy, 'bin', 'npm'), '#!/bin/sh\necho npm was asked >&2\nexit 1\n');
+  writeFileSync(join(copy, 'bin', 'npm'), '#!/bin/sh\necho npm was called >&2\nexit 1\n');
   chmodSync(join(copy, 'bin', 'npm'), 0o755);
 });
 
@@ -60,7 +60,7 @@ function run(command: string, ...args: string[]): string {
 
 const bundle = () => join(copy, 'dist', 'ringsim.js');
 
-test('bare make builds without the network', () => {
+test('make builds without network access', () => {
   expect(existsSync(bundle())).toBe(false);
   run('make');
   expect(existsSync(bundle())).toBe(true);
@@ -72,7 +72,7 @@ test('a second make has nothing to do', () => {
   expect(statSync(bundle()).mtimeMs).toBe(built);
 });
 
-test('a changed source is built again', () => {
+test('make rebuilds after a source file changes', () => {
   const source = join(copy, 'src', 'cli', 'main.ts');
   writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
   expect(run('make')).toContain('esbuild');
@@ -80,7 +80,7 @@ test('a changed source is built again', () => {
   cpSync(join(ROOT, 'src', 'cli', 'main.ts'), source);
 });
 
-test('what the course graders do: clean, make, run, for each scenario', () => {
+test("the course graders' sequence works: make clean, make, run", () => {
   for (const scenario of ['create', 'singlefailure']) {
     run('make', 'clean');
     expect(LOGS.filter((log) => existsSync(join(copy, log)))).toEqual([]);
@@ -92,7 +92,7 @@ test('what the course graders do: clean, make, run, for each scenario', () => {
   }
 });
 
-test('make clean removes what was built and the logs, and nothing else', () => {
+test('make clean removes only the build output and the logs', () => {
   run('make');
   for (const log of LOGS) writeFileSync(join(copy, log), '');
   const dependencies = readdirSync(join(copy, 'node_modules'));

@@ -1,0 +1,47 @@
+import { spawnSync } from 'node:child_process';
+import { resolve } from 'node:path';
+import { buildSync } from 'esbuild';
+
+/** Runs a script in a separate process, because CPU time and signals are per process. */
+function runScript(contents: string): { status: number | null; output: string } {
+  const stdin = { contents, resolveDir: resolve('src/cli/workers') };
+  const bundle = buildSync({ stdin, bundle: true, platform: 'node', write: false });
+  const [file] = bundle.outputFiles;
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['-'], { input: file!.text });
+  return { status, output: `${stdout.toString()}${stderr.toString()}` };
+}
+
+test('the limit applies to each slice of work separately', () => {
+  // Low enough that the slices of one event loop turn exceed it together.
+  const limitMs = 60;
+  const script = `
+    import { runSlicesWithTimeLimit } from './time-limit';
+    const spentMs = () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1000;
+    };
+    let done = 0;
+    const piece = () => {
+      const endMs = spentMs() + ${limitMs / 4};
+      while (spentMs() < endMs);
+      return ++done === 40 ? 'done' : undefined;
+    };
+    let result;
+    while (result === undefined) result = runSlicesWithTimeLimit(piece, ${limitMs});
+    process.stdout.write(result);`;
+  expect(runScript(script)).toEqual({ status: 0, output: 'done' });
+});
+
+test('a pending signal is handled before work starts', () => {
+  const script = `
+    import { readFile } from 'node:fs/promises';
+    import { flushSignals, withTimeLimit } from './time-limit';
+    process.once('SIGINT', () => process.exit(130));
+    // An I/O callback runs after the event loop has polled for signals.
+    readFile(process.execPath).then(async () => {
+      process.kill(process.pid, 'SIGINT');
+      await flushSignals();
+      withTimeLimit(() => undefined);
+    });`;
+  expect(runScript(script)).toEqual({ status: 130, output: '' });
+});
