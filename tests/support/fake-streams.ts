@@ -20,7 +20,7 @@ export class FakeStreams {
       this.open.push({ ...asked, arcs, stream });
       return stream;
     },
-    end: (streams: readonly StreamSession[]) => {
+    cancel: (streams: readonly StreamSession[]) => {
       this.open = this.open.filter(({ stream }) => !streams.includes(stream));
     },
   } as unknown as StreamSessions;
