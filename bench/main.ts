@@ -23,7 +23,7 @@ import { inChild } from './child';
 import { printGapTails } from './gap-tails';
 import {
   measureEvents,
-  type Pace,
+  type EventRate,
   scenarioEventsChild,
   type Variant,
   VARIANTS,
@@ -144,7 +144,7 @@ const CLIENTS_AND_FAULTS = join(ROOT, 'testcases', 'minority.yaml');
 function events(): void {
   const rounds = Array.from({ length: 3 }, () => {
     const paces = VARIANTS.map((variant) => [variant, measureEvents(CLIENTS_AND_FAULTS, variant)]);
-    return Object.fromEntries(paces) as Record<Variant, Pace>;
+    return Object.fromEntries(paces) as Record<Variant, EventRate>;
   });
   const bare = median(rounds.map((round) => round['no fingerprint'].eventsPerSecond));
   for (const variant of VARIANTS) {

@@ -18,7 +18,7 @@ import { cluster } from '../src/scenario/builder/cluster';
 import { ringPlan } from '../src/scenario/model/scenario';
 import { inChild } from './child';
 import { type LongCall, NodeWorld } from './node-world';
-import { ownTime } from './own-time';
+import { threadTimes } from './own-time';
 import type { StoreLine } from './store';
 
 const KEYS = 1_000_000;
@@ -88,16 +88,16 @@ class Phases {
   }
 
   /** Runs a phase until the nodes are idle, then waits for its GC pauses to be reported. */
-  async carryOut(what: string, action: () => void): Promise<void> {
+  async measure(what: string, action: () => void): Promise<void> {
     const { world, pauses } = this;
     world.long.length = 0;
     world.bytes.clear();
     pauses.length = 0;
     const startedAt = world.now;
-    const { waited } = ownTime();
+    const { waited } = threadTimes();
     action();
     const tookMs = world.settle() - startedAt;
-    const seconds = (tookMs - (ownTime().waited - waited)) / 1000;
+    const seconds = (tookMs - (threadTimes().waited - waited)) / 1000;
     await new Promise((resolve) => setTimeout(resolve, 100));
     // Exclude the time during which other processes had the CPU.
     const calls = world.long.map((call) => ({
@@ -167,7 +167,7 @@ export async function restartChild(keys: number): Promise<Measured> {
   const phases = new Phases(world);
   globalThis.gc!();
   const before = process.memoryUsage().heapUsed;
-  await phases.carryOut('restart', () => {
+  await phases.measure('restart', () => {
     world.start(1);
   });
   phases.end();
@@ -180,10 +180,10 @@ export async function restartChild(keys: number): Promise<Measured> {
 export async function returnChild(keys: number): Promise<readonly Phase[]> {
   const world = worldOf([1, 2, 3], keys);
   const phases = new Phases(world);
-  await phases.carryOut('start', () => {
+  await phases.measure('start', () => {
     for (const node of [1, 2, 3]) world.start(node);
   });
-  await phases.carryOut('writes while n3 is down', () => {
+  await phases.measure('writes while n3 is down', () => {
     world.crash(3);
     world.run(COMPARE_MS);
     for (let i = 0; i < WRITES; i++) {
@@ -191,14 +191,14 @@ export async function returnChild(keys: number): Promise<readonly Phase[]> {
       if (i % 10 === 0) world.run(1);
     }
   });
-  await phases.carryOut('restart of n2', () => {
+  await phases.measure('restart of n2', () => {
     world.crash(2);
     world.start(2);
   });
-  await phases.carryOut('return of n3', () => {
+  await phases.measure('return of n3', () => {
     world.start(3);
   });
-  await phases.carryOut('rebuild of n3', () => {
+  await phases.measure('rebuild of n3', () => {
     world.crash(3);
     world.files.delete(3);
     world.start(3);

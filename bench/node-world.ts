@@ -9,7 +9,7 @@ import type { Message } from '../src/node/message';
 import { Node, type NodeOptions, nodeMessages } from '../src/node/node';
 import { concatBytes } from '../src/node/storage/wal-format';
 import { RandomRoot } from '../src/simulation/random';
-import { ownTime } from './own-time';
+import { threadTimes } from './own-time';
 
 /** A call into a node that took at least `LONG_MS`. */
 export interface LongCall {
@@ -55,13 +55,13 @@ export class NodeWorld {
   /** The thread's CPU time at the end of the last call. */
   private worked = 0;
   /** The total idle time that the clock has skipped. */
-  private leapt = 0;
+  private skippedMs = 0;
   private readonly root = new RandomRoot('bench');
 
   constructor(private readonly options: NodeOptions) {}
 
   get now(): number {
-    return Math.floor(performance.now() + this.leapt);
+    return Math.floor(performance.now() + this.skippedMs);
   }
 
   start(address: Address): void {
@@ -93,7 +93,7 @@ export class NodeWorld {
     const end = this.now + ms;
     while (this.now < end) {
       if (this.soon.length > 0) for (const action of this.soon.splice(0)) action();
-      else this.leap(end);
+      else this.skipAhead(end);
       this.fire();
     }
   }
@@ -109,9 +109,9 @@ export class NodeWorld {
   }
 
   /** Skips the clock to the next timer, but not past `end`. */
-  private leap(end: number): void {
+  private skipAhead(end: number): void {
     const next = this.timers.reduce((first, { at }) => Math.min(first, at), end);
-    this.leapt += Math.max(0, next - this.now);
+    this.skippedMs += Math.max(0, next - this.now);
   }
 
   private fire(): void {
@@ -141,7 +141,7 @@ export class NodeWorld {
     const startedAt = performance.now();
     action();
     const ms = performance.now() - startedAt;
-    const { worked } = ownTime();
+    const { worked } = threadTimes();
     const ownMs = worked - this.worked;
     this.worked = worked;
     if (ms >= LONG_MS) this.long.push({ what: `${what} of n${address}`, startedAt, ms, ownMs });
@@ -188,7 +188,7 @@ export class NodeWorld {
           this.busyAt = this.now;
           this.soon.push(() => {
             if (this.boots.get(self) !== boot || !this.nodes.has(self)) return;
-            const result = carryOut(files, operation as FileOperation);
+            const result = execute(files, operation as FileOperation);
             this.call(self, boot, `disk: ${operation.kind}`, (node) => {
               node.onDisk(token, result);
             });
@@ -204,7 +204,7 @@ export class NodeWorld {
   }
 }
 
-function carryOut(files: Map<string, Uint8Array[]>, operation: FileOperation): DiskResult {
+function execute(files: Map<string, Uint8Array[]>, operation: FileOperation): DiskResult {
   const done = { ok: true, entries: [] } as const;
   switch (operation.kind) {
     case 'append':

@@ -15,7 +15,7 @@ const OPERATIONS = 50_000;
 let request = 0;
 
 /** Runs `count` operations with N = 3 and R = W = 2, rotating the coordinator. */
-function carryOut(world: StoreWorld, operation: OperationName, count: number): void {
+function runOperations(world: StoreWorld, operation: OperationName, count: number): void {
   for (let i = 0; i < count; i++) {
     const asked: Operation = {
       kind: 'operation',
@@ -33,7 +33,7 @@ function carryOut(world: StoreWorld, operation: OperationName, count: number): v
 function microseconds(world: StoreWorld, operation: OperationName): number {
   const times = Array.from({ length: ROUNDS }, () => {
     const startedAt = performance.now();
-    carryOut(world, operation, OPERATIONS);
+    runOperations(world, operation, OPERATIONS);
     return (1000 * (performance.now() - startedAt)) / OPERATIONS;
   });
   return Math.min(...times);
@@ -54,7 +54,7 @@ function bytes(world: StoreWorld, operation: OperationName): number {
     includeObjectsCollectedByMinorGC: true,
   };
   session.post('HeapProfiler.startSampling', sampling);
-  carryOut(world, operation, OPERATIONS);
+  runOperations(world, operation, OPERATIONS);
   let all = 0;
   session.post('HeapProfiler.stopSampling', (_, { profile }) => {
     const sumOf = ({ selfSize, children }: Sampled): number =>
@@ -68,7 +68,7 @@ function bytes(world: StoreWorld, operation: OperationName): number {
 export function* operationPathLines(): Generator<StoreLine> {
   const world = new StoreWorld(NODES);
   for (const operation of ['put', 'read'] as const) {
-    carryOut(world, operation, OPERATIONS);
+    runOperations(world, operation, OPERATIONS);
     const time = microseconds(world, operation);
     const allocated = bytes(world, operation);
     yield {

@@ -8,7 +8,7 @@ let file: number | undefined;
 /**
  * Both times are in milliseconds since process start. CPU time is accurate to a few milliseconds.
  */
-export function ownTime(): { readonly worked: number; readonly waited: number } {
+export function threadTimes(): { readonly worked: number; readonly waited: number } {
   file ??= openSync('/proc/self/schedstat', 'r');
   const length = readSync(file, buffer, 0, buffer.length, 0);
   const [worked, waited] = buffer.toString('latin1', 0, length).split(' ');

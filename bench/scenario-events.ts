@@ -27,18 +27,18 @@ export type Variant = (typeof VARIANTS)[number];
 const WARM_UP = 3;
 const SEEDS = 6;
 
-export interface Pace {
+export interface EventRate {
   readonly eventsPerSecond: number;
   readonly runsPerSecond: number;
 }
 
 /** @param times the factor by which to lengthen the scenario */
-export function measureEvents(file: string, variant: Variant, times = 1): Pace {
-  return inChild('events', [file, variant, String(times)]) as Pace;
+export function measureEvents(file: string, variant: Variant, times = 1): EventRate {
+  return inChild('events', [file, variant, String(times)]) as EventRate;
 }
 
 /** The child process's entry point. */
-export function scenarioEventsChild([file, variant, times]: readonly string[]): Pace {
+export function scenarioEventsChild([file, variant, times]: readonly string[]): EventRate {
   if (variant === 'no fingerprint') switchFingerprintOff();
   const run = (seed: string) => once(file!, variant as Variant, Number(times), seed);
   const seeds = Math.max(1, Math.round(SEEDS / Number(times)));

@@ -21,7 +21,7 @@ const OPTIONS: StoreOptions = {
   offerRetryTicks: 5,
 };
 /** An address that no node has. */
-const STRANGER = 1000;
+const UNKNOWN_SENDER = 1000;
 
 interface Carried {
   readonly from: Address;
@@ -73,7 +73,7 @@ export class StoreWorld {
   /** Stores a record on the first `owners` replicas of its key. */
   fill(key: string, record: StoredRecord, owners = 3): void {
     for (const { address } of this.ring.preferenceList(key, owners)) {
-      this.stores.get(address)!.onMessage(STRANGER, { kind: 'copy', key, record } as Message);
+      this.stores.get(address)!.onMessage(UNKNOWN_SENDER, { kind: 'copy', key, record } as Message);
       this.work();
     }
     this.mail = [];

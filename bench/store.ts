@@ -15,7 +15,7 @@ export interface StoreLine {
   readonly goal: string;
 }
 
-interface Pace {
+interface OperationRate {
   readonly operationsPerSecond: number;
   readonly eventsPerOperation: number;
 }
@@ -24,7 +24,7 @@ interface Pace {
  * Measures a 50 % read workload with R = W = 2 and up to ten clients per node, after all keys
  * exist.
  */
-function measure(nodes: number, keys: number, ticks: number): Pace {
+function measure(nodes: number, keys: number, ticks: number): OperationRate {
   const count = Math.min(10 * nodes, 100);
   // Clients first create their share of the keys, one operation per key.
   const creating = WARM_UP_TICKS + Math.ceil((2 * keys) / count);
@@ -68,7 +68,7 @@ function measure(nodes: number, keys: number, ticks: number): Pace {
   return { operationsPerSecond: operations / seconds, eventsPerOperation: events / operations };
 }
 
-function fastest(nodes: number, keys: number, ticks: number): Pace {
+function fastest(nodes: number, keys: number, ticks: number): OperationRate {
   const paces = Array.from({ length: ROUNDS }, () => measure(nodes, keys, ticks));
   return paces.sort((a, b) => b.operationsPerSecond - a.operationsPerSecond)[0]!;
 }
@@ -77,7 +77,8 @@ export function* storeLines(): Generator<StoreLine> {
   for (const nodes of [5, 100]) {
     const few = fastest(nodes, 1_000, 1_000);
     const many = fastest(nodes, 100_000, 1_000);
-    const pace = ({ operationsPerSecond }: Pace) => `${(operationsPerSecond / 1e3).toFixed(0)} k`;
+    const pace = ({ operationsPerSecond }: OperationRate) =>
+      `${(operationsPerSecond / 1e3).toFixed(0)} k`;
     yield {
       what: `store, ${nodes} nodes, R = W = 2, 1,000 keys`,
       figure: `${pace(few)} operations/s, ${few.eventsPerOperation.toFixed(1)} events each`,

@@ -59,7 +59,7 @@ export async function drive(
   const driver = spawn(DRIVER, [...flags, ...addresses], { stdio: ['ignore', 'pipe', 'inherit'] });
   let cpuBefore = 0;
   for await (const line of createInterface(driver.stdout)) {
-    const cpu = processes.workedUs();
+    const cpu = processes.cpuTimeUs();
     if (line === 'ready') cpuBefore = cpu;
     else return { ...(JSON.parse(line) as Measurement), serverCpuUs: cpu - cpuBefore };
   }

@@ -48,19 +48,19 @@ export class Processes {
   private readonly root = mkdtempSync(join(tmpdir(), 'ringsim-bench-'));
   private readonly running: ChildProcess[] = [];
 
-  folder(name: string): string {
+  directory(name: string): string {
     const path = join(this.root, name);
     mkdirSync(path, { recursive: true });
     return path;
   }
 
   start(program: string, args: readonly string[]): void {
-    const cwd = this.folder(String(this.running.length));
+    const cwd = this.directory(String(this.running.length));
     this.running.push(spawn(program, args, { cwd, stdio: 'ignore' }));
   }
 
   /** The total CPU time of all processes in microseconds. Linux only. */
-  workedUs(): number {
+  cpuTimeUs(): number {
     const ofOne = ({ pid }: ChildProcess): number => {
       const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
       // The command name can contain any character. utime and stime are the 12th and 13th fields

@@ -24,14 +24,14 @@ const NODES = [0, 1, 2];
 
 async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
   const ports = await freePorts(NODES.length);
-  const config = join(processes.folder('config'), 'cluster.yaml');
+  const config = join(processes.directory('config'), 'cluster.yaml');
   writeFileSync(config, `cluster: { storage: { kind: log, fsync: ${fsync} } }\n`);
   const program = join(__dirname, 'ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;
     const join = node === 0 ? [] : ['--join', `${HOST}:${ports[0]}`];
     const of = ['--node-id', `node${node + 1}`, '--host', HOST, '--port', String(port)];
-    const data = ['--data-dir', processes.folder(`data ${node}`), '--config', config];
+    const data = ['--data-dir', processes.directory(`data ${node}`), '--config', config];
     processes.start(process.execPath, [program, 'serve', ...of, ...data, ...join]);
     await listens(port);
   }
@@ -53,7 +53,7 @@ async function startEtcd(processes: Processes): Promise<number[]> {
     const listening = ['--listen-client-urls', '--advertise-client-urls'];
     const peering = ['--listen-peer-urls', '--initial-advertise-peer-urls'];
     processes.start('etcd', [
-      ...['--name', `node${node}`, '--data-dir', processes.folder(`data ${node}`)],
+      ...['--name', `node${node}`, '--data-dir', processes.directory(`data ${node}`)],
       ...listening.flatMap((flag) => [flag, url(clients[node])]),
       ...peering.flatMap((flag) => [flag, url(peers[node])]),
       ...['--initial-cluster', cluster, '--log-level', 'error'],

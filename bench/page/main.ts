@@ -34,9 +34,9 @@ async function measure(browser: Browser, path: string): Promise<Measured> {
   await page.locator('.shown:not([hidden])').waitFor();
   const opening = performance.now() - begun;
   await page.waitForTimeout(REST_MS);
-  const moment = await page.evaluate(slowestMoment);
+  const moment = await page.evaluate(slowestSeek);
   await page.keyboard.press('Space');
-  const pictures = await page.evaluate(picturesASecond);
+  const pictures = await page.evaluate(framesPerSecond);
   await page.evaluate(() => {
     dispatchEvent(new Event('measured'));
   });
@@ -62,7 +62,7 @@ function longTasks(): Promise<number> {
 }
 
 /** Seeks back and forth with the slider and returns the longest time to the next frame. */
-async function slowestMoment(): Promise<number> {
+async function slowestSeek(): Promise<number> {
   const slider = document.querySelector<HTMLInputElement>('input[type=range]')!;
   let slowest = 0;
   for (const share of [0.1, 0.9, 0.3, 0.7, 0.5, 0.2]) {
@@ -75,7 +75,7 @@ async function slowestMoment(): Promise<number> {
   return slowest;
 }
 
-async function picturesASecond(): Promise<number> {
+async function framesPerSecond(): Promise<number> {
   const begun = performance.now();
   let pictures = 0;
   for (; performance.now() - begun < 3000; pictures++) await new Promise(requestAnimationFrame);

@@ -27,8 +27,8 @@ const NAMES_SHOWN = 10;
 
 /** Returns a "did you mean" suggestion, or else a list of the valid names. */
 export function suggestName(name: string, names: readonly string[]): string {
-  const meant = nearestWord(name, names);
-  if (meant !== undefined) return `did you mean ${meant}?`;
+  const suggestion = nearestWord(name, names);
+  if (suggestion !== undefined) return `did you mean ${suggestion}?`;
   if (names.length === 0) return 'none are defined';
   const more = names.length - NAMES_SHOWN;
   const rest = more > 0 ? ` and ${more} more` : '';

@@ -113,9 +113,9 @@ function evaluateExpectations(expected: readonly ExpectationResult[]): RunEvalua
   const unmet = expected.flatMap(({ verdict, isToFail, result }, index): UnmetExpectation[] => {
     if (result === 'pass') return [];
     const { check: name, reason } = verdict;
-    const meant = isToFail ? ' (expected to fail)' : '';
+    const suggestion = isToFail ? ' (expected to fail)' : '';
     const line = escapeControlCharacters(
-      `${name}: ${VERDICT_LABELS[verdict.verdict]}${meant}: ${reason}`,
+      `${name}: ${VERDICT_LABELS[verdict.verdict]}${suggestion}: ${reason}`,
     );
     const isUndecided = result === 'unknown';
     const verb = isUndecided ? 'is undecided' : isToFail ? 'passed unexpectedly' : 'failed';

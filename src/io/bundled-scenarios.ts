@@ -22,11 +22,11 @@ const SCHEMA_COMMENT = /^# yaml-language-server:.*\n/;
 
 /** Returns the text of every bundled scenario, keyed by its path under `testcases`. */
 export function readBundledScenarios(): Readonly<Record<string, string>> {
-  const folder = join(PACKAGE_ROOT, 'testcases');
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  const directory = join(PACKAGE_ROOT, 'testcases');
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((file) => file.replaceAll('\\', '/'))
     .filter((file) => /\.(yaml|conf)$/.test(file));
   const textOf = (file: string) =>
-    readFileSync(join(folder, file), 'utf8').replace(SCHEMA_COMMENT, '');
+    readFileSync(join(directory, file), 'utf8').replace(SCHEMA_COMMENT, '');
   return Object.fromEntries(files.sort().map((file) => [file, textOf(file)]));
 }

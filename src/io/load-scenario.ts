@@ -155,9 +155,9 @@ function suggestSimilarFile(file: string): string {
     // The directory is missing or unreadable, so there is nothing to suggest.
   }
   // A dangling symlink appears in the listing; do not suggest the same name.
-  const meant = nearestWord(
+  const suggestion = nearestWord(
     basename(place),
     names.filter((name) => name !== basename(place)),
   );
-  return meant === undefined ? '' : `; did you mean ${join(dirname(file), meant)}?`;
+  return suggestion === undefined ? '' : `; did you mean ${join(dirname(file), suggestion)}?`;
 }

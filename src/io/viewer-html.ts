@@ -14,9 +14,9 @@ export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
  * @throws InputError if the viewer has not been built
  */
 export function readViewerAsset(name: string): string {
-  const folder = join(PACKAGE_ROOT, 'dist', 'page');
-  if (!existsSync(folder)) throw new InputError(folder, 'not built yet: run make');
-  return readFileSync(join(folder, name), 'utf8');
+  const directory = join(PACKAGE_ROOT, 'dist', 'page');
+  if (!existsSync(directory)) throw new InputError(directory, 'not built yet: run make');
+  return readFileSync(join(directory, name), 'utf8');
 }
 
 /**

@@ -69,16 +69,16 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
 
 /** @throws Error if the run misses an expectation or a check is undecided */
 function runExpectingSuccess(scenario: Scenario, seed: string): RunEvaluation {
-  const { failure, judgement } = runAndCheck(scenario, seed);
-  if (judgement?.result === 'good') return judgement;
+  const { failure, evaluation } = runAndCheck(scenario, seed);
+  if (evaluation?.result === 'good') return evaluation;
   const which = `${scenario.name}, seed ${seed}`;
-  const why = describeFailure(judgement) ?? failure!.reason;
+  const why = describeFailure(evaluation) ?? failure!.reason;
   const smallest = failure === undefined ? [] : formatShrunkScenario(scenario, seed, failure);
   throw new Error([escapeControlCharacters(`${which}: ${why}`), ...smallest].join('\n\n'));
 }
 
-function describeFailure(judgement: RunEvaluation | undefined): string | undefined {
-  const shortfalls = judgement?.unmet ?? [];
+function describeFailure(evaluation: RunEvaluation | undefined): string | undefined {
+  const shortfalls = evaluation?.unmet ?? [];
   return (shortfalls.find(({ isUndecided }) => !isUndecided) ?? shortfalls[0])?.line;
 }
 

@@ -70,8 +70,8 @@ page.onmessage = ({ data }) => {
 };
 
 function runOnce({ scenario, seed }: ViewerRun): void {
-  const judge = new RunEvaluator(scenario);
-  const application = new Application(scenario, seed, [...judge.sinks, history]);
+  const evaluator = new RunEvaluator(scenario);
+  const application = new Application(scenario, seed, [...evaluator.sinks, history]);
   const { fingerprint } = application.simulation.log;
   const prints: number[] = [];
   const on = () => {
@@ -80,14 +80,14 @@ function runOnce({ scenario, seed }: ViewerRun): void {
   application.simulation.subscribe({ kinds: history.kinds, on });
   while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
   run = application.run();
-  const judgement = judge.finish(run);
+  const evaluation = evaluator.finish(run);
   const columns = buildColumns(history);
   const outcome: ViewerOutcome = {
     fingerprint: run.fingerprint,
     events: run.counts.events,
-    result: judgement.result,
-    summary: judgement.summary,
-    checks: checksOf(judgement),
+    result: evaluation.result,
+    summary: evaluation.summary,
+    checks: checksOf(evaluation),
     faults: faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
     ring: ringOrder(scenario),
     columns,

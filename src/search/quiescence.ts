@@ -21,8 +21,8 @@ export function runUntilQuiescent(
   seed: string,
   lastTick: number,
 ): RunEvaluation {
-  const judge = new RunEvaluator(scenario);
-  const application = new Application(scenario, seed, judge.sinks, { hasFingerprint: false });
+  const evaluator = new RunEvaluator(scenario);
+  const application = new Application(scenario, seed, evaluator.sinks, { hasFingerprint: false });
   const { cluster, durationTicks } = scenario;
   const { store } = cluster;
   const purgeTicks = (store?.graceTicks ?? 0) + RETRIES * (store?.offerRetryTicks ?? Infinity);
@@ -32,10 +32,10 @@ export function runUntilQuiescent(
   for (let tick = lastTick + pollTicks; tick < durationTicks; tick += pollTicks) {
     application.advanceTo(tick);
     const run = application.run();
-    const isAtRest = judge.isSettled(run, tick);
-    if (isAtRest && wasAtRest) return judge.finish(run, tick);
+    const isAtRest = evaluator.isSettled(run, tick);
+    if (isAtRest && wasAtRest) return evaluator.finish(run, tick);
     wasAtRest = isAtRest;
   }
   application.advance();
-  return judge.finish(application.run());
+  return evaluator.finish(application.run());
 }

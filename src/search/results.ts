@@ -44,15 +44,18 @@ export const NO_RESULTS: SearchResults = { runs: 0, unknown: 0, failures: [], go
  * Reduces the evaluation of one run to the result that a search records for its seed.
  * @param asked the checks whose undecided verdict makes the run undecided; all by default
  */
-export function seedResultOf(judgement: RunEvaluation, asked?: readonly Expectation[]): SeedResult {
-  const goals = (judgement.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
+export function seedResultOf(
+  evaluation: RunEvaluation,
+  asked?: readonly Expectation[],
+): SeedResult {
+  const goals = (evaluation.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return [];
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const isAsked = (name: string) => asked?.some(({ check }) => check === name) !== false;
-  const { result, unmet } = judgement;
+  const { result, unmet } = evaluation;
   const isUnknown = result === 'unknown' && unmet.some(({ name }) => isAsked(name));
-  return { failure: failureSignature(judgement), isUnknown, goals };
+  return { failure: failureSignature(evaluation), isUnknown, goals };
 }
 
 /** Formats an event pattern, such as `removed on n3 of n4`. */

@@ -28,7 +28,7 @@ export class ClientServices {
     observer: LatencyObserver | undefined,
   ) {
     const { id, port, version = '', password } = options;
-    const { keeper, node } = active;
+    const { identityStore, node } = active;
     const info = () => clusterInfo(withNodeIds(active, active.status()));
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({ Server: server, Cluster: info() });
@@ -38,7 +38,12 @@ export class ClientServices {
       facts: () => node.ringFacts()!,
       info,
       ids: () =>
-        new Map([keeper.identity, ...keeper.peers.present].map((each) => [each.id, each.number])),
+        new Map(
+          [identityStore.identity, ...identityStore.peers.present].map((each) => [
+            each.id,
+            each.number,
+          ]),
+        ),
       command: (command) => {
         call(() => {
           node.onCommand(command);

@@ -71,7 +71,7 @@ export class NodeServer {
       bootstrapExpect,
       isSpare,
       // Do not report the value that a write replaced, because only the simulator's checks need it.
-      settings: { ...settings, store: { ...settings.store!, tellsReplaced: false } },
+      settings: { ...settings, store: { ...settings.store!, reportsReplaced: false } },
     });
     this.tcpListener = new NodeListener({
       certificates,

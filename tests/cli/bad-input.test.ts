@@ -1,15 +1,21 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { RUN_FILE } from '../../src/cli/files/saved-run-file';
-import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest, LOGS, QUICK, type Result } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import {
+  type TempDirectory,
+  tempDirectoryPerTest,
+  LOGS,
+  QUICK,
+  type Result,
+} from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** Expects a one-line error and exit code 2, with existing logs intact and no new files. */
-async function expectRejected(here: Folder, ...args: string[]): Promise<Result> {
+async function expectRejected(here: TempDirectory, ...args: string[]): Promise<Result> {
   for (const log of LOGS) here.write(log, `${log} of an earlier run`);
   const before = here.list();
-  const result = await ask(here, ...args);
+  const result = await runCli(here, ...args);
   expect(here.list()).toEqual(before);
   for (const log of LOGS) expect(here.read(log)).toBe(`${log} of an earlier run`);
   expect(result.stderr).toMatch(/^[^\n]+\n$/);
@@ -216,7 +222,7 @@ test('does not treat an unrelated word or an existing file as a misspelled comma
     'scenario:1:1: cannot be read: no such file or directory\n',
   );
   here.write('grad', QUICK);
-  expect((await ask(here, 'grad', '--quiet')).code).toBe(0);
+  expect((await runCli(here, 'grad', '--quiet')).code).toBe(0);
 });
 
 test.each(['5..1', '0', '1..', '..5', '1-5', 'all', '-3', '1..9999999999', '1e3'])(
@@ -271,7 +277,7 @@ describe('--out is rejected if it is', () => {
       mkdirSync(here.at('logs', taken), { recursive: true });
       const others = LOGS.filter((log) => log !== taken);
       for (const log of others) here.write(`logs/${log}`, 'of an earlier run');
-      const { stderr, code } = await ask(here, 'good.conf', '--out', 'logs');
+      const { stderr, code } = await runCli(here, 'good.conf', '--out', 'logs');
       expect(stderr).toMatch(/^--out logs: cannot be written: [^\n]+\n$/);
       expect(code).toBe(2);
       expect(here.list('logs')).toEqual(LOGS);
@@ -285,7 +291,7 @@ describe('a .conf file', () => {
   const fingerprintOf = async (text: string) => {
     const { here } = a;
     here.write('x.conf', text);
-    const { code, stderr, fingerprint } = await ask(here, 'x.conf');
+    const { code, stderr, fingerprint } = await runCli(here, 'x.conf');
     expect(stderr).toBe('');
     expect(code).toBe(0);
     return fingerprint;
@@ -312,10 +318,10 @@ describe.each<[string, (text: string) => Buffer]>([
   /** Checks that a command prints the same output after `file` is re-encoded. */
   async function expectSameOutput(file: string, ...command: string[]): Promise<void> {
     const { here } = a;
-    const before = await ask(here, ...command);
+    const before = await runCli(here, ...command);
     expect(before.stderr).toBe('');
     here.write(file, save(here.read(file)));
-    expect(await ask(here, ...command)).toEqual(before);
+    expect(await runCli(here, ...command)).toEqual(before);
   }
 
   test('is accepted for scenarios', async () => {
@@ -329,16 +335,16 @@ describe.each<[string, (text: string) => Buffer]>([
   test('is accepted for logs', async () => {
     const { here } = a;
     here.write('x.conf', QUICK);
-    await ask(here, 'x.conf');
+    await runCli(here, 'x.conf');
     await expectSameOutput('dbg.log', 'log', 'dbg.log', '--all');
-    await ask(here, 'x.conf');
+    await runCli(here, 'x.conf');
     await expectSameOutput('dbg.log', 'grade', '--log', 'dbg.log', '--json');
   });
 
   test('is accepted for saved runs', async () => {
     const { here } = a;
     here.write('x.conf', QUICK);
-    await ask(here, 'x.conf', '--save', 'kept');
+    await runCli(here, 'x.conf', '--save', 'kept');
     await expectSameOutput(`kept/${RUN_FILE}`, 'replay', 'kept');
   });
 });
@@ -363,7 +369,7 @@ onLinux('a directory whose name is not valid UTF-8', () => {
     ['run x.conf --protocol caf\ufffd/mine.js', 'caf\ufffd/mine.js: cannot be loaded'],
   ])('%s is rejected with the cause', async (args, problem) => {
     const before = a.here.list();
-    expect(await ask(a.here, ...args.split(' '))).toMatchObject({
+    expect(await runCli(a.here, ...args.split(' '))).toMatchObject({
       code: 2,
       stderr: `${problem}: ${cause}`,
     });

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { RespClient } from '../../src/server/client/resp-client';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { killClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterAll(killClusters);
 

@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import net, { createServer } from 'node:net';
 import { planNodes } from '../../src/cli/commands/cluster/cluster-plan';
 import { writeIdentity } from '../../src/server/host/identity-file';
-import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { type TempDirectory, tempDirectoryPerTest } from '../support/cli-program';
 import { killClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -17,7 +17,7 @@ afterAll(killClusters);
 
 /** Writes the identity file of a node with the given peers. */
 function store(
-  here: Folder,
+  here: TempDirectory,
   number: number,
   peers: readonly number[],
   id = `node${number}`,
@@ -39,7 +39,7 @@ function store(
 }
 
 /** Each planned node as its ID, its port and the ports that it joins. */
-async function planIn(here: Folder, count: number, first = 7001): Promise<string[]> {
+async function planIn(here: TempDirectory, count: number, first = 7001): Promise<string[]> {
   const plan = await planNodes(here.at('data'), count, first);
   return plan.map(({ id, port, join }) => [id, port, ...join].join(' '));
 }
@@ -61,7 +61,7 @@ test('rejects fewer nodes than the directory holds', async () => {
 test('rejects a damaged identity file', async () => {
   await store(a.here, 1, []);
   a.here.write('data/1/node.json', '{');
-  const { code, stderr } = await ask(a.here, 'cluster', '--port', String(await freePorts(3)));
+  const { code, stderr } = await runCli(a.here, 'cluster', '--port', String(await freePorts(3)));
   expect(stderr).toMatch(/^data\/1\/node.json: cannot be read: .*JSON.*\n$/);
   expect(code).toBe(2);
 });
@@ -70,7 +70,7 @@ test('reports a port in use before starting any node', async () => {
   const taken = createServer().listen(0, 'localhost');
   await once(taken, 'listening');
   const { port } = taken.address() as { readonly port: number };
-  const { code, stderr } = await ask(a.here, 'cluster', '--port', String(port));
+  const { code, stderr } = await runCli(a.here, 'cluster', '--port', String(port));
   taken.close();
   expect(stderr).toBe(`localhost:${port}: address already in use; choose another --port\n`);
   expect(code).toBe(2);
@@ -86,7 +86,10 @@ test.each([
   jest.spyOn(net, 'createServer').mockImplementation(() => {
     throw new Error('unexpected listen');
   });
-  expect(await ask(a.here, 'cluster', ...args)).toMatchObject({ code: 2, stderr: `${problem}\n` });
+  expect(await runCli(a.here, 'cluster', ...args)).toMatchObject({
+    code: 2,
+    stderr: `${problem}\n`,
+  });
 });
 
 test('starts a node, relays its log and stops it on SIGTERM', async () => {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest, ROOT } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** One of five nodes crashes. */
 const SCENARIO = `name: five nodes
@@ -18,7 +18,7 @@ test('worker threads report an invalid scenario with the same error as the main 
   const membership = '{ fail: 5s..19s, remove: 6s..20s }';
   a.here.write('some.yaml', SCENARIO.replace('heartbeat', membership));
   const args = ['some.yaml', '--vary', 'network.loss=1%,2%', '--seeds', '10'];
-  const alone = await ask(a.here, 'compare', ...args);
+  const alone = await runCli(a.here, 'compare', ...args);
   const threads = a.here.run('compare', ...args, '--workers', '2');
   expect(threads).toEqual(alone);
   expect(alone.code).toBe(2);
@@ -29,5 +29,5 @@ test('the compare example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'reference', 'cli.md'), 'utf8');
   const [, command = '', shown = ''] =
     /^\$ (\.\/Application compare .*)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
-  expect((await askCommand(a.here, command)).stdout).toBe(shown);
+  expect((await runCliCommand(a.here, command)).stdout).toBe(shown);
 });

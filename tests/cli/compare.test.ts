@@ -1,8 +1,8 @@
 import os from 'node:os';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** One of five nodes crashes. */
 const SCENARIO = `name: five nodes
@@ -16,7 +16,7 @@ const VARY = ['--vary', 'cluster.membership.remove=10s,20s'];
 
 function compare(...args: string[]) {
   a.here.write('five.yaml', SCENARIO);
-  return ask(a.here, 'compare', 'five.yaml', ...args);
+  return runCli(a.here, 'compare', 'five.yaml', ...args);
 }
 
 /** 51 values. */
@@ -85,12 +85,12 @@ test('reports latency and availability if the scenario has operations', async ()
   const operation = '{ at: 5s, operation: read, key: k, coordinator: n1 }';
   const sizes = SCENARIO.replace('heartbeat }', 'heartbeat, replication: {} }');
   a.here.write('store.yaml', `${sizes}workload: { operations: [${operation}] }\n`);
-  const { stdout } = await ask(a.here, 'compare', 'store.yaml', ...VARY, '--seeds', '1');
+  const { stdout } = await runCli(a.here, 'compare', 'store.yaml', ...VARY, '--seeds', '1');
   // "Key not found" counts as available, but only successful operations have a latency.
   expect(stdout).toMatch(/^availability, % of operations +10s +100 +- +-$/m);
   expect(stdout).not.toContain('latency');
   a.here.write('writes.yaml', a.here.read('store.yaml').replace('read, key: k', 'create, key: k'));
-  const written = await ask(a.here, 'compare', 'writes.yaml', ...VARY, '--seeds', '1');
+  const written = await runCli(a.here, 'compare', 'writes.yaml', ...VARY, '--seeds', '1');
   expect(written.stdout).toMatch(/^latency p50, s +10s +0\.00\d+ /m);
 });
 
@@ -117,7 +117,7 @@ test('reports an event that never occurs as "never", and its check as undecided'
     /^6 of 12 runs are undecided\. Replay the first: \.\/Application compare five\.yaml --vary duration=20s --seeds 1\.\.1$/,
   );
   const [, again = ''] = lastLine.split('Replay the first: ');
-  expect((await askCommand(a.here, again)).lastLine).toMatch(/^1 of 1 runs is undecided\./);
+  expect((await runCliCommand(a.here, again)).lastLine).toMatch(/^1 of 1 runs is undecided\./);
   const rows = await rowsOf('--vary', 'duration=20s', '--seeds', '6');
   const never = { median: 'never', interval: ['never', 'never'] };
   expect(rows.find(({ measure }) => measure === 'first removal')).toMatchObject(never);
@@ -125,7 +125,7 @@ test('reports an event that never occurs as "never", and its check as undecided'
 
 test('exits with 1 if an expectation fails', async () => {
   a.here.write('bad.yaml', SCENARIO.replace('failedRemoved', 'detectionTime: { first: 15s }'));
-  const bad = await ask(a.here, 'compare', 'bad.yaml', ...VARY, '--seeds', '2');
+  const bad = await runCli(a.here, 'compare', 'bad.yaml', ...VARY, '--seeds', '2');
   expect(bad.code).toBe(1);
   expect(bad.stdout).toMatch(/^as expected, % of runs +10s +100 .*\n +20s +0 /m);
   expect(bad.stdout).toMatch(/^detectionTime as expected, % of runs +10s +100 .*\n +20s +0 /m);
@@ -135,7 +135,7 @@ test('exits with 1 if an expectation fails', async () => {
 
 test('reports that a scenario has no expectations', async () => {
   a.here.write('plain.yaml', SCENARIO.replace(/^expect.*\n/m, ''));
-  const plain = await ask(a.here, 'compare', 'plain.yaml', ...VARY, '--seeds', '1');
+  const plain = await runCli(a.here, 'compare', 'plain.yaml', ...VARY, '--seeds', '1');
   expect(plain.lastLine).toBe('All 2 runs completed; the scenario has no expectations.');
   expect(plain.stdout).not.toContain('as expected');
 });
@@ -184,7 +184,7 @@ test('rejects a cluster that does not fit in memory before running anything', as
   a.here.write('plain.yaml', SCENARIO.replace(/^expect.*\n/m, ''));
   const totalmem = jest.spyOn(os, 'totalmem').mockReturnValue(2e9);
   const sizes = ['--vary', 'cluster.nodes=5,10000'];
-  const { code, stdout, stderr } = await ask(a.here, 'compare', 'plain.yaml', ...sizes);
+  const { code, stdout, stderr } = await runCli(a.here, 'compare', 'plain.yaml', ...sizes);
   totalmem.mockRestore();
   expect(stderr).toMatch(
     /^nodes: 10000 nodes running heartbeat need about [\d.]+ GB; this machine has 2\.0 GB\n$/,
@@ -193,7 +193,7 @@ test('rejects a cluster that does not fit in memory before running anything', as
 });
 
 test('rejects a .conf file', async () => {
-  const { code, stderr } = await ask(a.here, 'compare', 'testcases/read.conf', ...VARY);
+  const { code, stderr } = await runCli(a.here, 'compare', 'testcases/read.conf', ...VARY);
   expect(stderr).toBe('testcases/read.conf: settings can be varied only in .yaml scenarios\n');
   expect(code).toBe(2);
 });

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { ask } from '../support/ask-program';
-import { ENVIRONMENT, type Folder } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { ENVIRONMENT, type TempDirectory } from '../support/cli-program';
 
 export const COMMANDS = [
   'cluster',
@@ -30,13 +30,13 @@ export const COMMANDS = [
 ];
 
 /** Writes the completion script for a shell and returns its file name. */
-export async function writeScript(here: Folder, shell: string): Promise<string> {
-  const { code, stdout, stderr } = await ask(here, 'completion', shell);
+export async function writeScript(here: TempDirectory, shell: string): Promise<string> {
+  const { code, stdout, stderr } = await runCli(here, 'completion', shell);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   return here.write(`completion.${shell}`, stdout);
 }
 
-export function runShell(here: Folder, shell: string, args: readonly string[]): string[] {
+export function runShell(here: TempDirectory, shell: string, args: readonly string[]): string[] {
   const { stdout, stderr, status } = spawnSync(shell, args, {
     cwd: here.path,
     encoding: 'utf8',
@@ -47,7 +47,7 @@ export function runShell(here: Folder, shell: string, args: readonly string[]): 
 }
 
 /** Returns the flags listed in a command's help. */
-export async function flagsOf(here: Folder, command: string): Promise<string[]> {
-  const { stdout } = await ask(here, command, '--help');
+export async function flagsOf(here: TempDirectory, command: string): Promise<string[]> {
+  const { stdout } = await runCli(here, command, '--help');
   return [...stdout.matchAll(/^ {2}(--[a-z-]+) /gm)].map(([, flag = '']) => flag).sort();
 }

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { type Folder, folderPerTest } from '../support/cli-program';
+import { type TempDirectory, tempDirectoryPerTest } from '../support/cli-program';
 import { COMMANDS, flagsOf, runShell, writeScript } from './completion-helpers';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const hasZsh = spawnSync('zsh', ['--version']).status === 0;
 
 /** Returns the arguments that the script passes to zsh's stubbed completion functions. */
-async function inZsh(here: Folder, ...words: string[]): Promise<string[]> {
+async function inZsh(here: TempDirectory, ...words: string[]): Promise<string[]> {
   const script = `compdef() { echo "compdef $@" }
     _describe() { echo "describe $commands" }
     _arguments() { printf '%s\\n' "$words[*] $CURRENT" "$@" }

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { type TempDirectory, tempDirectoryPerTest } from '../support/cli-program';
 import { COMMANDS, flagsOf, runShell, writeScript } from './completion-helpers';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** Returns bash's completions for the last of `words`. */
-async function inBash(here: Folder, ...words: string[]): Promise<string[]> {
+async function inBash(here: TempDirectory, ...words: string[]): Promise<string[]> {
   const script = `source ./${await writeScript(here, 'bash')} && shift
     COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
     "$(complete -p "\${1##*/}" | sed 's/.*-F \\([^ ]*\\) .*/\\1/')"
@@ -100,7 +100,7 @@ const hasBash = spawnSync('bash', ['--version']).status === 0;
 });
 
 test.each(['bash', 'zsh'])('the %s script lists every command and flag', async (shell) => {
-  const { stdout } = await ask(a.here, 'completion', shell);
+  const { stdout } = await runCli(a.here, 'completion', shell);
   for (const command of COMMANDS) {
     expect(stdout).toContain(`    ${command}`);
     for (const flag of await flagsOf(a.here, command)) expect(stdout).toContain(flag);
@@ -112,7 +112,7 @@ test.each([
   [['fish'], /^shell: invalid value "fish": expected one of bash, zsh\n$/],
   [['bash', 'zsh'], /^\.\/Application: completion takes one shell, bash or zsh: [^\n]+\n$/],
 ])('rejects %j', async (args, expected) => {
-  const { code, stdout, stderr } = await ask(a.here, 'completion', ...args);
+  const { code, stdout, stderr } = await runCli(a.here, 'completion', ...args);
   expect(stderr).toMatch(expected);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
 });

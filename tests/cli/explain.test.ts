@@ -1,16 +1,23 @@
 import { cpSync } from 'node:fs';
 import type { SavedRun } from '../../src/history/saved-run';
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { savedRunPerTest } from './saved-run-fixture';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 const CHECK = ['--check', 'acknowledgedWritesSurvive'];
 
 test('explain --svg draws the nodes, their events and the active faults', async () => {
   const { here } = a;
-  const { code, stderr, stdout } = await ask(here, 'explain', STALE, ...CHECK, '--svg', 'why.svg');
+  const { code, stderr, stdout } = await runCli(
+    here,
+    'explain',
+    STALE,
+    ...CHECK,
+    '--svg',
+    'why.svg',
+  );
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toContain('\nWrote the diagram to why.svg.\n');
   expect(here.list()).toEqual(['why.svg']);
@@ -36,7 +43,14 @@ test.each<[string, string[], RegExp]>([
 ])('explain --svg rejects %s in one line', async (_, flags, problem) => {
   const { here } = a;
   here.write('x.yaml', 'duration: 5s\ncluster: { nodes: 2 }\n');
-  const { code, stderr } = await ask(here, 'explain', 'x.yaml', '--check', 'viewsAgree', ...flags);
+  const { code, stderr } = await runCli(
+    here,
+    'explain',
+    'x.yaml',
+    '--check',
+    'viewsAgree',
+    ...flags,
+  );
   expect(code).toBe(2);
   expect(stderr.trimEnd()).toMatch(problem);
   expect(here.list()).toEqual(['x.yaml']);
@@ -55,7 +69,7 @@ describe('a saved run', () => {
       kind?: string;
     }[];
     const { id } = ends.find(({ kind, outcome }) => kind === 'completed' && outcome !== 'ok')!;
-    const { code, stdout, firstLine, lastLine } = await ask(
+    const { code, stdout, firstLine, lastLine } = await runCli(
       a.here,
       'explain',
       'kept',
@@ -76,7 +90,7 @@ describe('a saved run', () => {
 
   test('explain accepts a scenario and a seed instead, and a check by name', async () => {
     const flags = ['--seed', '7', '--check', 'viewsAgree'];
-    const { code, lastLine } = await ask(a.here, 'explain', 'testcases/read.conf', ...flags);
+    const { code, lastLine } = await runCli(a.here, 'explain', 'testcases/read.conf', ...flags);
     expect(code).toBe(0);
     expect(lastLine).toBe(
       'viewsAgree: passed: the views of all 6 live nodes agree. Rerun: ' +
@@ -102,7 +116,7 @@ describe('a saved run', () => {
     [['kept', '--check', 'viewAgree'], 'unknown check "viewAgree", did you mean viewsAgree?'],
     [['kept', 'kept', '--event', '1'], 'explain takes one run at a time'],
   ])('explain rejects %j', async (args, expected) => {
-    const { code, stderr } = await ask(a.here, 'explain', ...args);
+    const { code, stderr } = await runCli(a.here, 'explain', ...args);
     expect(stderr).toContain(expected);
     expect(stderr).toMatch(/^[^\n]+\n$/);
     expect(code).toBe(2);
@@ -114,7 +128,7 @@ describe('a saved run', () => {
     const run = JSON.parse(here.read('kept', 'run.json')) as Mutable<SavedRun>;
     run.plan.faults = run.plan.faults.filter(({ id }) => id !== 'T3 secondary');
     here.write('kept/run.json', JSON.stringify(run));
-    const { code, stdout, lines, lastLine } = await ask(here, 'diff', 'other', 'kept');
+    const { code, stdout, lines, lastLine } = await runCli(here, 'diff', 'other', 'kept');
     expect(code).toBe(0);
     expect(stdout).toMatch(
       /The runs diverge at event \d+:\n {2}A: n10 crashed at tick 225, step "T3 secondary"\n/,
@@ -130,19 +144,19 @@ describe('a saved run', () => {
 
   test('diff reports identical runs, and requires two runs', async () => {
     const { here } = a;
-    expect((await ask(here, 'diff', 'kept', 'kept/run.json')).lastLine).toBe(
+    expect((await runCli(here, 'diff', 'kept', 'kept/run.json')).lastLine).toBe(
       'The runs are identical: 30080 events. Rerun: ./Application diff kept kept/run.json',
     );
-    expect((await ask(here, 'diff', 'kept')).stderr).toMatch(/diff compares two saved runs: /);
+    expect((await runCli(here, 'diff', 'kept')).stderr).toMatch(/diff compares two saved runs: /);
   });
 });
 
 test('diff lists the checks whose results differ', async () => {
   const { here } = a;
   for (const side of ['fault', 'cure']) {
-    await ask(here, `testcases/anomalies/S10-sloppy-quorum.${side}.yaml`, '--save', side);
+    await runCli(here, `testcases/anomalies/S10-sloppy-quorum.${side}.yaml`, '--save', side);
   }
-  const { lines } = await ask(here, 'diff', 'fault', 'cure');
+  const { lines } = await runCli(here, 'diff', 'fault', 'cure');
   const start = lines.indexOf('Checks with different results:');
   expect(lines.slice(start + 1, -2)).toEqual([
     expect.stringMatching(

@@ -2,14 +2,14 @@
 
 import { cpSync, readFileSync } from 'node:fs';
 import type { RunningNode } from '../../src/server/running-node';
-import { askCommand } from '../support/ask-program';
-import { Folder, folderPerTest } from '../support/cli-program';
+import { runCliCommand } from '../support/ask-program';
+import { TempDirectory, tempDirectoryPerTest } from '../support/cli-program';
 import { call, until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
 const NUMBERS = [1, 2, 3];
-const a = folderPerTest();
-const cluster = new Folder();
+const a = tempDirectoryPerTest();
+const cluster = new TempDirectory();
 const live = new RealNodes();
 let copies: RealNodes;
 
@@ -17,7 +17,7 @@ const forkCommand = (number: number) =>
   `./Application fork --data-dir drill/${number} --cluster-name drill`;
 
 async function succeeds(command: string): Promise<void> {
-  expect(await askCommand(a.here, command)).toMatchObject({ code: 0, stderr: '' });
+  expect(await runCliCommand(a.here, command)).toMatchObject({ code: 0, stderr: '' });
 }
 
 function healthy(nodes: readonly RunningNode[]): Promise<void> {

@@ -1,16 +1,16 @@
 import { readIdentity } from '../../src/server/host/identity-file';
-import { askCommand } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { call } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
 
 const FORK = './Application fork --data-dir data --cluster-name drill';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 let nodes: RealNodes;
 
 const start = () => nodes.start(1, { directory: a.here.at('data') });
-const fork = (suffix: string) => askCommand(a.here, FORK + suffix);
+const fork = (suffix: string) => runCliCommand(a.here, FORK + suffix);
 
 beforeEach(async () => {
   nodes = new RealNodes();

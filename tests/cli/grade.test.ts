@@ -1,7 +1,7 @@
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest, QUICK, SCENARIOS, SHORT } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, QUICK, SCENARIOS, SHORT } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 interface GradeDocument {
   readonly runs: number;
@@ -27,7 +27,7 @@ interface GradeDocument {
 test('gives points for each test of each scenario, and the pass rate', async () => {
   const { here } = a;
   const files = SCENARIOS.map((name) => `testcases/${name}.conf`);
-  const { lines, firstLine, lastLine, code, stderr } = await ask(
+  const { lines, firstLine, lastLine, code, stderr } = await runCli(
     here,
     'grade',
     ...files,
@@ -60,7 +60,7 @@ test('explains each lost point and prints a replay command', async () => {
   const { here } = a;
   here.write('short.conf', SHORT);
   here.write('x.conf', QUICK);
-  const result = await ask(here, 'grade', 'x.conf', 'short.conf', '--seeds', '3..4');
+  const result = await runCli(here, 'grade', 'x.conf', 'short.conf', '--seeds', '3..4');
   expect(result.code).toBe(1);
   expect(result.stdout).toMatch(/^short +T3 part 2 +0 +20 +0\.0 % *$/m);
   expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0 % *$/m);
@@ -73,7 +73,7 @@ test('explains each lost point and prints a replay command', async () => {
       '  replay   ./Application run short.conf --seed 4 --no-logs\n',
   );
   expect(result.lastLine).toMatch(/^2 of 4 runs lost points\. Replay the first: /);
-  const again = await askCommand(here, result.replay);
+  const again = await runCliCommand(here, result.replay);
   expect(again.code).toBe(1);
   expect(again.stdout).toMatch(/^T5: 0 of 3 points: .*; found 1$/m);
 });
@@ -81,7 +81,7 @@ test('explains each lost point and prints a replay command', async () => {
 test('--json prints one document with every lost point in it', async () => {
   const { here } = a;
   here.write('short.conf', SHORT);
-  const result = await ask(here, 'grade', 'short.conf', '--seeds', '2', '--json');
+  const result = await runCli(here, 'grade', 'short.conf', '--seeds', '2', '--json');
   expect(result.code).toBe(1);
   expect(result.stderr).toBe('');
   const { runs, passed, tests, lost } = result.json() as GradeDocument;
@@ -103,7 +103,7 @@ test('--json prints one document with every lost point in it', async () => {
     replay: './Application run short.conf --seed 1 --no-logs',
   });
   for (const { test, expected, found, replay } of lost.slice(0, 3)) {
-    expect((await askCommand(here, replay)).stdout).toContain(
+    expect((await runCliCommand(here, replay)).stdout).toContain(
       `points: ${expected}; found ${found}\n`,
     );
     expect(test).toMatch(/^T/);
@@ -113,7 +113,7 @@ test('--json prints one document with every lost point in it', async () => {
 test('--json with full marks exits with 0 and lists no lost points', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  const result = await ask(here, 'grade', 'x.conf', '--seeds', '2', '--json');
+  const result = await runCli(here, 'grade', 'x.conf', '--seeds', '2', '--json');
   expect(result.code).toBe(0);
   expect(result.json()).toMatchObject({ runs: 2, passed: 2, lost: [] });
 });
@@ -121,17 +121,17 @@ test('--json with full marks exits with 0 and lists no lost points', async () =>
 test('--part selects the rubric and appears in the replay command', async () => {
   const { here } = a;
   here.write('x.conf', `${SHORT}SINGLE_FAILURE: 1\n`);
-  expect((await ask(here, 'grade', 'x.conf', '--seeds', '1')).code).toBe(0);
-  const store = await ask(here, 'grade', 'x.conf', '--seeds', '1', '--part', 'store');
+  expect((await runCli(here, 'grade', 'x.conf', '--seeds', '1')).code).toBe(0);
+  const store = await runCli(here, 'grade', 'x.conf', '--seeds', '1', '--part', 'store');
   expect(store.code).toBe(1);
   expect(store.replay).toBe('./Application run x.conf --seed 1 --part store --no-logs');
-  expect((await askCommand(here, store.replay)).lastLine).toContain('x earned 21 of 40 points.');
+  expect((await runCliCommand(here, store.replay)).lastLine).toContain('x earned 21 of 40 points.');
 });
 
 test('files with the same name are graded separately', async () => {
   const { here } = a;
   here.write('read.conf', SHORT);
-  const result = await ask(
+  const result = await runCli(
     here,
     'grade',
     'read.conf',

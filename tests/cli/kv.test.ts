@@ -7,22 +7,22 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { KvSession } from '../../src/cli/commands/kv/kv-session';
 import { RespServer } from '../../src/server/resp/resp-server';
-import { ask } from '../support/ask-program';
-import { APPLICATION, folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { APPLICATION, tempDirectoryPerTest } from '../support/cli-program';
 import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../support/free-port';
-import { MapKeyValues } from '../support/map-key-values';
-import { withAnswers, withServer } from '../support/resp-servers';
-import { FailingKeyValues } from '../support/scripted-key-values';
+import { InMemoryStore } from '../support/map-key-values';
+import { withStubServer, withServer } from '../support/resp-servers';
+import { FailingStore } from '../support/scripted-key-values';
 
 const host = '127.0.0.1';
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterEach(() => jest.restoreAllMocks());
 
 /** Adds a Cluster section to INFO. */
-class ClusterKeyValues extends FailingKeyValues {
-  override info(): ReturnType<MapKeyValues['info']> {
+class ClusterKeyValues extends FailingStore {
+  override info(): ReturnType<InMemoryStore['info']> {
     return { Cluster: { members: 'n1 n3', owners: 'n1 n2' } };
   }
 }
@@ -73,11 +73,11 @@ test('kv and load authenticate with a password', async () => {
     expect(await session.execute('put k v')).toEqual({ text: '  OK', exitCode: 0 });
     session.close();
     const flags = ['--host', host, '--port', String(port), '--ops', '10'];
-    expect(await ask(a.here, 'load', ...flags)).toMatchObject({ code: 2 });
-    const loaded = await ask(a.here, 'load', ...flags, '--password-file', 'password');
+    expect(await runCli(a.here, 'load', ...flags)).toMatchObject({ code: 2 });
+    const loaded = await runCli(a.here, 'load', ...flags, '--password-file', 'password');
     expect(loaded).toMatchObject({ code: 0, stderr: '' });
   };
-  await withServer(new MapKeyValues(), check, { password });
+  await withServer(new InMemoryStore(), check, { password });
 });
 
 test.each([
@@ -98,7 +98,7 @@ test.each([
 });
 
 test('reports a lost server and reconnects when it returns', async () => {
-  const store = new MapKeyValues();
+  const store = new InMemoryStore();
   const first = new RespServer(store);
   const { port } = await first.listen(0, host);
   const session = await KvSession.connect({ host, port });
@@ -119,7 +119,7 @@ test.each([
   ['delete k', 'the command may or may not have taken effect'],
   ['get k', 'the command had no effect'],
 ])('%s without a reply: %s', async (line, outcome) => {
-  await withAnswers(['+PONG\r\n'], async (port) => {
+  await withStubServer(['+PONG\r\n'], async (port) => {
     const session = await KvSession.connect({ host, port });
     expect((await session.execute(line))?.text).toContain(`connection lost; ${outcome}`);
   });
@@ -136,7 +136,7 @@ async function piped(port: number, lines: string | Buffer): Promise<unknown[]> {
 }
 
 test('piped commands run in order, and the exit code reflects the worst result', async () => {
-  await withServer(new FailingKeyValues(), async (port) => {
+  await withServer(new FailingStore(), async (port) => {
     expect(await piped(port, 'put k v\r\nget k')).toEqual([0, '  OK\n  VALUE: v\n', '']);
     expect(await piped(port, 'get failed\nget k\nexit\nget k\n')).toEqual([
       1,
@@ -159,12 +159,12 @@ test.each([
   [['get', 'k'], 'get: kv takes no positional arguments; see ./Application kv --help'],
 ])('rejects %j', async (args, problem) => {
   forbidConnections();
-  expect(await ask(a.here, 'kv', ...args)).toMatchObject({ code: 2, stderr: `${problem}\n` });
+  expect(await runCli(a.here, 'kv', ...args)).toMatchObject({ code: 2, stderr: `${problem}\n` });
 });
 
 test('suggests starting a cluster if the connection is refused', async () => {
   const port = await freePort();
-  const { code, stderr } = await ask(a.here, 'kv', '--port', String(port));
+  const { code, stderr } = await runCli(a.here, 'kv', '--port', String(port));
   const refused = `localhost:${port}: connection refused`;
   expect(stderr).toBe(`${refused}; to start a local cluster, run: ./Application cluster\n`);
   expect(code).toBe(2);

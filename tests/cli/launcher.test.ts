@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ask, askCommand } from '../support/ask-program';
-import { APPLICATION, folderPerTest, QUICK, ROOT } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { APPLICATION, tempDirectoryPerTest, QUICK, ROOT } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const NOT_BUILT = 'ringsim is not built yet: run make, or install with npm scripts enabled\n';
 
@@ -50,25 +50,25 @@ test.each(['ringsim', 'ringsim/jest'])(
 test('without arguments, prints example commands that work in any directory', async () => {
   const { here } = a;
   rmSync(here.at('testcases'));
-  const { code, stderr } = await ask(here);
+  const { code, stderr } = await runCli(here);
   expect(code).toBe(2);
   const commands = stderr.match(/\.\/Application .*/g) ?? [];
   expect(commands).toHaveLength(3);
   for (const command of commands) {
-    expect(await askCommand(here, command)).toMatchObject({ code: 0, stderr: '' });
+    expect(await runCliCommand(here, command)).toMatchObject({ code: 0, stderr: '' });
   }
 });
 
 test('finds a bundled scenario, but prefers a local file with the same path', async () => {
   const { here } = a;
   rmSync(here.at('testcases'));
-  expect((await ask(here, 'testcases/create.conf')).stdout).toContain('create: 10 nodes');
+  expect((await runCli(here, 'testcases/create.conf')).stdout).toContain('create: 10 nodes');
   mkdirSync(here.at('testcases'));
   here.write('testcases/create.conf', QUICK);
-  expect((await ask(here, './testcases/create.conf')).stdout).toContain('create: 3 nodes');
-  const { stderr } = await ask(here, 'testcases/none.conf');
+  expect((await runCli(here, './testcases/create.conf')).stdout).toContain('create: 3 nodes');
+  const { stderr } = await runCli(here, 'testcases/none.conf');
   expect(stderr).toBe('testcases/none.conf:1:1: cannot be read: no such file or directory\n');
-  expect((await ask(here, 'testcases/creat.conf')).stderr).toBe(
+  expect((await runCli(here, 'testcases/creat.conf')).stderr).toBe(
     'testcases/creat.conf:1:1: cannot be read: no such file or directory; did you mean testcases/create.conf?\n',
   );
 });

@@ -1,26 +1,26 @@
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../support/free-port';
-import { MapKeyValues } from '../support/map-key-values';
+import { InMemoryStore } from '../support/map-key-values';
 import { withServer } from '../support/resp-servers';
-import { FailingKeyValues } from '../support/scripted-key-values';
+import { FailingStore } from '../support/scripted-key-values';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterEach(() => jest.restoreAllMocks());
 
 /** A store in which reads of one key fail. */
-class PartlyFailing extends FailingKeyValues {
-  override read(key: string, done: Parameters<MapKeyValues['read']>[1]): void {
+class PartlyFailing extends FailingStore {
+  override read(key: string, done: Parameters<InMemoryStore['read']>[1]): void {
     super.read(key === 'load:1' ? 'failed' : key, done);
   }
 }
 
 test('reports counts and throughput for reads and writes', async () => {
-  await withServer(new MapKeyValues(), async (port) => {
+  await withServer(new InMemoryStore(), async (port) => {
     const flags = ['--port', String(port), '--host', '127.0.0.1', '--ops', '500', '--keys', '10'];
-    const { code, stderr, lines, lastLine } = await ask(a.here, 'load', ...flags);
+    const { code, stderr, lines, lastLine } = await runCli(a.here, 'load', ...flags);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(lines[0]).toBe('8 clients, 500 operations on 10 keys, 100-byte values');
     const counts = lines.slice(2, 5).map((line) => line.split(/ +/).slice(0, 2));
@@ -38,7 +38,7 @@ test('reports counts and throughput for reads and writes', async () => {
 test('failures are counted by their reason', async () => {
   await withServer(new PartlyFailing(), async (port) => {
     const flags = ['--port', String(port), '--host', '127.0.0.1', '--ops', '200', '--keys', '2'];
-    const { code, lines } = await ask(a.here, 'load', ...flags, '--read-ratio', '1');
+    const { code, lines } = await runCli(a.here, 'load', ...flags, '--read-ratio', '1');
     expect(code).toBe(1);
     const found = /^([0-9]+) failed: (.*)$/m.exec(lines.join('\n'))!;
     expect(Number(found[1])).toBeGreaterThan(50);
@@ -60,13 +60,13 @@ test.each([
   [['100'], '100: load takes no positional arguments; see ./Application load --help'],
 ])('rejects %j', async (args, problem) => {
   forbidConnections();
-  const { code, stdout, stderr } = await ask(a.here, 'load', ...args);
+  const { code, stdout, stderr } = await runCli(a.here, 'load', ...args);
   expect({ code, stdout, stderr }).toEqual({ code: 2, stdout: '', stderr: `${problem}\n` });
 });
 
 test('suggests starting a cluster if the connection is refused', async () => {
   const port = await freePort();
-  const { code, stderr } = await ask(a.here, 'load', '--port', String(port));
+  const { code, stderr } = await runCli(a.here, 'load', '--port', String(port));
   expect(stderr).toMatch(
     /connection refused; to start a local cluster, run: .\/Application cluster\n$/,
   );

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { folderPerTest } from '../support/cli-program';
-import { tries } from '../support/trials';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { scaledTrials } from '../support/trials';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** A short log in the course's format, which has no trailing newline. */
 const SHORT_LOG = `131
@@ -31,7 +31,7 @@ test('stops reading when stdout is closed', () => {
 test('memory does not grow with the log', () => {
   const { here } = a;
   // At least 22 MB, which exceeds the heap limit.
-  const blocks = tries(100);
+  const blocks = scaledTrials(100);
   const block = Array.from({ length: 20_000 }, (_, i) => {
     return ` ${i % 256}.${(i >> 8) % 256}.${i % 7}.0:0 [${i}] Node ${i % 250}.0.1.0:0 joined at time 1`;
   });

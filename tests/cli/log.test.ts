@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
-import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest, type Result } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { type TempDirectory, tempDirectoryPerTest, type Result } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** A short log in the course's format, which has no trailing newline. */
 const SHORT_LOG = `131
@@ -21,9 +21,9 @@ function body({ lines }: Result): string[] {
   return lines.slice(1, -1);
 }
 
-async function logged(here: Folder, ...flags: string[]): Promise<Result> {
+async function logged(here: TempDirectory, ...flags: string[]): Promise<Result> {
   here.write('dbg.log', SHORT_LOG);
-  const result = await ask(here, 'log', 'dbg.log', ...flags);
+  const result = await runCli(here, 'log', 'dbg.log', ...flags);
   expect({ code: result.code, stderr: result.stderr }).toEqual({ code: 0, stderr: '' });
   return result;
 }
@@ -71,7 +71,7 @@ test('identifies nodes by address and ignores the port', async () => {
   const { lines } = await logged(here);
   const byPort = async (port: string, ...flags: string[]) => {
     here.write('dbg.log', SHORT_LOG.replaceAll('.0.0.0:0', `.0.0.0:${port}`));
-    return await ask(here, 'log', 'dbg.log', ...flags);
+    return await runCli(here, 'log', 'dbg.log', ...flags);
   };
   expect((await byPort('8001')).lines).toEqual(lines);
   expect((await byPort('-25536')).lines).toEqual(lines);
@@ -95,20 +95,20 @@ test('reads dbg.log when given a directory', async () => {
   const { here } = a;
   mkdirSync(here.at('logs'));
   here.write('logs/dbg.log', SHORT_LOG);
-  const { firstLine, lastLine } = await ask(here, 'log', 'logs');
+  const { firstLine, lastLine } = await runCli(here, 'log', 'logs');
   expect(firstLine).toBe('Reading logs/dbg.log');
   expect(lastLine).toBe('5 of 8 lines shown, 3 collapsed (--all shows them).');
 });
 
 test('shows the log of a real run within 80 columns', async () => {
   const { here } = a;
-  await ask(here, 'testcases/multifailure.conf', '--out', 'logs');
+  await runCli(here, 'testcases/multifailure.conf', '--out', 'logs');
   const entries = here.read('logs/dbg.log').split('\n').length - 2;
-  const { lines, lastLine } = await ask(here, 'log', 'logs');
+  const { lines, lastLine } = await runCli(here, 'log', 'logs');
   expect(lastLine).toBe(`25 of ${entries} lines shown, 125 collapsed (--all shows them).`);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   expect(lines.filter((line) => /^n\d+ +joined 10: n1\.\.n10 at /.test(line))).toHaveLength(10);
-  const everything = await ask(here, 'log', 'logs', '--all');
+  const everything = await runCli(here, 'log', 'logs', '--all');
   expect(everything.lastLine).toBe(`${entries} of ${entries} lines shown.`);
 });
 
@@ -116,7 +116,7 @@ test('counts malformed and overlong lines', async () => {
   const { here } = a;
   const long = ` 1.0.0.0:0 [3] ${'x'.repeat(10_000)}`;
   here.write('dbg.log', `${SHORT_LOG}\nnonsense\n what is this line\n${long}\n`);
-  expect((await ask(here, 'log', 'dbg.log', '--all')).lastLine).toBe(
+  expect((await runCli(here, 'log', 'dbg.log', '--all')).lastLine).toBe(
     '8 of 8 lines shown, 1 longer than 4096 bytes skipped, 2 malformed.',
   );
 });
@@ -124,7 +124,7 @@ test('counts malformed and overlong lines', async () => {
 test('accepts CRLF line endings', async () => {
   const { here } = a;
   here.write('dbg.log', SHORT_LOG.replaceAll('\n', '\r\n'));
-  const windows = (await ask(here, 'log', 'dbg.log')).stdout;
+  const windows = (await runCli(here, 'log', 'dbg.log')).stdout;
   expect(windows).toBe((await logged(here)).stdout);
 });
 
@@ -132,7 +132,7 @@ test('escapes control characters in the log and its file name', async () => {
   const { here } = a;
   const hostile = 'a\u001b[2J\u0007\u009b31m\u202eb\u0000\rc';
   here.write('x\u001b[2J.log', `131\n 1.0.0.0:0 [1] ${hostile}\n ${hostile} [2] APP\n`);
-  const { stdout, lines } = await ask(here, 'log', 'x\u001b[2J.log', '--grep', 'a');
+  const { stdout, lines } = await runCli(here, 'log', 'x\u001b[2J.log', '--grep', 'a');
   expect(stdout).toMatch(/^[\n\x20-\x7e]*$/);
   expect(lines[0]).toBe('Reading x\\u001b[2J.log, lines with "a"');
   expect(lines[1]).toContain('a\\u001b[2J\\u0007\\u009b31m\\u202eb\\u0000\\u000dc');
@@ -147,7 +147,7 @@ test.each([
 ])('rejects %s in one line', async (_, content) => {
   const { here } = a;
   here.write('x.log', content);
-  const { code, stdout, stderr } = await ask(here, 'log', 'x.log');
+  const { code, stdout, stderr } = await runCli(here, 'log', 'x.log');
   expect(stderr).toBe('x.log: not a dbg.log: it has no line such as " 3.0.0.0:0 [150] TEXT"\n');
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
 });
@@ -169,14 +169,14 @@ test.each([
 ])('rejects %j in one line', async (args, expected) => {
   const { here } = a;
   here.write('x', SHORT_LOG);
-  const { code, stdout, stderr } = await ask(here, 'log', ...args);
+  const { code, stdout, stderr } = await runCli(here, 'log', ...args);
   expect(stderr).toMatch(expected);
   expect(stderr).toMatch(/^[^\n]+\n$/);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
 });
 
 test('rejects a device file in one line', async () => {
-  const { code, stdout, stderr } = await ask(a.here, 'log', '/dev/zero');
+  const { code, stdout, stderr } = await runCli(a.here, 'log', '/dev/zero');
   expect({ code, stdout, stderr }).toEqual({
     code: 2,
     stdout: '',

@@ -6,14 +6,14 @@ import { RespClient } from '../../src/server/client/resp-client';
 import { readIdentity } from '../../src/server/host/identity-file';
 import { RunningNode } from '../../src/server/running-node';
 import { readSettings } from '../../src/server/config/settings';
-import { ask } from '../support/ask-program';
-import { CA, OF_NODE } from '../support/certificates';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { CA, NODE_TLS } from '../support/certificates';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { range } from '../support/course-logs';
 import { freePort } from '../support/free-port';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const settings = readSettings(
   'quick',
   Buffer.from('cluster: { replication: { timeout: 1s, offerRetry: 500ms } }'),
@@ -80,7 +80,7 @@ async function redis(node: number, ...words: string[]): Promise<string> {
 
 /** Runs `owners` against node1; `text` is the output on one line. */
 async function owners(...words: string[]) {
-  const { code, stdout, stderr } = await ask(
+  const { code, stdout, stderr } = await runCli(
     a.here,
     'owners',
     ...words,
@@ -178,7 +178,7 @@ test('a spare replaces an owner, which keeps serving clients without owning toke
   try {
     a.here.write('password', 'client password\n');
     a.here.write('ca.pem', CA.toString());
-    const access = { password: 'client password', certificates: OF_NODE };
+    const access = { password: 'client password', certificates: NODE_TLS };
     const first = await nodes.start(1, access);
     const second = await nodes.start(2, access);
     const directory = a.here.at('spare');
@@ -190,14 +190,14 @@ test('a spare replaces an owner, which keeps serving clients without owning toke
     expect(second.status().ring!.owners).toEqual(['n1', 'n2']);
     const port = String(nodes.ports[1]);
     const node = ['--host', '127.0.0.1', '--port', port, '--tls-ca', 'ca.pem'];
-    const refused = await ask(a.here, 'owners', ...node);
+    const refused = await runCli(a.here, 'owners', ...node);
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('NOAUTH') as string });
     const flags = [...node, '--password-file', 'password'];
-    const { code, stdout } = await ask(a.here, 'owners', 'replace', 'node2', 'node3', ...flags);
+    const { code, stdout } = await runCli(a.here, 'owners', 'replace', 'node2', 'node3', ...flags);
     expect(stdout).toContain('node3 has replaced node2. You can stop node2');
     expect(code).toBe(0);
     expect(first.status().ring!.owners).toEqual(['n1', 'n3']);
-    expect((await ask(a.here, 'owners', ...flags)).stdout).toMatch(/^node2 +up +not an owner$/m);
+    expect((await runCli(a.here, 'owners', ...flags)).stdout).toMatch(/^node2 +up +not an owner$/m);
   } finally {
     await nodes.end();
   }

@@ -1,12 +1,12 @@
 import type { OwnerChange, RingControl, RingOutcome } from '../../src/server/admin/ring-control';
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { forbidConnections } from '../support/forbid-connections';
 import { freePort } from '../support/free-port';
-import { MapKeyValues } from '../support/map-key-values';
+import { InMemoryStore } from '../support/map-key-values';
 import { withServer } from '../support/resp-servers';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterEach(() => jest.restoreAllMocks());
 
@@ -46,9 +46,15 @@ const MOVING = { ...STABLE, movement: 'node2 goes', movement_waits_for: 'node1 n
 async function runOwners(ring: RingControl, ...words: string[]) {
   let result = {};
   await withServer(
-    new MapKeyValues(),
+    new InMemoryStore(),
     async (port) => {
-      const { code, stdout, stderr } = await ask(a.here, 'owners', ...words, '--port', `${port}`);
+      const { code, stdout, stderr } = await runCli(
+        a.here,
+        'owners',
+        ...words,
+        '--port',
+        `${port}`,
+      );
       result = { code, stdout, stderr: stderr.replace(`localhost:${port}: `, '') };
     },
     { ring },
@@ -128,11 +134,14 @@ test.each([
   [['--port', '0'], '--port: must be an integer from 1 to 65535, got "0"'],
 ])('rejects %j', async (words, problem) => {
   forbidConnections();
-  expect(await ask(a.here, 'owners', ...words)).toMatchObject({ code: 2, stderr: `${problem}\n` });
+  expect(await runCli(a.here, 'owners', ...words)).toMatchObject({
+    code: 2,
+    stderr: `${problem}\n`,
+  });
 });
 
 test('reports a refused connection', async () => {
-  const { code, stderr } = await ask(a.here, 'owners', '--port', String(await freePort()));
+  const { code, stderr } = await runCli(a.here, 'owners', '--port', String(await freePort()));
   expect([code, stderr]).toEqual([2, expect.stringContaining('connection refused')]);
 });
 

@@ -1,8 +1,8 @@
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
-import { BEATS, LIVES, NOTING_LIVES } from '../support/users-protocols';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { BEATS, BOOT_TRACKER, TRACKING_BOOTS } from '../support/users-protocols';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const SCENARIO = `
 duration: 30s
@@ -46,12 +46,12 @@ describe('each run reloads an ES module and its dependencies', () => {
       .replace('module.exports =', 'export default');
 
   test.each([
-    ['mine.mjs', 'lives.js', asEs(NOTING_LIVES), LIVES],
+    ['mine.mjs', 'lives.js', asEs(TRACKING_BOOTS), BOOT_TRACKER],
     [
       'mine.mjs',
       'lives.mjs',
-      asEs(NOTING_LIVES).replace('lives.js', 'lives.mjs'),
-      LIVES.replace('exports.note =', 'export const note ='),
+      asEs(TRACKING_BOOTS).replace('lives.js', 'lives.mjs'),
+      BOOT_TRACKER.replace('exports.note =', 'export const note ='),
     ],
   ])('%s and %s', (name, other, module, lives) => {
     a.here.write(name, module);
@@ -64,14 +64,14 @@ describe('each run reloads an ES module and its dependencies', () => {
 
 test('a failure of a custom protocol is shrunk to a minimal scenario that runs with the same module', async () => {
   a.here.write('x.yaml', FAILING);
-  await ask(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
+  await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
   for (const given of ['x.yaml', 'kept']) {
-    const { code, stdout } = await ask(a.here, 'shrink', given, ...MINE);
+    const { code, stdout } = await runCli(a.here, 'shrink', given, ...MINE);
     expect([code, a.here.list('shrunk')]).toEqual([0, expect.arrayContaining(['shrunk.yaml'])]);
     // No HTML page or Jest test is written, because neither could load the module.
     expect(a.here.list('shrunk').join()).not.toMatch(/html|js/);
     const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
     expect(again).toMatch(/ --protocol \.\/mine\.js /);
-    expect((await askCommand(a.here, again)).code).toBe(0);
+    expect((await runCliCommand(a.here, again)).code).toBe(0);
   }
 });

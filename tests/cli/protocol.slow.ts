@@ -1,10 +1,15 @@
-import { folderPerTest } from '../support/cli-program';
-import { BEATS, doingInPeriod, LIVES, NOTING_LIVES } from '../support/users-protocols';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import {
+  BEATS,
+  withPeriodStatement,
+  BOOT_TRACKER,
+  TRACKING_BOOTS,
+} from '../support/users-protocols';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('an infinite loop in a custom protocol times out, and the error names the event', () => {
-  a.here.write('mine.js', doingInPeriod('for (;;);'));
+  a.here.write('mine.js', withPeriodStatement('for (;;);'));
   a.here.write('x.yaml', 'duration: 9s\ncluster: { nodes: 4, membership: beats }\n');
   const { code, stderr } = a.here.run('run', 'x.yaml', '--protocol', './mine.js', '--out', 'logs');
   expect(code).toBe(2);
@@ -32,8 +37,8 @@ test.each([
   'compare x.yaml --vary cluster.nodes=4,5 --seeds 4 --workers 2',
   'conformance --case join --seeds 3',
 ])('%s reloads the module for each run', (command) => {
-  a.here.write('mine.js', NOTING_LIVES);
-  a.here.write('lives.js', LIVES);
+  a.here.write('mine.js', TRACKING_BOOTS);
+  a.here.write('lives.js', BOOT_TRACKER);
   a.here.write('x.yaml', 'duration: 9s\ncluster: { nodes: 4, membership: beats }\n');
   const protocol = ['--protocol', './mine.js'];
   a.here.run('run', 'x.yaml', '--save', 'kept', ...protocol);

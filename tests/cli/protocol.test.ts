@@ -1,12 +1,18 @@
-import { ask, askCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/ask-program';
 import { Application } from '../../src/experiment/application';
 import { advance } from '../../src/cli/workers/advance';
 import { loadProtocols } from '../../src/cli/flags/protocol-module';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
-import { folderPerTest } from '../support/cli-program';
-import { BEATS, bent, doingInPeriod, LIVES, NOTING_LIVES } from '../support/users-protocols';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import {
+  BEATS,
+  patchedProtocol,
+  withPeriodStatement,
+  BOOT_TRACKER,
+  TRACKING_BOOTS,
+} from '../support/users-protocols';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const SCENARIO = `
 duration: 30s
@@ -31,77 +37,77 @@ beforeEach(() => {
 /** Runs the CLI with `module` as the custom protocol. */
 function askWith(module: string, ...args: string[]) {
   a.here.write('mine.js', module);
-  return ask(a.here, ...args, ...MINE);
+  return runCli(a.here, ...args, ...MINE);
 }
 
 describe('a custom protocol', () => {
   test('runs, and appears in the replay command', async () => {
-    const { code, lastLine, fingerprint, replay } = await ask(a.here, 'run', 'x.yaml', ...MINE);
+    const { code, lastLine, fingerprint, replay } = await runCli(a.here, 'run', 'x.yaml', ...MINE);
     expect([code, lastLine]).toEqual([0, expect.stringContaining('x met all 2 expectations')]);
     expect(replay).toBe('./Application run x.yaml --seed 1 --protocol ./mine.js');
-    expect((await askCommand(a.here, replay)).fingerprint).toBe(fingerprint);
+    expect((await runCliCommand(a.here, replay)).fingerprint).toBe(fingerprint);
   });
 
   test('has its messages counted by kind', async () => {
-    const { stdout } = await ask(a.here, 'run', 'x.yaml', '--json', ...MINE);
+    const { stdout } = await runCli(a.here, 'run', 'x.yaml', '--json', ...MINE);
     const { measures } = JSON.parse(stdout) as { measures: { load: { kinds: object[] } } };
     expect(measures.load.kinds).toContainEqual(expect.objectContaining({ kind: 'here' }));
   });
 
   test('is saved by name, and is required to replay or explain the run', async () => {
-    await ask(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
-    const replayed = await ask(a.here, 'replay', 'kept', ...MINE);
+    await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
+    const replayed = await runCli(a.here, 'replay', 'kept', ...MINE);
     expect([replayed.code, replayed.lastLine]).toEqual([
       0,
       'The replay is identical to the saved run. Rerun: ./Application replay kept --protocol ./mine.js',
     ]);
-    const explained = await ask(a.here, 'explain', 'kept', '--check', 'viewsAgree', ...MINE);
+    const explained = await runCli(a.here, 'explain', 'kept', '--check', 'viewsAgree', ...MINE);
     expect([explained.code, explained.stderr]).toEqual([0, '']);
-    const without = await ask(a.here, 'replay', 'kept');
+    const without = await runCli(a.here, 'replay', 'kept');
     expect([without.code, without.stderr]).toEqual([2, expect.stringContaining('beats')]);
   });
 
   test('is shrunk by search when it throws', async () => {
     a.here.write('x.yaml', FAILING);
-    const module = doingInPeriod("if (this.others.size > 1) throw new Error('too many');");
+    const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");
     const { stdout } = await askWith(module, 'search', 'x.yaml', '--seeds', '2', '--out', 'found');
     const [, again = ''] = /Minimal reproduction: (.*)\n/.exec(stdout)!;
     expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml --seed 1 /);
     expect(a.here.read('found/1-crash/shrunk.txt')).toContain('The run crashed: Error: too many');
-    expect((await askCommand(a.here, again)).stderr).toContain('Error: too many');
+    expect((await runCliCommand(a.here, again)).stderr).toContain('Error: too many');
   });
 
   test('has its parameters validated', async () => {
-    expect((await ask(a.here, 'validate', 'x.yaml', ...MINE)).code).toBe(0);
+    expect((await runCli(a.here, 'validate', 'x.yaml', ...MINE)).code).toBe(0);
     a.here.write('x.yaml', SCENARIO.replace('period:', 'perod:'));
-    const { code, stderr } = await ask(a.here, 'validate', 'x.yaml', ...MINE);
+    const { code, stderr } = await runCli(a.here, 'validate', 'x.yaml', ...MINE);
     expect([code, stderr]).toEqual([2, expect.stringContaining('did you mean period?')]);
   });
 
   test('can be compared with a built-in protocol', async () => {
     const vary = ['--vary', 'cluster.membership=beats,swim', '--seeds', '2', '--csv'];
     a.here.write('x.yaml', SCENARIO.replace(', period: 500ms', ''));
-    const { code, stdout, stderr } = await ask(a.here, 'compare', 'x.yaml', ...vary, ...MINE);
+    const { code, stdout, stderr } = await runCli(a.here, 'compare', 'x.yaml', ...vary, ...MINE);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^messages of here,.*,beats,2,/m);
   });
 
   test('is unknown without --protocol', async () => {
-    const { code, stderr } = await ask(a.here, 'run', 'x.yaml');
+    const { code, stderr } = await runCli(a.here, 'run', 'x.yaml');
     expect([code, stderr]).toEqual([2, expect.stringMatching(/^x\.yaml:3:\d+: .*heartbeat/)]);
   });
 });
 
 test('each run reloads the module and its dependencies', () => {
-  a.here.write('mine.js', NOTING_LIVES);
-  a.here.write('lives.js', LIVES);
+  a.here.write('mine.js', TRACKING_BOOTS);
+  a.here.write('lives.js', BOOT_TRACKER);
   const { code, stderr } = a.here.run('run', 'x.yaml', '--seeds', '3', '--quiet', ...MINE);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 });
 
 test("SIGINT during a custom protocol's handler exits with 130 and removes temporary files", () => {
   const { here } = a;
-  here.write('mine.js', doingInPeriod("process.kill(process.pid, 'SIGINT');"));
+  here.write('mine.js', withPeriodStatement("process.kill(process.pid, 'SIGINT');"));
   here.write('short.yaml', 'duration: 60s\ncluster: { nodes: 20, membership: beats }\n');
   expect(here.run('short.yaml', '--protocol', './mine.js')).toMatchObject({
     code: 130,
@@ -115,33 +121,51 @@ describe('an invalid module', () => {
     ['null.x;', /^\.\/mine\.js: cannot be loaded: TypeError: .*null/],
     ['module.exports = 7;', /^\.\/mine\.js: a protocol must be an object$/],
     [
-      bent("name: 'beats'", "name: 'swim'"),
+      patchedProtocol("name: 'beats'", "name: 'swim'"),
       /^\.\/mine\.js: name: a protocol named swim already exists$/,
     ],
-    [bent("name: 'beats'", "name: ''"), /^\.\/mine\.js: name: must start with a letter/],
-    [bent('number: 224', 'number: 24'), /messages\.here\.number: cannot be 24: .* from 224 to 255/],
+    [patchedProtocol("name: 'beats'", "name: ''"), /^\.\/mine\.js: name: must start with a letter/],
     [
-      bent('number: 225', 'number: 224'),
+      patchedProtocol('number: 224', 'number: 24'),
+      /messages\.here\.number: cannot be 24: .* from 224 to 255/,
+    ],
+    [
+      patchedProtocol('number: 225', 'number: 224'),
       /messages\.over\.number: cannot be 224: expected a unique integer from 224 to 255$/,
     ],
-    [bent('here: {', 'gossip: {'), /messages\.gossip: a built-in message already has this name$/],
     [
-      bent('incarnation: fields.counter', "incarnation: 'u32'"),
+      patchedProtocol('here: {', 'gossip: {'),
+      /messages\.gossip: a built-in message already has this name$/,
+    ],
+    [
+      patchedProtocol('incarnation: fields.counter', "incarnation: 'u32'"),
       /incarnation: must be a field type/,
     ],
-    [bent("default: '5s'", "default: '0s'"), /parameters\.failTicks\.default: cannot be 0/],
-    [bent("default: '5s'", "default: 'soon'"), /parameters\.failTicks\.default: cannot be NaN/],
-    [bent("kind: 'time', min: 1, default: '5s'", "kind: 'age'"), /failTicks\.kind: must be one of/],
     [
-      bent('periodTicks: { what', 'fanOut: { what'),
+      patchedProtocol("default: '5s'", "default: '0s'"),
+      /parameters\.failTicks\.default: cannot be 0/,
+    ],
+    [
+      patchedProtocol("default: '5s'", "default: 'soon'"),
+      /parameters\.failTicks\.default: cannot be NaN/,
+    ],
+    [
+      patchedProtocol("kind: 'time', min: 1, default: '5s'", "kind: 'age'"),
+      /failTicks\.kind: must be one of/,
+    ],
+    [
+      patchedProtocol('periodTicks: { what', 'fanOut: { what'),
       /fanOut: conflicts with the `fanOut` parameter of heartbeat, which has a different kind/,
     ],
-    [bent('create: (host', 'made: (host'), /^\.\/mine\.js: create: must be a function$/],
+    [patchedProtocol('create: (host', 'made: (host'), /^\.\/mine\.js: create: must be a function$/],
     [
-      bent('2 * periodTicks', 'NaN'),
+      patchedProtocol('2 * periodTicks', 'NaN'),
       /noticeTicks: returned NaN: expected a non-negative integer number of ticks/,
     ],
-    [bent('2 * periodTicks', 'never'), /noticeTicks: threw ReferenceError: never is not defined/],
+    [
+      patchedProtocol('2 * periodTicks', 'never'),
+      /noticeTicks: threw ReferenceError: never is not defined/,
+    ],
   ])('is rejected: %#', async (module, problem) => {
     const { code, stdout, stderr } = await askWith(module, 'run', 'x.yaml');
     expect({ code, stdout }).toEqual({
@@ -153,9 +177,9 @@ describe('an invalid module', () => {
   });
 
   test('is rejected if it is missing or a directory', async () => {
-    const { code, stderr } = await ask(a.here, 'run', 'x.yaml', '--protocol', './none.js');
+    const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--protocol', './none.js');
     expect([code, stderr]).toEqual([2, './none.js: cannot be loaded: no such file or directory\n']);
-    const folder = await ask(a.here, 'run', 'x.yaml', '--protocol', './testcases');
+    const folder = await runCli(a.here, 'run', 'x.yaml', '--protocol', './testcases');
     expect(folder.stderr).toBe('./testcases: cannot be loaded: is a directory, not a module\n');
   });
 });
@@ -163,38 +187,53 @@ describe('an invalid module', () => {
 describe('a module that violates the protocol contract', () => {
   /** Title, module source, expected error, and the event that was being handled. */
   const broken: readonly (readonly [string, string, RegExp, RegExp])[] = [
-    ['throws', doingInPeriod('null.x;'), /TypeError: .* \(mine\.js:\d+:\d+\)/, /n\d started/],
-    ['throws a value that is not an Error', doingInPeriod("throw 'x';"), /threw x/, /n\d started/],
-    ['reads the clock', doingInPeriod('Date.now();'), /Date\.now was used .* by Beats/, /started/],
-    ['calls Math.random', doingInPeriod('Math.random();'), /Math\.random was used/, /started/],
-    ['sets a timer', doingInPeriod('setTimeout(() => 0);'), /setTimeout was used/, /started/],
+    ['throws', withPeriodStatement('null.x;'), /TypeError: .* \(mine\.js:\d+:\d+\)/, /n\d started/],
+    [
+      'throws a value that is not an Error',
+      withPeriodStatement("throw 'x';"),
+      /threw x/,
+      /n\d started/,
+    ],
+    [
+      'reads the clock',
+      withPeriodStatement('Date.now();'),
+      /Date\.now was used .* by Beats/,
+      /started/,
+    ],
+    [
+      'calls Math.random',
+      withPeriodStatement('Math.random();'),
+      /Math\.random was used/,
+      /started/,
+    ],
+    ['sets a timer', withPeriodStatement('setTimeout(() => 0);'), /setTimeout was used/, /started/],
     [
       'creates a promise',
-      doingInPeriod('Promise.resolve();'),
+      withPeriodStatement('Promise.resolve();'),
       /Promise\.resolve was used/,
       /started/,
     ],
     [
       'awaits',
-      doingInPeriod('(async () => await null)();'),
+      withPeriodStatement('(async () => await null)();'),
       /must be synchronous, but created a promise/,
       /started/,
     ],
     [
       'is async',
-      bent('  onTimer() {', '  async onTimer() {'),
+      patchedProtocol('  onTimer() {', '  async onTimer() {'),
       /onTimer returned a promise/,
       /timer/,
     ],
     [
       'returns nothing from onMessage',
-      bent('return true;', 'return;'),
+      patchedProtocol('return true;', 'return;'),
       /onMessage returned undefined/,
       /here from/,
     ],
     [
       'mutates a message it sent',
-      bent(
+      patchedProtocol(
         '{ incarnation: this.incarnation, contacts });',
         '{ incarnation: this.incarnation, contacts });\n    contacts.push(1);',
       ),
@@ -203,7 +242,7 @@ describe('a module that violates the protocol contract', () => {
     ],
     [
       'mutates a message it received',
-      bent(
+      patchedProtocol(
         'this.hear(from, incarnation, other);',
         'contacts.pop(); this.hear(from, incarnation, other);',
       ),
@@ -212,17 +251,17 @@ describe('a module that violates the protocol contract', () => {
     ],
     [
       'mutates a sent message in a later event',
-      bent(
+      patchedProtocol(
         'this.host.send(to, { kind, ...content })',
         'this.host.send(to, (this.kept ??= { kind, ...content }))',
-        doingInPeriod('this.kept?.contacts.push(9);'),
+        withPeriodStatement('this.kept?.contacts.push(9);'),
       ),
       /a here message was changed after it was sent/,
       /n\d ran its timer period/,
     ],
     [
       'records an unknown event kind',
-      bent("this.tell('joined', host", "this.tell('gone', host"),
+      patchedProtocol("this.tell('joined', host", "this.tell('gone', host"),
       /kind gone is not/,
       /started/,
     ],
@@ -238,7 +277,7 @@ describe('a module that violates the protocol contract', () => {
   });
 
   test('loops forever', async () => {
-    a.here.write('mine.js', doingInPeriod('for (;;);'));
+    a.here.write('mine.js', withPeriodStatement('for (;;);'));
     const protocols = await loadProtocols(a.here.at('mine.js'));
     const text = new TextEncoder().encode(SCENARIO);
     const scenario = readYaml('x.yaml', text, [], protocols).scenarioFor('1');
@@ -252,7 +291,7 @@ describe('a module that violates the protocol contract', () => {
 
 describe('conformance', () => {
   test('prints one line per case and a verdict', async () => {
-    const { code, lines } = await ask(a.here, 'conformance', 'swim', '--seeds', '1');
+    const { code, lines } = await runCli(a.here, 'conformance', 'swim', '--seeds', '1');
     expect(code).toBe(0);
     expect(lines[0]).toBe('Conformance of swim: 21 cases, 1 seed each');
     expect(lines[1]).toBe('passed    join: late nodes join');
@@ -261,7 +300,7 @@ describe('conformance', () => {
   });
 
   test('prints each failed case with its replay command', async () => {
-    const module = bent("case 'over':", "case 'never':");
+    const module = patchedProtocol("case 'over':", "case 'never':");
     const args = ['conformance', '--seeds', '3..4', '--case', 'pause-long'];
     const { code, lines, replay } = await askWith(module, ...args);
     expect(code).toBe(1);
@@ -271,13 +310,13 @@ describe('conformance', () => {
     expect(replay).toBe(
       './Application conformance --protocol ./mine.js --case pause-long --seeds 3..3',
     );
-    const again = await askCommand(a.here, replay);
+    const again = await runCliCommand(a.here, replay);
     expect([again.code, again.lines[1]]).toEqual([1, expect.stringMatching(/^failed/)]);
   });
 
   test('reports the event in which a module violates the contract', async () => {
     const args = ['conformance', '--seeds', '1', '--case', 'join', '--json'];
-    const { code, stdout } = await askWith(doingInPeriod('null.x;'), ...args);
+    const { code, stdout } = await askWith(withPeriodStatement('null.x;'), ...args);
     expect(code).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject({
       protocol: 'beats',
@@ -302,7 +341,7 @@ describe('conformance', () => {
     [['conformance', 'swim', '--case', 'jion'], 'unknown case "jion", did you mean join?'],
     [['conformance', 'swim', '--seeds', '0'], '--seeds'],
   ])('rejects %j', async (args, problem) => {
-    const { code, stderr } = await ask(a.here, ...args);
+    const { code, stderr } = await runCli(a.here, ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(problem)]);
   });
 });

@@ -1,17 +1,17 @@
 import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { RUN_VERSION } from '../../src/history/run';
 import type { SavedRun } from '../../src/history/saved-run';
-import { ask } from '../support/ask-program';
-import { type Folder, folderPerTest, LOGS } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { type TempDirectory, tempDirectoryPerTest, LOGS } from '../support/cli-program';
 import { savedRunPerTest } from './saved-run-fixture';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 type Mutable<T> = { -readonly [K in keyof T]: Mutable<T[K]> };
 
 const WRONG = '0123456789abcdef';
 
-function edit(here: Folder, change: (run: Mutable<SavedRun>) => void): void {
+function edit(here: TempDirectory, change: (run: Mutable<SavedRun>) => void): void {
   const run = JSON.parse(here.read('kept', 'run.json')) as Mutable<SavedRun>;
   change(run);
   here.write('kept/run.json', JSON.stringify(run));
@@ -23,7 +23,7 @@ describe('a saved .conf run', () => {
   savedRunPerTest(a, 'testcases/read.conf', '--level', 'messages', '--seed', '7');
 
   test('replays identically', async () => {
-    const { code, firstLine, lastLine } = await ask(a.here, 'replay', 'kept');
+    const { code, firstLine, lastLine } = await runCli(a.here, 'replay', 'kept');
     expect(firstLine).toBe('Replaying kept/run.json: read: 10 nodes, membership and store, seed 7');
     expect(lastLine).toBe(
       'The replay is identical to the saved run. Rerun: ./Application replay kept',
@@ -44,7 +44,7 @@ describe('a saved .conf run', () => {
         point.fingerprint = WRONG;
       }
     });
-    const { code, stdout, lastLine } = await ask(here, 'replay', 'kept');
+    const { code, stdout, lastLine } = await runCli(here, 'replay', 'kept');
     expect(code).toBe(4);
     expect(stdout).toMatch(
       /First differing checkpoint: event 3072 \(tick \d+\)\. Last matching checkpoint: event 2048/,
@@ -59,15 +59,15 @@ describe('a saved .conf run', () => {
       run.ringsim = '0.1.0';
       run.fingerprint = WRONG;
     });
-    const { code, lastLine } = await ask(here, 'replay', 'kept');
+    const { code, lastLine } = await runCli(here, 'replay', 'kept');
     expect(lastLine).toMatch(/^The run diverges in ringsim \d+\.\d+\.\d+\. Rerun: /);
     expect(code).toBe(4);
-    const { stdout } = await ask(here, 'explain', 'kept', '--event', '12312');
+    const { stdout } = await runCli(here, 'explain', 'kept', '--event', '12312');
     expect(stdout.replace(/\s+/g, ' ')).toContain('the explanation uses only the saved events.');
     expect(stdout).toMatch(/Causal chain, latest first:\n {2}tick \d+ +event 12312 /);
-    const check = await ask(here, 'explain', 'kept', '--check', 'failedRemoved');
+    const check = await runCli(here, 'explain', 'kept', '--check', 'failedRemoved');
     expect(check.stdout).toMatch(/\nfailedRemoved: \w+: /);
-    expect((await ask(here, 'explain', 'kept', '--check', 'x')).code).toBe(2);
+    expect((await runCli(here, 'explain', 'kept', '--check', 'x')).code).toBe(2);
   });
 
   test('with an edited fault plan is reported as edited, not as diverging', async () => {
@@ -80,7 +80,7 @@ describe('a saved .conf run', () => {
       );
       faults[0]!.at += 1;
     });
-    const { code, stdout, lastLine } = await ask(here, 'replay', 'kept');
+    const { code, stdout, lastLine } = await runCli(here, 'replay', 'kept');
     expect(code).toBe(0);
     expect(stdout).toContain(
       'The fault plan was edited in 2 steps: T3 secondary removed; T2 tertiary changed.\n',
@@ -96,7 +96,7 @@ describe('a saved .conf run', () => {
       run.seed = '8';
       run.verdicts[0]!.verdict = 'fail';
     });
-    const { code, stdout } = await ask(a.here, 'replay', 'kept');
+    const { code, stdout } = await runCli(a.here, 'replay', 'kept');
     expect(code).toBe(0);
     expect(stdout).toContain('The seed or the scenario was edited after the run was saved.\n');
     expect(stdout).toContain('viewsAgree: passed (previously failed): ');
@@ -119,7 +119,7 @@ describe('a saved .conf run', () => {
     a.here.write('kept/run.json', text);
     for (const command of ['replay', 'explain']) {
       const flags = command === 'explain' ? ['--event', '1'] : [];
-      const { code, stdout, stderr } = await ask(a.here, command, 'kept', ...flags);
+      const { code, stdout, stderr } = await runCli(a.here, command, 'kept', ...flags);
       expect(stderr.trimEnd()).toMatch(expected);
       expect(stderr).toMatch(/^[^\n]+\n$/);
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
@@ -131,22 +131,24 @@ describe('a saved .conf run', () => {
     edit(here, ({ plan }) => {
       (plan.faults[0] as unknown as Record<string, unknown>)['crash'] = { nodes: ['n1'] };
     });
-    expect((await ask(here, 'replay', 'kept')).stderr).toMatch(
+    expect((await runCli(here, 'replay', 'kept')).stderr).toMatch(
       /^kept\/run\.json: run\.plan\.faults\[0\]\.crash\.nodes\[0\]: cannot be "n1": expected an integer/,
     );
-    expect((await ask(here, 'replay', '/dev/zero')).stderr).toBe('/dev/zero: not a file\n');
-    expect((await ask(here, 'replay', 'testcases/read.conf')).stderr).toBe(
+    expect((await runCli(here, 'replay', '/dev/zero')).stderr).toBe('/dev/zero: not a file\n');
+    expect((await runCli(here, 'replay', 'testcases/read.conf')).stderr).toBe(
       'testcases/read.conf: not a saved run: pass a directory written by run --save, or its run.json\n',
     );
-    expect((await ask(here, 'kept')).stderr).toBe(
+    expect((await runCli(here, 'kept')).stderr).toBe(
       'kept: a saved run, not a scenario: use replay or explain\n',
     );
     writeFileSync(here.at('big.json'), Buffer.alloc((32 << 20) + 1, ' '));
-    expect((await ask(here, 'replay', 'big.json')).stderr).toBe(
+    expect((await runCli(here, 'replay', 'big.json')).stderr).toBe(
       'big.json: larger than 33554432 bytes\n',
     );
     symlinkSync('/nowhere', here.at('dangling'));
-    expect((await ask(here, 'replay', 'dangling')).stderr).toMatch(/^dangling: cannot be read: /);
+    expect((await runCli(here, 'replay', 'dangling')).stderr).toMatch(
+      /^dangling: cannot be read: /,
+    );
   });
 
   test('with damaged events exits with 4, and reports the file and line', async () => {
@@ -154,7 +156,7 @@ describe('a saved .conf run', () => {
     edit(here, (run) => (run.fingerprint = WRONG));
     const lines = here.read('kept', 'events.ndjson').split('\n');
     here.write('kept/events.ndjson', [...lines.slice(0, 9), '{"kind":"sent"}'].join('\n'));
-    const { code, stdout, stderr } = await ask(here, 'replay', 'kept');
+    const { code, stdout, stderr } = await runCli(here, 'replay', 'kept');
     expect(stdout).toContain(
       'events.ndjson is damaged, but all events before the damage match: ' +
         'kept/events.ndjson:10: expected an event or the footer with the event counts\n',
@@ -176,14 +178,14 @@ expect: [{ viewsAgree: { within: 1s } }, failedRemoved]
 
 async function saveRun(...flags: string[]): Promise<void> {
   a.here.write('t.yaml', TIMED);
-  const { code, stderr } = await ask(a.here, 'run', 't.yaml', '--save', 'kept', ...flags);
+  const { code, stderr } = await runCli(a.here, 'run', 't.yaml', '--save', 'kept', ...flags);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 }
 
 describe('a diverging replay exits with 4, whatever the state of the events file', () => {
   const replayed = async () => {
     edit(a.here, (run) => (run.fingerprint = WRONG));
-    const { code, stdout, stderr, lastLine } = await ask(a.here, 'replay', 'kept');
+    const { code, stdout, stderr, lastLine } = await runCli(a.here, 'replay', 'kept');
     expect({ code, stderr }).toEqual({ code: 4, stderr: '' });
     expect(lastLine).toMatch(/^The replay diverged from the saved run: this is a bug\. Rerun: /);
     return stdout;
@@ -268,12 +270,12 @@ describe('a diverging replay exits with 4, whatever the state of the events file
 
 test('checkpoints of a YAML scenario are printed with times in ms or s', async () => {
   a.here.write('t.yaml', TIMED.replace('3s', '200s'));
-  await ask(a.here, 'run', 't.yaml', '--save', 'kept');
+  await runCli(a.here, 'run', 't.yaml', '--save', 'kept');
   edit(a.here, (run) => {
     run.fingerprint = WRONG;
     run.checkPoints[1]!.fingerprint = WRONG;
   });
-  expect((await ask(a.here, 'replay', 'kept')).stdout).toMatch(
+  expect((await runCli(a.here, 'replay', 'kept')).stdout).toMatch(
     /First differing checkpoint: event \d+ \([\d.]+ m?s\)\. Last matching checkpoint: event \d+ \([\d.]+ m?s\)\.\n/,
   );
 });
@@ -284,13 +286,13 @@ test("after an edit, each changed check is reported once, with the scenario's pa
     't.yaml',
     `${TIMED.replace(/expect.*/, '')}expect: [{ viewsAgree: { within: 3s } }]\n`,
   );
-  await ask(here, 'run', 't.yaml', '--save', 'kept');
+  await runCli(here, 'run', 't.yaml', '--save', 'kept');
   edit(here, ({ plan, verdicts, expected }) => {
     plan.faults = plan.faults.slice(0, 1);
     for (const verdict of verdicts) verdict.verdict = 'pass';
     for (const { verdict } of expected) verdict.verdict = 'fail';
   });
-  const { stdout, code } = await ask(here, 'replay', 'kept');
+  const { stdout, code } = await runCli(here, 'replay', 'kept');
   expect(stdout.match(/^\w+: \w+ \(previously \w+\)/gm)).toEqual([
     'failedRemoved: undecided (previously passed)',
     'viewsAgree: undecided (previously failed)',
@@ -303,7 +305,7 @@ test('a step can be added to the saved fault plan', async () => {
   edit(a.here, ({ plan }) => {
     plan.faults.push({ id: 'mine', at: 2000, crash: { nodes: [2] } } as never);
   });
-  const { stdout, stderr, code } = await ask(a.here, 'replay', 'kept');
+  const { stdout, stderr, code } = await runCli(a.here, 'replay', 'kept');
   expect(stderr).toBe('');
   expect(stdout).toContain('The fault plan was edited in 1 step: mine added.\n');
   expect(code).toBe(0);

@@ -1,7 +1,7 @@
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const VNODES = `name: virtual nodes
 duration: 5s
@@ -14,7 +14,7 @@ const cells = (line = '') => line.trim().split(/ {2,}/);
 test("shows the token ranges and load of the course's ring, and the effect of the next join", async () => {
   const { here } = a;
   here.write('ten.conf', 'MAX_NNB: 10\nCRUD_TEST: CREATE\n');
-  const { code, stderr, stdout, lines } = await ask(here, 'ring', 'ten.conf');
+  const { code, stderr, stdout, lines } = await runCli(here, 'ring', 'ten.conf');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines[0]).toBe('ten: 10 nodes, ring size 512, course hash');
   expect(cells(lines[2]).join('|')).toBe('from|to|share|replicas');
@@ -30,14 +30,14 @@ test("shows the token ranges and load of the course's ring, and the effect of th
 test('shows only the largest of many token ranges; --json lists all', async () => {
   const { here } = a;
   here.write('v.yaml', VNODES);
-  const { lines, stdout } = await ask(here, 'ring', 'v.yaml', '--leave', 'n2');
+  const { lines, stdout } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
   expect(lines[0]).toBe(
     'virtual nodes: 4 nodes with 40 tokens each, ring size 4294967296, murmur3 hash',
   );
   expect(stdout).toContain('Showing the 16 largest of 161 token ranges; --json lists all.');
   expect(stdout).not.toContain('joins');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  const all = (await ask(here, 'ring', 'v.yaml', '--json')).json() as {
+  const all = (await runCli(here, 'ring', 'v.yaml', '--json')).json() as {
     arcs: { first: number; last: number; share: number; replicas: string[] }[];
     loads: { node: string; primary: number; copies: number }[];
     moves: object[];
@@ -57,7 +57,7 @@ test('shows a join and a leave, with the number of keys that move', async () => 
   const { here } = a;
   here.write('v.yaml', VNODES);
   const asked = ['ring', 'v.yaml', '--join', '9:0', '--leave', 'n2', '--keys', '2000'];
-  const { lines } = await ask(here, ...asked);
+  const { lines } = await runCli(here, ...asked);
   const from = lines.indexOf('When n9 joins:');
   expect(lines[from + 1]).toMatch(
     /^ {2}new primary {2}[0-9.]+ % of the ring \(20\.0 % expected\), [0-9]+ of 2000 keys$/,
@@ -72,7 +72,7 @@ test('--page shows the ring and each change, with the same figures as the text',
   const { here } = a;
   here.write('v.yaml', VNODES);
   const asked = ['ring', 'v.yaml', '--join', 'n9', '--leave', 'n2', '--page', 'ring.html'];
-  const { code, stderr, stdout, lastLine } = await ask(here, ...asked);
+  const { code, stderr, stdout, lastLine } = await runCli(here, ...asked);
   expect({ code, stderr, lastLine }).toEqual({
     code: 0,
     stderr: '',
@@ -106,11 +106,11 @@ test('a leave creates no new replica if fewer nodes than replicas remain', async
   const { here } = a;
   const three = VNODES.replace('nodes: 5, later: [n5]', 'nodes: 3').replace(/faults.*/, '');
   here.write('v.yaml', three.replace('ring: {', 'ring: { policy: auto,'));
-  const { lines } = await ask(here, 'ring', 'v.yaml', '--leave', 'n2');
+  const { lines } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
   const left = lines.indexOf('When n2 leaves:');
   expect(lines[left + 1]).toMatch(/ [1-9][0-9]* of 10000 keys$/);
   expect(lines[left + 2]).toBe('  new replica  none: each key is left with 2 replicas');
-  const { moves } = (await ask(here, 'ring', 'v.yaml', '--leave', 'n2', '--json')).json() as {
+  const { moves } = (await runCli(here, 'ring', 'v.yaml', '--leave', 'n2', '--json')).json() as {
     moves: object[];
   };
   const none = { copied: 0, expected: { copied: 0 }, keys: { copied: 0 }, copies: 2 };
@@ -120,14 +120,14 @@ test('a leave creates no new replica if fewer nodes than replicas remain', async
 test('a single node is within the expected range', async () => {
   const { here } = a;
   here.write('v.yaml', 'duration: 5s\ncluster: { nodes: 1, ring: { hash: murmur3 } }\n');
-  const { stdout } = await ask(here, 'ring', 'v.yaml');
+  const { stdout } = await runCli(here, 'ring', 'v.yaml');
   expect(stdout).toContain('1 of 1 node is within the expected 90 % range');
 });
 
 test('says how many replicas are shown if there are too many to list', async () => {
   const { here } = a;
   here.write('v.yaml', VNODES.replace('nodes: 5', 'nodes: 8').replace('{} }', '{ n: 7 } }'));
-  const { lines } = await ask(here, 'ring', 'v.yaml');
+  const { lines } = await runCli(here, 'ring', 'v.yaml');
   expect(cells(lines[2]).join('|')).toBe('from|to|share|the first 5 of 7 replicas');
   expect(cells(lines[3])[3]!.split(' ')).toHaveLength(5);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
@@ -138,12 +138,12 @@ test('a ring that is too large for --json is still shown as text', async () => {
   const sizes =
     'nodes: 200, ring: { hash: murmur3, tokens: 200 }, replication: { n: 101, r: 51, w: 51 }';
   here.write('large.yaml', `duration: 5s\ncluster: { ${sizes} }\n`);
-  const { lines } = await ask(here, 'ring', 'large.yaml', '--keys', '10');
+  const { lines } = await runCli(here, 'ring', 'large.yaml', '--keys', '10');
   expect(lines).toContainEqual(
     expect.stringMatching(/^Showing the 16 largest of \d+ token ranges\.$/),
   );
   expect(lines.join()).not.toContain('--json');
-  const { code, stderr } = await ask(here, 'ring', 'large.yaml', '--json');
+  const { code, stderr } = await runCli(here, 'ring', 'large.yaml', '--json');
   expect({ code, stderr }).toEqual({
     code: 2,
     stderr:
@@ -157,7 +157,7 @@ test('--page rejects a ring with too many tokens', async () => {
     'many.yaml',
     'duration: 5s\ncluster: { nodes: 101, ring: { hash: murmur3, tokens: 100 } }\n',
   );
-  const { code, stderr } = await ask(here, 'ring', 'many.yaml', '--page', 'x.html');
+  const { code, stderr } = await runCli(here, 'ring', 'many.yaml', '--page', 'x.html');
   expect({ code, stderr }).toEqual({
     code: 2,
     stderr: '--page: the ring is too large to draw: it has 10100 tokens, and the limit is 10000\n',
@@ -172,17 +172,17 @@ test.each([
 ])('with ring: %s, the first token range is on %s', async (ringWords, replicas) => {
   const { here } = a;
   here.write('d.yaml', `duration: 5s\ncluster: { nodes: 4, ring: ${ringWords} }\n`);
-  const { lines } = await ask(here, 'ring', 'd.yaml');
+  const { lines } = await runCli(here, 'ring', 'd.yaml');
   expect(cells(lines[3]).at(-1)).toBe(replicas);
 });
 
 test('--leave is rejected if an operator-managed ring would have too few owners', async () => {
   const { here } = a;
   here.write('v.yaml', VNODES);
-  const n4 = await ask(here, 'ring', 'v.yaml', '--leave', 'n4');
+  const n4 = await runCli(here, 'ring', 'v.yaml', '--leave', 'n4');
   expect(n4.lines.at(-1)).toMatch(/new replica {2}[1-9]/);
   here.write('v.yaml', VNODES.replace('later: [n5]', 'later: [n4, n5]'));
-  const { code, stdout, stderr } = await ask(here, 'ring', 'v.yaml', '--leave', 'n3');
+  const { code, stdout, stderr } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n3');
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toBe(
     '--leave: n3 cannot leave: an operator-managed ring needs at least one owner per replica (3)\n',
@@ -201,7 +201,7 @@ test.each<[string[], RegExp]>([
   const { here } = a;
   here.write('v.yaml', VNODES);
   const file = words.length === 0 ? [] : ['v.yaml'];
-  const { code, stdout, stderr } = await ask(here, 'ring', ...file, ...words);
+  const { code, stdout, stderr } = await runCli(here, 'ring', ...file, ...words);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(problem);
 });
@@ -209,11 +209,11 @@ test.each<[string[], RegExp]>([
 test("locate uses the scenario's hash function and tokens", async () => {
   const { here } = a;
   here.write('v.yaml', VNODES);
-  const { lines } = await ask(here, 'locate', 'k1', '--scenario', 'v.yaml');
+  const { lines } = await runCli(here, 'locate', 'k1', '--scenario', 'v.yaml');
   expect(lines[0]).toBe(
     '4 nodes on a ring of 4294967296 positions: the placement of virtual nodes',
   );
-  const ring = (await ask(here, 'ring', 'v.yaml', '--json')).json() as {
+  const ring = (await runCli(here, 'ring', 'v.yaml', '--json')).json() as {
     arcs: { first: number; last: number; replicas: string[] }[];
   };
   const [, position, ...names] = cells(lines[2]);
@@ -223,7 +223,7 @@ test("locate uses the scenario's hash function and tokens", async () => {
 
 describe('locate', () => {
   test('shows the ring position and the three replicas of each key', async () => {
-    const { code, stderr, lines } = await ask(a.here, 'locate', 'abcde', 'user:7', '007', '7');
+    const { code, stderr, lines } = await runCli(a.here, 'locate', 'abcde', 'user:7', '007', '7');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(lines[0]).toBe("10 nodes on a ring of 512 positions: the course's placement");
     expect(cells(lines[1]).join('|')).toBe('key|position|primary|secondary|tertiary');
@@ -239,7 +239,7 @@ describe('locate', () => {
   });
 
   test('--json prints an array', async () => {
-    const { code, stderr, ...result } = await ask(a.here, 'locate', 'invalidKey', '--json');
+    const { code, stderr, ...result } = await runCli(a.here, 'locate', 'invalidKey', '--json');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(JSON.parse(result.stdout)).toEqual([
       { key: 'invalidKey', position: 33, primary: '4:0', secondary: '5:0', tertiary: '1:0' },
@@ -249,7 +249,7 @@ describe('locate', () => {
   test('--scenario uses the ring of that scenario', async () => {
     const { here } = a;
     here.write('large.conf', 'MAX_NNB: 300\nSINGLE_FAILURE: 1\n');
-    const { lines } = await ask(here, 'locate', 'abcde', '--scenario', 'large.conf');
+    const { lines } = await runCli(here, 'locate', 'abcde', '--scenario', 'large.conf');
     expect(lines[0]).toBe('300 nodes on a ring of 512 positions: the placement of large');
     expect(cells(lines[2])).toEqual(['abcde', '305', '24:0', '45:0', '33:0']);
   });
@@ -258,15 +258,15 @@ describe('locate', () => {
     const { here } = a;
     here.write('two.conf', 'MAX_NNB: 2\nCRUD_TEST: CREATE\n');
     here.write('one.conf', 'MAX_NNB: 1\nCRUD_TEST: CREATE\n');
-    const two = await ask(here, 'locate', 'abcde', '--scenario', 'two.conf');
+    const two = await runCli(here, 'locate', 'abcde', '--scenario', 'two.conf');
     expect(cells(two.lines[2])).toEqual(['abcde', '305', '1:0', '2:0', '-']);
     expect(two.lastLine).toBe(
       '1 key with 2 of 3 replicas (one per node). Placement does not depend on the seed.',
     );
     expect(two.firstLine).toBe('2 nodes on a ring of 512 positions: the placement of two');
-    const one = await ask(here, 'locate', 'abcde', '--scenario', 'one.conf', '--json');
+    const one = await runCli(here, 'locate', 'abcde', '--scenario', 'one.conf', '--json');
     expect(one.json()).toMatchObject([{ primary: '1:0', secondary: null, tertiary: null }]);
-    const text = await ask(here, 'locate', 'abcde', '--scenario', 'one.conf');
+    const text = await runCli(here, 'locate', 'abcde', '--scenario', 'one.conf');
     expect(text.firstLine).toBe('1 node on a ring of 512 positions: the placement of one');
   });
 
@@ -276,7 +276,7 @@ describe('locate', () => {
     ['ring: { preset: dstore }', /^k +\d+ +\d:0 +- +-$/, '1 replica each'],
   ])('shows the replica count of a cluster with %s', async (setting, row, replicas) => {
     a.here.write('x.yaml', `duration: 9s\ncluster: { nodes: 6, ${setting} }\n`);
-    const { lines, lastLine } = await ask(a.here, 'locate', 'k', '--scenario', 'x.yaml');
+    const { lines, lastLine } = await runCli(a.here, 'locate', 'k', '--scenario', 'x.yaml');
     expect(lines[2]!.trimEnd()).toMatch(row);
     expect(lastLine).toBe(`1 key with ${replicas}. Placement does not depend on the seed.`);
   });
@@ -285,16 +285,16 @@ describe('locate', () => {
     const { here } = a;
     const keys = ['007', '1e5', '0x10', 'true', '"quoted"', "it's", 'a.b', 'a=b', ' ', 'ключ'];
     const dashed = ['-x', '--json', '--', 'locate', '-1'];
-    const result = await ask(here, 'locate', '--json', ...keys, '--', ...dashed);
+    const result = await runCli(here, 'locate', '--json', ...keys, '--', ...dashed);
     expect(result.stderr).toBe('');
     const found = result.json() as { key: string }[];
     expect(found.map(({ key }) => key)).toEqual([...keys, ...dashed]);
-    const twice = (await ask(here, 'locate', '--json', 'locate', 'locate')).json() as unknown[];
+    const twice = (await runCli(here, 'locate', '--json', 'locate', 'locate')).json() as unknown[];
     expect(twice).toHaveLength(2);
   });
 
   test('escapes control characters', async () => {
-    const { lines, stdout } = await ask(a.here, 'locate', 'a\u001b[2Jb\nc\u009b\u202ed');
+    const { lines, stdout } = await runCli(a.here, 'locate', 'a\u001b[2Jb\nc\u009b\u202ed');
     expect(lines).toHaveLength(4);
     expect(cells(lines[2])[0]).toBe('a\\u001b[2Jb\\u000ac\\u009b\\u202ed');
     expect(stdout).toMatch(/^[\n\x20-\x7e]*$/);
@@ -312,13 +312,13 @@ describe('locate', () => {
     ],
     ['an unknown flag', ['x', '--seed', '1'], /Unknown argument: seed; --help/],
   ])('rejects %s in one line', async (_, args, expected) => {
-    const { code, stdout, stderr } = await ask(a.here, 'locate', ...args);
+    const { code, stdout, stderr } = await runCli(a.here, 'locate', ...args);
     expect(stderr).toMatch(expected);
     expect(stderr).toMatch(/^[^\n]+\n$/);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   });
 
   test('accepts a key of the maximum length', async () => {
-    expect((await ask(a.here, 'locate', 'k'.repeat(1024))).code).toBe(0);
+    expect((await runCli(a.here, 'locate', 'k'.repeat(1024))).code).toBe(0);
   });
 });

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import { ask } from '../support/ask-program';
-import { folderPerTest, QUICK } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest, QUICK } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('the summary reports when a large cluster starts more than four nodes per tick', async () => {
   const { here } = a;
   here.write('x.conf', 'MAX_NNB: 166\nSINGLE_FAILURE: 1\n');
-  const { stdout, code } = await ask(here, 'x.conf');
+  const { stdout, code } = await runCli(here, 'x.conf');
   expect(stdout).toMatch(
     /^nodes +166, started [0-9.]+ per tick instead of 4, so that all are up by tick 40$/m,
   );

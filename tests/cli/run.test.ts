@@ -1,10 +1,16 @@
 import { mkdirSync } from 'node:fs';
 import { RUN_VERSION } from '../../src/history/run';
 import type { SavedRun } from '../../src/history/saved-run';
-import { ask, askCommand } from '../support/ask-program';
-import { type Folder, folderPerTest, LOGS, QUICK, SHORT } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import {
+  type TempDirectory,
+  tempDirectoryPerTest,
+  LOGS,
+  QUICK,
+  SHORT,
+} from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 interface RunDocument {
   readonly file: string;
@@ -33,7 +39,10 @@ const STARTS = [3, 2, 1, 0, 7, 6, 5, 4, 9, 8].map(
 );
 
 test("prints the title, the course's output, a summary, the verdict and the replay command", async () => {
-  const { lines, code, stderr, lastLine, firstLine } = await ask(a.here, 'testcases/create.conf');
+  const { lines, code, stderr, lastLine, firstLine } = await runCli(
+    a.here,
+    'testcases/create.conf',
+  );
   expect(code).toBe(0);
   expect(stderr).toBe('');
   expect(firstLine).toBe('create: 10 nodes, membership and store, seed 1');
@@ -52,14 +61,14 @@ test("prints the title, the course's output, a summary, the verdict and the repl
 });
 
 test("prints the course's output for the read and delete tests", async () => {
-  const { stdout } = await ask(a.here, 'testcases/read.conf');
+  const { stdout } = await runCli(a.here, 'testcases/read.conf');
   const reading = '\nReading a valid key.... ... .. . .\n';
   expect(stdout).toContain(`\nDoing read test at time: 150\n${reading}`);
   expect(stdout.split(reading)).toHaveLength(6);
   expect(stdout.split('Failed a replica node\n')).toHaveLength(4);
   expect(stdout.split('Failed a non-replica node\n')).toHaveLength(2);
   expect(stdout).toContain('\nReading an invalid key.... ... .. . .\n');
-  const deletes = (await ask(a.here, 'testcases/delete.conf')).stdout;
+  const deletes = (await runCli(a.here, 'testcases/delete.conf')).stdout;
   expect(deletes).toContain('\nDeleting 50 valid keys.... ... .. . .\n');
   expect(deletes).toContain('\nDeleting an invalid key.... ... .. . .\n');
 });
@@ -67,14 +76,14 @@ test("prints the course's output for the read and delete tests", async () => {
 test('`run` is the default command', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  expect((await ask(here, 'run', 'x.conf')).fingerprint).toBe(
-    (await ask(here, 'x.conf')).fingerprint,
+  expect((await runCli(here, 'run', 'x.conf')).fingerprint).toBe(
+    (await runCli(here, 'x.conf')).fingerprint,
   );
 });
 
 test('writes only the three logs, in the current directory', async () => {
   const { here } = a;
-  expect((await ask(here, 'testcases/create.conf')).code).toBe(0);
+  expect((await runCli(here, 'testcases/create.conf')).code).toBe(0);
   expect(here.list()).toEqual(LOGS);
   expect(here.read('dbg.log')).toMatch(/^131\n\n 1\.0\.0\.0:0 \[0\] APP\n .* APP MP2\n/);
   expect(here.read('stats.log')).toBe('');
@@ -84,7 +93,7 @@ test('writes only the three logs, in the current directory', async () => {
 test('--quiet prints the verdict only', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  const { stdout, stderr, code } = await ask(here, 'x.conf', '--quiet');
+  const { stdout, stderr, code } = await runCli(here, 'x.conf', '--quiet');
   expect(stdout).toBe('x earned all 3 points. Replay: ./Application run x.conf --seed 1\n');
   expect(stderr).toBe('');
   expect(code).toBe(0);
@@ -93,7 +102,7 @@ test('--quiet prints the verdict only', async () => {
 
 test('--json prints one document and nothing else', async () => {
   const { here } = a;
-  const { stderr, code, ...result } = await ask(
+  const { stderr, code, ...result } = await runCli(
     here,
     'testcases/read.conf',
     '--json',
@@ -122,7 +131,7 @@ test('--json prints one document and nothing else', async () => {
     'T4',
     'T5',
   ]);
-  const text = await ask(here, 'testcases/read.conf', '--seed', '007');
+  const text = await runCli(here, 'testcases/read.conf', '--seed', '007');
   expect(text.fingerprint).toBe(run.fingerprint);
   expect(text.stdout).toContain(`${run.counts.network.sent} sent`);
 });
@@ -131,7 +140,7 @@ test('--json prints an array for several files, and sends warnings to stderr', a
   const { here } = a;
   here.write('x.conf', QUICK);
   here.write('y.conf', 'MAX_NNB: 4\nSINGLE_FAILURE: 1\nCRUD_TEST: READ\n');
-  const { stderr, code, ...result } = await ask(here, 'x.conf', 'y.conf', '--json');
+  const { stderr, code, ...result } = await runCli(here, 'x.conf', 'y.conf', '--json');
   const documents = JSON.parse(result.stdout) as RunDocument[];
   expect(documents.map(({ file }) => file)).toEqual(['x.conf', 'y.conf']);
   expect(documents.map(({ logs }) => logs)).toEqual(['x', 'y']);
@@ -145,7 +154,7 @@ describe('--part', () => {
   test('defaults to membership if the file has failure or message loss keys', async () => {
     const { here } = a;
     here.write('x.conf', BOTH);
-    const { firstLine, stderr } = await ask(here, 'x.conf');
+    const { firstLine, stderr } = await runCli(here, 'x.conf');
     expect(firstLine).toBe('x: 5 nodes, membership, seed 1');
     expect(stderr).toMatch(/^warning: x\.conf:3:1: CRUD_TEST is ignored/);
   });
@@ -153,18 +162,18 @@ describe('--part', () => {
   test('store runs the CRUD test without failures, and appears in the replay command', async () => {
     const { here } = a;
     here.write('x.conf', BOTH);
-    const store = await ask(here, 'x.conf', '--part', 'store');
+    const store = await runCli(here, 'x.conf', '--part', 'store');
     expect(store.firstLine).toBe('x: 5 nodes, membership and store, seed 1');
     expect(store.stderr).toBe('');
     expect(store.replay).toBe('./Application run x.conf --seed 1 --part store');
-    expect((await askCommand(here, store.replay)).fingerprint).toBe(store.fingerprint);
+    expect((await runCliCommand(here, store.replay)).fingerprint).toBe(store.fingerprint);
     expect(here.read('dbg.log')).not.toContain('Node failed');
   });
 
   test('is rejected if the file lacks a key that the part requires', async () => {
     const { here } = a;
     here.write('x.conf', QUICK);
-    const { stderr, code } = await ask(here, 'x.conf', '--part', 'membership');
+    const { stderr, code } = await runCli(here, 'x.conf', '--part', 'membership');
     expect(stderr).toMatch(/^x\.conf:\d+:1: SINGLE_FAILURE is missing[^\n]+\n$/);
     expect(code).toBe(2);
   });
@@ -177,27 +186,27 @@ describe('a run that loses points', () => {
 
   test('exits with 1, prints expected and actual values, and can be replayed', async () => {
     const { here } = a;
-    const short = await ask(here, 'short.conf', '--seed', "it's 7");
+    const short = await runCli(here, 'short.conf', '--seed', "it's 7");
     expect(short.code).toBe(1);
     expect(short.stdout).toMatch(
       /^T3 part 2: 0 of 10 points: 3 or 4 success lines .*; found [0-9]+$/m,
     );
     expect(short.lastLine).toMatch(/^short earned 21 of 40 points\. Replay: /);
-    const again = await askCommand(here, short.replay);
+    const again = await runCliCommand(here, short.replay);
     expect(again.code).toBe(1);
     expect(again.fingerprint).toBe(short.fingerprint);
     expect(here.list()).toEqual([...LOGS, 'short.conf'].sort());
   });
 
   test('exits with 1 under --json too', async () => {
-    const { code, stdout } = await ask(a.here, 'short.conf', '--json');
+    const { code, stdout } = await runCli(a.here, 'short.conf', '--json');
     expect(code).toBe(1);
     expect((JSON.parse(stdout) as RunDocument).grade).toMatchObject({ points: 21, of: 40 });
   });
 
   test('makes a run of several files exit with 1', async () => {
     a.here.write('x.conf', QUICK);
-    expect((await ask(a.here, 'short.conf', 'x.conf', '--quiet')).code).toBe(1);
+    expect((await runCli(a.here, 'short.conf', 'x.conf', '--quiet')).code).toBe(1);
   });
 });
 
@@ -210,7 +219,7 @@ test('escapes control characters in a file name', async () => {
     [name, '--seeds', '2', '--json'],
     [name, '--quiet'],
   ]) {
-    const { code, stdout, stderr } = await ask(here, ...args);
+    const { code, stdout, stderr } = await runCli(here, ...args);
     expect(code).toBe(0);
     for (const character of '\u001b\u009b\u202e') expect(stdout + stderr).not.toContain(character);
   }
@@ -231,7 +240,7 @@ faults:
 test('reports the fault steps that had no effect, and why', async () => {
   const { here } = a;
   here.write('i.yaml', IDLE);
-  const { lines, code } = await ask(here, 'run', 'i.yaml');
+  const { lines, code } = await runCli(here, 'run', 'i.yaml');
   const expected =
     'steps that had no effect: lose at 500ms (no such message); ' +
     'crash when removed (never triggered); crash at 900ms (no node to act on); ' +
@@ -239,9 +248,11 @@ test('reports the fault steps that had no effect, and why', async () => {
   expect(lines).toContain(expected);
   expect(code).toBe(0);
   for (const flags of [['--quiet'], ['--seeds', '2'], ['--seeds', '2', '--quiet']]) {
-    expect((await ask(here, 'run', 'i.yaml', ...flags)).lines).toContain(expected);
+    expect((await runCli(here, 'run', 'i.yaml', ...flags)).lines).toContain(expected);
   }
-  const document = (await ask(here, 'run', 'i.yaml', '--json')).json() as { idleSteps: object[] };
+  const document = (await runCli(here, 'run', 'i.yaml', '--json')).json() as {
+    idleSteps: object[];
+  };
   expect(document.idleSteps).toHaveLength(4);
   expect(document.idleSteps[0]).toEqual({ id: 'lose at 500ms', why: 'no such message' });
 });
@@ -249,8 +260,10 @@ test('reports the fault steps that had no effect, and why', async () => {
 test('reports no idle steps if every step had an effect', async () => {
   const { here } = a;
   here.write('i.yaml', IDLE.replace(/faults:[^]*disk/, 'faults:\n  - { at: 500ms, disk'));
-  expect((await ask(here, 'run', 'i.yaml')).stdout).not.toContain('had no effect');
-  const document = (await ask(here, 'run', 'i.yaml', '--json')).json() as { idleSteps: object[] };
+  expect((await runCli(here, 'run', 'i.yaml')).stdout).not.toContain('had no effect');
+  const document = (await runCli(here, 'run', 'i.yaml', '--json')).json() as {
+    idleSteps: object[];
+  };
   expect(document.idleSteps).toEqual([]);
 });
 
@@ -263,8 +276,8 @@ network: { latency: 2ms..20ms, loss: 1%..2% }
 faults: [{ id: crash, at: 1s, crash: { nodes: n2, restartAfter: 10ms..90ms } }, ${faults}]
 `;
   here.write('i.yaml', file);
-  const { lines } = await ask(here, 'run', 'i.yaml', '--seed', '7');
-  const { drawn } = (await ask(here, 'run', 'i.yaml', '--seed', '7', '--json')).json() as {
+  const { lines } = await runCli(here, 'run', 'i.yaml', '--seed', '7');
+  const { drawn } = (await runCli(here, 'run', 'i.yaml', '--seed', '7', '--json')).json() as {
     drawn: Record<string, string>;
   };
   expect(Object.keys(drawn)).toEqual([
@@ -277,17 +290,17 @@ faults: [{ id: crash, at: 1s, crash: { nodes: n2, restartAfter: 10ms..90ms } }, 
   // Replacing the ranges with the reported values gives the same run.
   const [latency, , restart] = Object.values(drawn);
   here.write('j.yaml', file.replace('2ms..20ms', latency!).replace('10ms..90ms', restart!));
-  const { fingerprint } = await ask(here, 'run', 'i.yaml', '--seed', '7');
-  expect((await ask(here, 'run', 'j.yaml', '--seed', '7')).fingerprint).toBe(fingerprint);
+  const { fingerprint } = await runCli(here, 'run', 'i.yaml', '--seed', '7');
+  expect((await runCli(here, 'run', 'j.yaml', '--seed', '7')).fingerprint).toBe(fingerprint);
 });
 
 test('a YAML summary prints times in ms or s; JSON has ticks and the tick length', async () => {
   const { here } = a;
   here.write('i.yaml', IDLE);
-  const { stdout } = await ask(here, 'run', 'i.yaml');
+  const { stdout } = await runCli(here, 'run', 'i.yaml');
   expect(stdout).toMatch(/^virtual time {2}2 s$/m);
   expect(stdout).toMatch(/^ops ok {8}1, p50 \d+ ms, p95 \d+ ms, p99 \d+ ms$/m);
-  expect((await ask(here, 'run', 'i.yaml', '--json')).json()).toMatchObject({
+  expect((await runCli(here, 'run', 'i.yaml', '--json')).json()).toMatchObject({
     run: { scenario: { tickMicros: 1000, durationTicks: 2000 }, counts: { commandsDropped: 0 } },
     operations: { ok: { latencyTicks: { p50: expect.any(Number) as number } } },
   });
@@ -306,9 +319,9 @@ faults:
 test('reports a corrupted WAL in the summary and in JSON', async () => {
   const { here } = a;
   here.write('r.yaml', ROT);
-  const { lines } = await ask(here, 'run', 'r.yaml');
+  const { lines } = await runCli(here, 'run', 'r.yaml');
   expect(lines).toContain('corruption    1 log quarantined: n2');
-  expect((await ask(here, 'run', 'r.yaml', '--json')).json()).toMatchObject({
+  expect((await runCli(here, 'run', 'r.yaml', '--json')).json()).toMatchObject({
     measures: { store: { damage: { damagedFiles: [{ node: 2, file: 'log' }] } } },
   });
 });
@@ -326,7 +339,7 @@ describe('--seeds', () => {
   test('reports undecided runs as undecided, not as failed', async () => {
     const { here } = a;
     here.write('u.yaml', UNDECIDED);
-    const { lastLine, code } = await ask(here, 'run', 'u.yaml', '--seeds', '2');
+    const { lastLine, code } = await runCli(here, 'run', 'u.yaml', '--seeds', '2');
     expect(lastLine).toBe(
       '2 of 2 runs are undecided. ' +
         'Replay the first: ./Application run u.yaml --seed 1 --no-logs',
@@ -339,13 +352,13 @@ describe('--seeds', () => {
     here.write('u.yaml', UNDECIDED);
     here.write('short.conf', SHORT);
     const flags = ['run', 'u.yaml', 'short.conf', '--seeds', '2'];
-    const { lastLine, code } = await ask(here, ...flags);
+    const { lastLine, code } = await runCli(here, ...flags);
     expect(lastLine).toBe(
       '2 of 4 runs failed. 2 of 4 runs are undecided. ' +
         'Replay the first: ./Application run short.conf --seed 1 --no-logs',
     );
     expect(code).toBe(1);
-    const document = (await ask(here, ...flags, '--json')).json();
+    const document = (await runCli(here, ...flags, '--json')).json();
     expect(document).toMatchObject({ runs: 4, passed: 0, unknown: 2 });
   });
 });
@@ -354,8 +367,8 @@ test('warns about a multi-gigabyte dbg.log, except with --no-logs', async () => 
   const { here } = a;
   here.write('i.yaml', 'duration: 2ms\ncluster: { nodes: 10000, membership: swim }\n');
   const warning = 'warning: dbg.log may grow to about 5.6 GB; use --no-logs to skip writing it\n';
-  expect((await ask(here, 'run', 'i.yaml', '--quiet')).stderr).toBe(warning);
-  expect((await ask(here, 'run', 'i.yaml', '--quiet', '--no-logs')).stderr).toBe('');
+  expect((await runCli(here, 'run', 'i.yaml', '--quiet')).stderr).toBe(warning);
+  expect((await runCli(here, 'run', 'i.yaml', '--quiet', '--no-logs')).stderr).toBe('');
 });
 
 describe('--save and --events', () => {
@@ -374,7 +387,7 @@ describe('--save and --events', () => {
     readonly leftOut?: number;
   }
 
-  function linesOf(here: Folder, ...names: string[]): Line[] {
+  function linesOf(here: TempDirectory, ...names: string[]): Line[] {
     const lines = here.read(...names).split('\n');
     expect(lines.pop()).toBe('');
     return lines.map((line) => JSON.parse(line) as Line);
@@ -382,7 +395,7 @@ describe('--save and --events', () => {
 
   test('writes the run, its events and its logs to one directory', async () => {
     const { here } = a;
-    const { stdout, code } = await ask(here, 'x.conf', '--save', 'kept', '--seed', '007');
+    const { stdout, code } = await runCli(here, 'x.conf', '--save', 'kept', '--seed', '007');
     expect(code).toBe(0);
     expect(here.list()).toEqual(['kept', 'x.conf']);
     expect(here.list('kept')).toEqual(SAVED_FILES);
@@ -398,7 +411,7 @@ describe('--save and --events', () => {
     const events = rest.slice(0, -1);
     expect(rest.at(-1)).toEqual({ kept: events.length, leftOut: 0 });
     expect(run.events).toEqual({ level: 'outcomes', kept: events.length, leftOut: 0 });
-    await ask(here, 'x.conf', '--seed', '007', '--out', 'plain');
+    await runCli(here, 'x.conf', '--seed', '007', '--out', 'plain');
     for (const log of LOGS) expect(here.read('kept', log)).toBe(here.read('plain', log));
   });
 
@@ -406,13 +419,13 @@ describe('--save and --events', () => {
     const { here } = a;
     const counts: (Line & { fingerprint: string })[] = [];
     for (const level of ['outcomes', 'protocol', 'messages']) {
-      const { fingerprint } = await ask(here, 'x.conf', '--events', 'e', '--level', level);
+      const { fingerprint } = await runCli(here, 'x.conf', '--events', 'e', '--level', level);
       counts.push({ fingerprint, ...linesOf(here, 'e').at(-1)! });
     }
     const [few, more, most] = counts;
     expect(few!.kept! < more!.kept! && more!.kept! < most!.kept!).toBe(true);
     const flags = ['--events', 'e', '--level', 'messages', '--max-log', '5'];
-    const { fingerprint, stdout } = await ask(here, 'x.conf', ...flags);
+    const { fingerprint, stdout } = await runCli(here, 'x.conf', ...flags);
     const lines = linesOf(here, 'e');
     expect(lines).toHaveLength(7);
     expect(lines.at(-1)).toEqual({ kept: 5, leftOut: most!.kept! - 5 });
@@ -423,18 +436,18 @@ describe('--save and --events', () => {
   test('saves each of several scenarios in its own directory', async () => {
     const { here } = a;
     here.write('y.conf', QUICK);
-    expect((await ask(here, 'x.conf', 'y.conf', '--save', 'kept')).code).toBe(0);
+    expect((await runCli(here, 'x.conf', 'y.conf', '--save', 'kept')).code).toBe(0);
     expect(here.list('kept')).toEqual(['x', 'y']);
     expect(here.list('kept', 'y')).toEqual(SAVED_FILES);
   });
 
   test('leaves an existing saved run untouched after an error', async () => {
     const { here } = a;
-    await ask(here, 'x.conf', '--save', 'kept');
+    await runCli(here, 'x.conf', '--save', 'kept');
     const before = here.read('kept', 'run.json');
     mkdirSync(here.at('folder'));
     expect(
-      (await ask(here, 'x.conf', '--save', 'kept', '--seed', '2', '--events', 'folder')).code,
+      (await runCli(here, 'x.conf', '--save', 'kept', '--seed', '2', '--events', 'folder')).code,
     ).toBe(2);
     expect(here.read('kept', 'run.json')).toBe(before);
     expect(here.list('kept')).toEqual(SAVED_FILES);
@@ -464,7 +477,7 @@ describe('--save and --events', () => {
       '--max-log: invalid value "-1": expected a number of events, such as 1000',
     ],
   ])('rejects %j in one line', async (args, expected) => {
-    const { code, stdout, stderr } = await ask(a.here, 'run', 'x.conf', ...args);
+    const { code, stdout, stderr } = await runCli(a.here, 'run', 'x.conf', ...args);
     expect(stderr).toBe(`${expected}\n`);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   });

@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync } from 'node:fs';
-import { askCommand } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { call, until } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
 
 const REPORT = './Application salvage --data-dir data/1';
 const SALVAGE = `${REPORT} --yes`;
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 let nodes: RealNodes;
 beforeEach(() => {
   nodes = new RealNodes();
@@ -41,12 +41,12 @@ test.each([0, 2])(
       await nodes.stop();
     }
     const before = files();
-    const report = await askCommand(a.here, REPORT);
+    const report = await runCliCommand(a.here, REPORT);
     expect(report.code).toBe(2);
     expect(report.stdout).toMatch(/bytes damaged\nKeys that can be recovered: 2\n.* will be lost/);
     expect(files()).toEqual(before);
 
-    expect(await askCommand(a.here, SALVAGE)).toMatchObject({ code: 0, stderr: '' });
+    expect(await runCliCommand(a.here, SALVAGE)).toMatchObject({ code: 0, stderr: '' });
     expect(Object.values(files())).toContainEqual(log);
     expect((await start()).healthProblem()).toBeUndefined();
     expect(await call(port(), 'MGET', 'a', 'b', 'c')).toEqual(['value a', null, 'value c']);
@@ -54,14 +54,14 @@ test.each([0, 2])(
     await nodes.stop();
 
     const after = files();
-    expect((await askCommand(a.here, SALVAGE)).stdout).toContain('Nothing was changed');
+    expect((await runCliCommand(a.here, SALVAGE)).stdout).toContain('Nothing was changed');
     expect(files()).toEqual(after);
   },
 );
 
 test('a missing directory, a running node and a node with peers are rejected', async () => {
   const expectRejected = async (reason: string) => {
-    const { code, stderr } = await askCommand(a.here, SALVAGE);
+    const { code, stderr } = await runCliCommand(a.here, SALVAGE);
     expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
   };
   await expectRejected('node.json');
@@ -77,6 +77,6 @@ test('a missing directory, a running node and a node with peers are rejected', a
 test('a disk error is reported with its file and code', async () => {
   await damageNode();
   mkdirSync(a.here.at('data/1/snapshot.new'));
-  const { code, stderr } = await askCommand(a.here, SALVAGE);
+  const { code, stderr } = await runCliCommand(a.here, SALVAGE);
   expect([code, stderr]).toEqual([2, expect.stringMatching(/snapshot\.new: .* EISDIR/)]);
 });

@@ -1,13 +1,16 @@
 import { cpSync } from 'node:fs';
-import { ask } from '../support/ask-program';
-import { Folder } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { TempDirectory } from '../support/cli-program';
 
 /** Saves a run once, and copies it to `kept` in each test's directory. */
-export function savedRunPerTest(perTest: { readonly here: Folder }, ...args: string[]): void {
-  let source: Folder;
+export function savedRunPerTest(
+  perTest: { readonly here: TempDirectory },
+  ...args: string[]
+): void {
+  let source: TempDirectory;
   beforeAll(async () => {
-    source = new Folder();
-    await ask(source, ...args, '--save', 'kept');
+    source = new TempDirectory();
+    await runCli(source, ...args, '--save', 'kept');
   });
   beforeEach(() => {
     cpSync(source.at('kept'), perTest.here.at('kept'), { recursive: true });

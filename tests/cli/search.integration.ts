@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest, type Result, ROOT } from '../support/cli-program';
-import { doingInPeriod } from '../support/users-protocols';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, type Result, ROOT } from '../support/cli-program';
+import { withPeriodStatement } from '../support/users-protocols';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** With this loss rate, about half of the seeds cause a false removal. */
 const FLAKY = `name: five nodes
@@ -16,7 +16,7 @@ expect: [viewsAgree, noFalseRemovals]
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return ask(a.here, 'search', ...args);
+  return runCli(a.here, 'search', ...args);
 }
 
 interface Found {
@@ -44,7 +44,7 @@ describe('with worker threads', () => {
       writeFileSync('interrupted', '');
       process.kill(process.pid, 'SIGINT');
     }`;
-    here.write('mine.js', doingInPeriod(once));
+    here.write('mine.js', withPeriodStatement(once));
     here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
     const args = ['search', 'mine.yaml', '--seeds', '60', '--protocol', './mine.js'];
     const cut = here.run(...args, '--jobs', '2', '--out', 'found.json');
@@ -61,5 +61,5 @@ test('the search example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');
   const [, command = '', shown = ''] =
     /^\$ (\.\/Application search .+)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
-  expect((await askCommand(a.here, command)).stdout).toBe(shown);
+  expect((await runCliCommand(a.here, command)).stdout).toBe(shown);
 });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest, type Result, ROOT } from '../support/cli-program';
-import { doingInPeriod } from '../support/users-protocols';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, type Result, ROOT } from '../support/cli-program';
+import { withPeriodStatement } from '../support/users-protocols';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** With this loss rate, about half of the seeds cause a false removal. */
 const FLAKY = `name: five nodes
@@ -18,7 +18,7 @@ const STORE = join(ROOT, 'tests/search/planted/store.yaml');
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return ask(a.here, 'search', ...args);
+  return runCli(a.here, 'search', ...args);
 }
 
 test('groups identical failures and prints commands for the first seed of each', async () => {
@@ -34,8 +34,8 @@ test('groups identical failures and prints commands for the first seed of each',
   expect(lastLine).toMatch(`${runs} of 12 runs failed.`);
   const commandAfter = (words: string) =>
     new RegExp(`^ {2}${words}: (.+ --seed ${seed}\\b.*)$`, 'm').exec(stdout)?.[1] ?? '';
-  expect((await askCommand(a.here, commandAfter('Replay'))).code).toBe(1);
-  const explained = await askCommand(a.here, commandAfter('To see why'));
+  expect((await runCliCommand(a.here, commandAfter('Replay'))).code).toBe(1);
+  const explained = await runCliCommand(a.here, commandAfter('To see why'));
   expect(explained.stdout).toContain('noFalseRemovals');
   expect(commandAfter('To view the run')).toBe(`./Application view flaky.yaml --seed ${seed}`);
 });
@@ -84,7 +84,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
     'joined on n2 happened in 3 of 3 runs (100 %)',
     expect.stringMatching(/^An event that must occur in at least one run never occurred\. Rerun: /),
   ]);
-  expect((await ask(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
+  expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
   for (const shard of ['1/2', '2/2']) {
     const flags = ['--shard', shard, '--out', `${shard[0]}.json`];
     expect((await search('goals.yaml', '--seeds', '3', ...flags)).code).toBe(0);
@@ -131,7 +131,7 @@ test('--out with a directory writes the results and a minimal scenario for each 
   expect(a.here.list('found')).toEqual(['1-acknowledgedWritesSurvive', 'search.json']);
   const [, least = ''] = /^ {2}Minimal reproduction: (.+)$/m.exec(stdout) ?? [];
   expect(least).toContain('found/1-acknowledgedWritesSurvive/');
-  expect(await askCommand(a.here, least)).toMatchObject({ code: 0, stderr: '' });
+  expect(await runCliCommand(a.here, least)).toMatchObject({ code: 0, stderr: '' });
   expect((await search('--merge', 'found', '--json')).json()).toMatchObject({ runs: 2 });
 });
 
@@ -139,7 +139,7 @@ test('an exception in a node is reported as a failure', async () => {
   const { here } = a;
   here.write(
     'mine.js',
-    doingInPeriod("if (this.host.self === 2) throw new Error('seen 4 times');"),
+    withPeriodStatement("if (this.host.self === 2) throw new Error('seen 4 times');"),
   );
   here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
   const { code, stdout } = await search('mine.yaml', '--seeds', '3', '--protocol', './mine.js');
@@ -174,7 +174,7 @@ test('--merge and --resume reject results if the scenario has changed', async ()
   await search('flaky.yaml', '--seeds', '2', '--out', 'found.json');
   a.here.write('flaky.yaml', FLAKY.replace('50%', '40%'));
   for (const flag of ['--merge', '--resume']) {
-    const { code, stderr } = await ask(a.here, 'search', flag, 'found.json');
+    const { code, stderr } = await runCli(a.here, 'search', flag, 'found.json');
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr:

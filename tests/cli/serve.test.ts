@@ -1,11 +1,11 @@
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
-import { OF_NODE, OF_STRANGER } from '../support/certificates';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { NODE_TLS, UNTRUSTED_TLS } from '../support/certificates';
 
 // Every case must fail validation. With the node mocked, a case that passes cannot open a socket.
 jest.mock('../../src/server/running-node', () => ({}));
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const NODE = ['serve', '--node-id', 'node1', '--port', '7001', '--data-dir', 'data'];
 
 beforeEach(() => {
@@ -14,8 +14,8 @@ beforeEach(() => {
   here.write('password', 'client password\n');
   here.write('short', 'secret\n');
   here.write('secret', 'a secret of enough characters\n');
-  here.write('cert.pem', OF_NODE.cert.toString());
-  here.write('key.pem', OF_STRANGER.key.toString());
+  here.write('cert.pem', NODE_TLS.cert.toString());
+  here.write('key.pem', UNTRUSTED_TLS.key.toString());
   here.write('nodes.yaml', 'cluster: { nodes: 3 }');
 });
 
@@ -43,7 +43,7 @@ test.each([
   ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
   ['--log loud', '--log: invalid value "loud": expected one of text, json, words'],
 ])('rejects %s with a one-line error', async (flags, problem) => {
-  const { code, stdout, stderr } = await ask(a.here, ...NODE, ...flags.split(' '));
+  const { code, stdout, stderr } = await runCli(a.here, ...NODE, ...flags.split(' '));
   expect(stderr).toContain(problem);
   expect(stderr).toMatch(/^[^\n]+\n$/);
   expect([code, stdout]).toEqual([2, '']);
@@ -51,7 +51,7 @@ test.each([
 });
 
 test('rejects an id with a space before it creates the directory', async () => {
-  const { code, stdout, stderr } = await ask(a.here, ...NODE.with(2, 'far west'));
+  const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, 'far west'));
   expect(stderr).toBe(
     '--node-id: must be 1 to 253 characters without spaces, such as a hostname\n',
   );

@@ -1,15 +1,15 @@
 import { mkdirSync } from 'node:fs';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 const FILES = ['shrunk.html', 'shrunk.svg', 'shrunk.test.js', 'shrunk.txt', 'shrunk.yaml'];
 
 test('shrink writes a minimal, runnable scenario and an explanation of its failure', async () => {
   const { here } = a;
-  await ask(here, 'run', STALE, '--seed', '7', '--save', 'kept');
-  const { code, stderr, stdout } = await ask(here, 'shrink', 'kept', '--out', 'least');
+  await runCli(here, 'run', STALE, '--seed', '7', '--save', 'kept');
+  const { code, stderr, stdout } = await runCli(here, 'shrink', 'kept', '--out', 'least');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toContain(
     '\nDone: reduced 2 steps, 3 operations and 3 nodes to 1 step, 3 operations',
@@ -23,7 +23,7 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   );
   const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
   expect(again).toBe('./Application run least/shrunk.yaml --seed 7 --no-logs');
-  expect((await askCommand(here, again)).code).toBe(0);
+  expect((await runCliCommand(here, again)).code).toBe(0);
 });
 
 test('shrink removes a stale diagram if the new failure has none', async () => {
@@ -34,7 +34,7 @@ test('shrink removes a stale diagram if the new failure has none', async () => {
     'x.yaml',
     'duration: 9s\ncluster: { nodes: 2 }\nexpect: [{ messageLoad: { atMost: 1/10s } }]\n',
   );
-  expect((await ask(here, 'shrink', 'x.yaml')).code).toBe(0);
+  expect((await runCli(here, 'shrink', 'x.yaml')).code).toBe(0);
   expect(here.list('shrunk')).toEqual(FILES.filter((name) => name !== 'shrunk.svg'));
 });
 
@@ -51,7 +51,7 @@ test.each<[string, string[], RegExp]>([
 ])('shrink rejects %s in one line', async (_, words, problem) => {
   const { here } = a;
   here.write('good.yaml', 'duration: 5s\ncluster: { nodes: 2 }\nexpect: [noFalseRemovals]\n');
-  const { code, stderr } = await ask(here, 'shrink', ...words);
+  const { code, stderr } = await runCli(here, 'shrink', ...words);
   expect(code).toBe(2);
   expect(stderr.trimEnd()).toMatch(problem);
 });

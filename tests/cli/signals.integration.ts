@@ -1,16 +1,22 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { APPLICATION, ENVIRONMENT, type Folder, folderPerTest, LOGS } from '../support/cli-program';
+import {
+  APPLICATION,
+  ENVIRONMENT,
+  type TempDirectory,
+  tempDirectoryPerTest,
+  LOGS,
+} from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const LARGE = 'MAX_NNB: 1000\nSINGLE_FAILURE: 0\n';
 const POLL_MS = 5;
 
 /** Starts the CLI and waits until it has created its temporary files. */
 async function startedLongRun(
-  here: Folder,
+  here: TempDirectory,
   folder: string,
   ...scenario: string[]
 ): Promise<ChildProcess> {

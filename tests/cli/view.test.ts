@@ -1,9 +1,9 @@
 import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { ask, askCommand, askOnTerminal } from '../support/ask-program';
-import { folderPerTest, QUICK } from '../support/cli-program';
+import { runCli, runCliCommand, runCliOnTerminal } from '../support/ask-program';
+import { tempDirectoryPerTest, QUICK } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const MILLION_KEYS = `duration: 5s
 cluster: { nodes: 100, replication: {} }
 workload: { clients: 1000, ratePerClient: 1000/s, keys: 1000000 }
@@ -13,7 +13,7 @@ expect: [acknowledgedWritesSurvive]
 test('view writes one self-contained HTML file in the current directory', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  const { code, stderr, lines } = await ask(here, 'view', 'x.conf', '--seed', '7');
+  const { code, stderr, lines } = await runCli(here, 'view', 'x.conf', '--seed', '7');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines).toEqual([
     'x: 3 nodes, membership and store, seed 7',
@@ -23,13 +23,13 @@ test('view writes one self-contained HTML file in the current directory', async 
   const page = here.read('x.run.html');
   expect(page).not.toMatch(/<!-- \w+ -->|(src|href)=/);
   expect(page.length).toBeLessThan(1_500_000);
-  const terminal = await askOnTerminal(80, here, 'view', 'x.conf', '--no-open');
+  const terminal = await runCliOnTerminal(80, here, 'view', 'x.conf', '--no-open');
   expect(terminal.lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
 test('view without a scenario writes the playground', async () => {
   const { here } = a;
-  const { code, stderr, lastLine } = await ask(here, 'view');
+  const { code, stderr, lastLine } = await runCli(here, 'view');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lastLine).toContain('Wrote playground.html.');
   const page = here.read('playground.html');
@@ -46,15 +46,15 @@ test('view opens a browser if there is a terminal and a display', async () => {
   const { DISPLAY } = process.env;
   process.env['DISPLAY'] = ':0';
   try {
-    const { lastLine } = await askOnTerminal(80, here, 'view', 'x.conf');
+    const { lastLine } = await runCliOnTerminal(80, here, 'view', 'x.conf');
     expect(lastLine).toBe('Wrote x.run.html. Opening it in a browser to run the scenario.');
     const path = expect.stringMatching(/x\.run\.html$/) as string;
     expect(spawn).toHaveBeenCalledWith(expect.any(String), [path], expect.anything());
-    await askOnTerminal(80, here, 'view', 'x.conf', '--no-open');
+    await runCliOnTerminal(80, here, 'view', 'x.conf', '--no-open');
     expect(spawn).toHaveBeenCalledTimes(1);
     // Node.js leaves `pid` undefined if the program does not exist.
     browser.pid = undefined;
-    expect((await askOnTerminal(80, here, 'view', 'x.conf')).lastLine).toContain(
+    expect((await runCliOnTerminal(80, here, 'view', 'x.conf')).lastLine).toContain(
       'Open it in a browser',
     );
   } finally {
@@ -67,8 +67,8 @@ test('view opens a browser if there is a terminal and a display', async () => {
 test('view accepts a saved run and embeds its original fingerprint', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  const { fingerprint } = await ask(here, 'x.conf', '--seed', '7', '--save', 'kept');
-  const { code, lines } = await ask(here, 'view', 'kept');
+  const { fingerprint } = await runCli(here, 'x.conf', '--seed', '7', '--save', 'kept');
+  const { code, lines } = await runCli(here, 'view', 'kept');
   expect([code, lines[0]]).toEqual([0, 'x: 3 nodes, membership and store, seed 7']);
   expect(here.read('kept.run.html')).toContain(`"before":{"fingerprint":"${fingerprint}"`);
 });
@@ -76,8 +76,8 @@ test('view accepts a saved run and embeds its original fingerprint', async () =>
 test('view writes two runs to one page, named after both', async () => {
   const { here } = a;
   here.write('x.conf', QUICK);
-  await ask(here, 'x.conf', '--seed', '7', '--save', 'kept');
-  const { code, lines } = await ask(here, 'view', 'kept', 'x.conf', '--seed', '8');
+  await runCli(here, 'x.conf', '--seed', '7', '--save', 'kept');
+  const { code, lines } = await runCli(here, 'view', 'kept', 'x.conf', '--seed', '8');
   expect([code, lines.at(-1)]).toEqual([0, expect.stringMatching(/^Wrote kept-x\.run\.html\./)]);
   const page = here.read('kept-x.run.html');
   expect(page.match(/"seed":"[78]"/g)).toEqual(['"seed":"7"', '"seed":"8"']);
@@ -86,14 +86,14 @@ test('view writes two runs to one page, named after both', async () => {
 test('a failed run prints the view command, unless --page writes the page', async () => {
   const { here } = a;
   const stale = 'testcases/anomalies/S01-stale-read.fault.yaml';
-  const run = await ask(here, stale, '--seed', '7', '--no-logs');
+  const run = await runCli(here, stale, '--seed', '7', '--no-logs');
   const command = `./Application view ${stale} --seed 7`;
   expect(run.lines).toContain(`To view the run: ${command}`);
-  expect((await askCommand(here, command)).code).toBe(0);
-  const many = await ask(here, stale, '--seeds', '7..8');
+  expect((await runCliCommand(here, command)).code).toBe(0);
+  const many = await runCli(here, stale, '--seeds', '7..8');
   expect(many.lines.at(-2)).toBe(`To view the first failure: ${command}`);
 
-  const paged = await ask(here, stale, '--no-logs', '--page', 'stale.html');
+  const paged = await runCli(here, stale, '--no-logs', '--page', 'stale.html');
   expect(paged.lines).toContain('page          stale.html: open it in a browser');
   expect(paged.stdout).not.toContain('To view the run');
   expect(here.read('stale.html')).toContain(`"fingerprint":"${paged.fingerprint}"`);
@@ -119,7 +119,7 @@ test.each([
   here.write('x.conf', QUICK);
   here.write('many.yaml', 'name: many\nduration: 1s\ncluster: { nodes: 1001 }\n');
   here.write('keys.yaml', MILLION_KEYS);
-  const { code, stderr } = await ask(here, ...args);
+  const { code, stderr } = await runCli(here, ...args);
   expect(code).toBe(2);
   expect(stderr).toMatch(why);
   expect(stderr.trimEnd().split('\n')).toHaveLength(1);

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask, askCommand } from '../support/ask-program';
-import { folderPerTest, QUICK, ROOT } from '../support/cli-program';
-import { tries } from '../support/trials';
+import { runCli, runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, QUICK, ROOT } from '../support/cli-program';
+import { scaledTrials } from '../support/trials';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const SMALL = `duration: 9s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }
@@ -20,7 +20,7 @@ test('running a YAML scenario prints the title, the summary, the verdict and the
 ${SMALL.replace('bond', 'bond, announce: [asked]')}
 expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   );
-  const result = await ask(here, 'run', 'x.yaml');
+  const result = await runCli(here, 'run', 'x.yaml');
   const { code, lines, lastLine, stderr, fingerprint } = result;
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   // The course's node introduction lines are printed only for .conf scenarios.
@@ -28,7 +28,7 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   expect(lines.slice(0, 3)).toEqual(header);
   const replay = './Application run x.yaml --seed 1';
   expect(lastLine).toBe(`small met all 2 expectations. Replay: ${replay}`);
-  expect((await askCommand(here, replay)).fingerprint).toBe(fingerprint);
+  expect((await runCliCommand(here, replay)).fingerprint).toBe(fingerprint);
   // msgcount.log is not written, because it would have an entry per node per millisecond.
   expect(here.list()).toEqual(['dbg.log', 'stats.log', 'x.yaml']);
   expect(here.read('dbg.log')).toContain('CREATE OPERATION KEY: 007 VALUE: bond at time: 5000');
@@ -37,7 +37,7 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
 test('a failed check is reported and fails the run', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expect: [viewsAgree, { outcome: { operation: o, is: fail } }]`);
-  const { code, stdout, lastLine } = await ask(here, 'x.yaml');
+  const { code, stdout, lastLine } = await runCli(here, 'x.yaml');
   expect(code).toBe(1);
   expect(stdout).toMatch(/^outcome: failed: /m);
   expect(lastLine).toBe('x failed 1 of 2 expectations. Replay: ./Application run x.yaml --seed 1');
@@ -46,7 +46,7 @@ test('a failed check is reported and fails the run', async () => {
 test('a check that is expected to fail but passes fails the run', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expectFailure: [viewsAgree]`);
-  const { code, stdout } = await ask(here, 'x.yaml');
+  const { code, stdout } = await runCli(here, 'x.yaml');
   expect(code).toBe(1);
   expect(stdout).toMatch(/^viewsAgree: passed \(expected to fail\): /m);
 });
@@ -58,15 +58,15 @@ describe('a run that is too short to decide a check', () => {
     const { here } = a;
     here.write('x.yaml', `${CRASH}expect: [failedRemoved]`);
     for (const flags of [[], ['--quiet'], ['--seeds', '2'], ['--seeds', '2', '--quiet']]) {
-      const { code, stdout } = await ask(here, 'x.yaml', ...flags);
+      const { code, stdout } = await runCli(here, 'x.yaml', ...flags);
       expect(code).toBe(3);
       expect(stdout).toMatch(/^failedRemoved.* \(too early to decide: needs a run of [\d.]+ s\)$/m);
     }
-    const { stdout, lastLine } = await ask(here, 'x.yaml');
+    const { stdout, lastLine } = await runCli(here, 'x.yaml');
     expect(lastLine).toMatch(/^x left its expectation undecided\. /);
     const [, needed] = /needs a run of ([\d.]+ s)/.exec(stdout)!;
     here.write('x.yaml', here.read('x.yaml').replace(/duration: .*/, `duration: ${needed}`));
-    expect((await ask(here, 'x.yaml')).lastLine).toMatch(/^x met its expectation\. /);
+    expect((await runCli(here, 'x.yaml')).lastLine).toMatch(/^x met its expectation\. /);
   });
 
   test('counts undecided and failed checks separately', async () => {
@@ -74,7 +74,7 @@ describe('a run that is too short to decide a check', () => {
       'x.yaml',
       `${CRASH}expect: [failedRemoved, { outcome: { operation: o, is: fail } }]`,
     );
-    const { code, lastLine } = await ask(a.here, 'x.yaml');
+    const { code, lastLine } = await runCli(a.here, 'x.yaml');
     expect(code).toBe(1);
     expect(lastLine).toMatch(/^x failed 1 of 2 expectations, and 1 is undecided\. /);
   });
@@ -82,14 +82,14 @@ describe('a run that is too short to decide a check', () => {
 
 test('a run without expectations succeeds', async () => {
   a.here.write('x.yml', SMALL);
-  const { code, lastLine } = await ask(a.here, 'x.yml', '--quiet');
+  const { code, lastLine } = await runCli(a.here, 'x.yml', '--quiet');
   expect(code).toBe(0);
   expect(lastLine).toMatch(/^x completed with no expectations to check\. /);
 });
 
 test('--json has expectations instead of a grade', async () => {
   a.here.write('x.yaml', `${SMALL}expect: [viewsAgree]`);
-  const json = (await ask(a.here, 'x.yaml', '--json')).json();
+  const json = (await runCli(a.here, 'x.yaml', '--json')).json();
   expect(json).toMatchObject({
     file: 'x.yaml',
     expected: [{ expectation: { check: 'viewsAgree' }, result: 'pass' }],
@@ -101,7 +101,7 @@ test('YAML and .conf files run together, each in a directory named after the fil
   const { here } = a;
   here.write('x.yaml', `name: ../../out of here\n${SMALL}`);
   here.write('y.conf', QUICK);
-  expect((await ask(here, 'x.yaml', 'y.conf', '--out', 'logs')).code).toBe(0);
+  expect((await runCli(here, 'x.yaml', 'y.conf', '--out', 'logs')).code).toBe(0);
   expect(here.list('logs')).toEqual(['x', 'y']);
   expect(here.list()).toEqual(['logs', 'x.yaml', 'y.conf']);
 });
@@ -110,7 +110,7 @@ test('--seeds accepts YAML and .conf files together', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expect: [viewsAgree]`);
   here.write('y.conf', QUICK);
-  const { code, firstLine, lastLine } = await ask(here, 'x.yaml', 'y.conf', '--seeds', '3');
+  const { code, firstLine, lastLine } = await runCli(here, 'x.yaml', 'y.conf', '--seeds', '3');
   expect(code).toBe(0);
   expect(firstLine).toBe('x, y: 3 seeds, 1 to 3; no logs are written');
   expect(lastLine).toBe(
@@ -121,7 +121,7 @@ test('--seeds accepts YAML and .conf files together', async () => {
 test('--seeds reports the first failing seed and its check', async () => {
   const { here } = a;
   here.write('x.yaml', `${SMALL}expectFailure: [viewsAgree]`);
-  const { code, lines } = await ask(here, 'x.yaml', '--seeds', '1..2');
+  const { code, lines } = await runCli(here, 'x.yaml', '--seeds', '1..2');
   expect(code).toBe(1);
   expect(lines.slice(1, -1)).toEqual([
     'viewsAgree passed unexpectedly in 2 of 2 runs of x, first with seed 1: ' +
@@ -135,16 +135,16 @@ test('--seeds reports the first failing seed and its check', async () => {
 test('a failed check prints the explain command', async () => {
   const { here } = a;
   const split = 'testcases/anomalies/S19-permanent-split.fault.yaml';
-  const { code, lines } = await ask(here, split, '--seed', '3');
+  const { code, lines } = await runCli(here, split, '--seed', '3');
   expect(code).toBe(1);
   const [, command] = /^To see why: (.*)$/.exec(lines.at(-2)!) ?? [];
   expect(command).toBe(`./Application explain ${split} --seed 3 --check viewsAgree`);
-  const explained = await askCommand(here, command!);
+  const explained = await runCliCommand(here, command!);
   expect([explained.code, explained.firstLine]).toEqual([
     0,
     expect.stringContaining('Explaining viewsAgree of'),
   ]);
-  const good = await ask(here, split.replace('fault', 'cure'));
+  const good = await runCli(here, split.replace('fault', 'cure'));
   expect(good.stdout).not.toContain('To see why');
 });
 
@@ -153,7 +153,7 @@ test('the seed picks a value from a range, deterministically', async () => {
   here.write('x.yaml', `${SMALL}network: { latency: 1ms..50ms }`);
   const prints: string[] = [];
   for (const seed of ['1', '2', '1']) {
-    prints.push((await ask(here, 'x.yaml', '--seed', seed)).fingerprint);
+    prints.push((await runCli(here, 'x.yaml', '--seed', seed)).fingerprint);
   }
   expect(prints[0]).toBe(prints[2]);
   expect(prints[0]).not.toBe(prints[1]);
@@ -166,7 +166,7 @@ test('escapes control characters from the scenario file', async () => {
     `name: "\\e[31mred\\nline"\n${SMALL}faults: [{ at: 6s, crash: n3, announce: ["\\e[2J"] }]`,
   );
   for (const args of [['x.yaml'], ['validate', 'x.yaml'], ['x.yaml', '--seeds', '1']]) {
-    const { code, stdout, stderr } = await ask(here, ...args);
+    const { code, stdout, stderr } = await runCli(here, ...args);
     expect(code).toBe(0);
     expect(stdout + stderr).not.toContain('\u001b');
   }
@@ -175,7 +175,7 @@ test('escapes control characters from the scenario file', async () => {
 test('a key with a newline stays on one log line', async () => {
   const { here } = a;
   here.write('x.yaml', SMALL.replace('007', '"k\\n 1.0.0.0:0 [5] Node failed at time=5"'));
-  expect((await ask(here, 'x.yaml')).code).toBe(0);
+  expect((await runCli(here, 'x.yaml')).code).toBe(0);
   const lines = here.read('dbg.log').split('\n');
   expect(lines.filter((line) => line.startsWith(' 1.0.0.0:0 [5] Node failed'))).toEqual([]);
   expect(lines.some((line) => line.includes('KEY: k\\u000a 1.0.0.0:0'))).toBe(true);
@@ -186,7 +186,7 @@ const BAD = 'duration: 60\ncluster: { nods: 5 }\n';
 test('reports every error in a file, one per line, and runs nothing', async () => {
   const { here } = a;
   here.write('x.yaml', BAD);
-  const { code, stdout, stderr } = await ask(here, 'x.yaml');
+  const { code, stdout, stderr } = await runCli(here, 'x.yaml');
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(
     stderr
@@ -203,13 +203,13 @@ test.each([
   [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or directory'],
 ])('%j is rejected', async (args, problem) => {
   a.here.write('x.yaml', SMALL);
-  const { code, stderr } = await ask(a.here, ...args);
+  const { code, stderr } = await runCli(a.here, ...args);
   expect({ code, stderr }).toEqual({ code: 2, stderr: `${problem}\n` });
 });
 
 test('locate uses the cluster of a YAML scenario', async () => {
   a.here.write('x.yaml', SMALL);
-  expect((await ask(a.here, 'locate', 'k', '--scenario', 'x.yaml')).firstLine).toMatch(
+  expect((await runCli(a.here, 'locate', 'k', '--scenario', 'x.yaml')).firstLine).toMatch(
     /^3 nodes on a ring/,
   );
 });
@@ -219,7 +219,7 @@ test('validate checks every file and runs none', async () => {
   here.write('x.yaml', SMALL);
   here.write('y.conf', QUICK);
   here.write('bad.yaml', BAD);
-  const good = await ask(here, 'validate', 'x.yaml', 'y.conf');
+  const good = await runCli(here, 'validate', 'x.yaml', 'y.conf');
   expect({ code: good.code, stderr: good.stderr, lines: good.lines }).toEqual({
     code: 0,
     stderr: '',
@@ -230,7 +230,7 @@ test('validate checks every file and runs none', async () => {
       'All 2 files are valid. To run: ./Application run x.yaml y.conf',
     ],
   });
-  const bad = await ask(here, 'validate', 'bad.yaml', 'x.yaml', 'missing.conf');
+  const bad = await runCli(here, 'validate', 'bad.yaml', 'x.yaml', 'missing.conf');
   expect(bad.code).toBe(2);
   expect(bad.lastLine).toBe('2 of 3 files have errors.');
   expect(bad.stderr).toContain('bad.yaml:1:11: duration: cannot be "60"');
@@ -243,7 +243,7 @@ test('rejects FIFOs, directories and devices without blocking', async () => {
   execFileSync('mkfifo', [here.at('pipe.yaml'), here.at('pipe.conf')]);
   mkdirSync(here.at('folder.yaml'));
   const names = ['pipe.yaml', 'pipe.conf', 'folder.yaml', '/dev/null'];
-  const { code, stderr } = await ask(here, 'validate', ...names);
+  const { code, stderr } = await runCli(here, 'validate', ...names);
   expect(code).toBe(2);
   expect(stderr.split('\n')).toEqual([
     'pipe.yaml:1:1: not a regular file',
@@ -256,13 +256,13 @@ test('rejects FIFOs, directories and devices without blocking', async () => {
 
 test('validate prints warnings', async () => {
   a.here.write('x.yaml', `${SMALL}faults: [{ at: 5s, clock: n1 }]`);
-  const { code, stderr } = await ask(a.here, 'validate', 'x.yaml');
+  const { code, stderr } = await runCli(a.here, 'validate', 'x.yaml');
   expect(code).toBe(0);
   expect(stderr).toMatch(/^warning: x\.yaml:4:27: faults\[0\]\.clock: has no effect/);
 });
 
 test('schema prints the bundled JSON Schema', async () => {
-  const { code, stdout } = await ask(a.here, 'schema');
+  const { code, stdout } = await runCli(a.here, 'schema');
   expect(code).toBe(0);
   const shipped = readFileSync(join(ROOT, 'scenario.schema.json'), 'utf8');
   expect(JSON.parse(stdout)).toEqual(JSON.parse(shipped));
@@ -270,7 +270,7 @@ test('schema prints the bundled JSON Schema', async () => {
 
 test('init writes a scenario that passes, and never overwrites files', async () => {
   const { here } = a;
-  const { code, firstLine, lastLine } = await ask(here, 'init', 'new');
+  const { code, firstLine, lastLine } = await runCli(here, 'init', 'new');
   expect(code).toBe(0);
   const names = ['scenario.yaml', 'scenario.test.js', 'scenario.schema.json'];
   expect(firstLine).toBe(`Writing ${names.join(', ')} in new`);
@@ -278,9 +278,9 @@ test('init writes a scenario that passes, and never overwrites files', async () 
     'Done. To run the scenario: ./Application run new/scenario.yaml; to run the test: npx jest',
   );
   expect(here.list('new').sort()).toEqual([...names].sort());
-  expect((await ask(here, 'new/scenario.yaml', '--seeds', `${tries(20)}`)).code).toBe(0);
+  expect((await runCli(here, 'new/scenario.yaml', '--seeds', `${scaledTrials(20)}`)).code).toBe(0);
   const before = here.read('new', 'scenario.yaml');
-  const again = await ask(here, 'init', 'new');
+  const again = await runCli(here, 'init', 'new');
   expect(again.code).toBe(2);
   expect(again.stderr).toBe('new/scenario.yaml: already exists; nothing was written\n');
   expect(here.read('new', 'scenario.yaml')).toBe(before);
@@ -289,7 +289,7 @@ test('init writes a scenario that passes, and never overwrites files', async () 
 test('init writes nothing if any of its files exists', async () => {
   const { here } = a;
   here.write('scenario.test.js', 'mine');
-  expect((await ask(here, 'init')).code).toBe(2);
+  expect((await runCli(here, 'init')).code).toBe(2);
   expect(here.list()).toEqual(['scenario.test.js']);
   expect(existsSync(here.at('scenario.yaml'))).toBe(false);
 });

@@ -4,7 +4,7 @@ import type { Stream } from '../../src/simulation/random';
 import { type Clients, TTL_SECONDS } from './clients';
 import type { NodeProcess } from './node-process';
 
-interface Scene {
+interface FaultContext {
   readonly node: NodeProcess;
   readonly others: readonly NodeProcess[];
   readonly clients: Clients;
@@ -14,7 +14,7 @@ interface Scene {
   readonly waitForOperations: () => Promise<void>;
 }
 
-export interface Step {
+export interface FaultStep {
   readonly fault: keyof typeof FAULTS;
   /** Number of the target node, starting at 1. */
   readonly node: number;
@@ -30,89 +30,94 @@ const REBUILDING = /^rebuilding lost data/;
 const CLOCK_SKEWED = /^clock is .* (ahead of|behind) the cluster$/;
 
 export const FAULTS = {
-  killed: async ({ node, waitForOperations }: Scene) => {
-    await node.end('SIGKILL');
+  killed: async ({ node, waitForOperations }: FaultContext) => {
+    await node.stop('SIGKILL');
     await waitForOperations();
     node.start();
   },
-  'killed twice': async ({ node, waitForOperations }: Scene) => {
-    await node.end('SIGKILL');
+  'killed twice': async ({ node, waitForOperations }: FaultContext) => {
+    await node.stop('SIGKILL');
     await waitForOperations();
     node.start();
     await waitForOperations();
     // The second kill may interrupt WAL replay.
-    await node.end('SIGKILL');
+    await node.stop('SIGKILL');
     node.start();
   },
-  stopped: async ({ node, waitForOperations }: Scene) => {
-    await node.end('SIGTERM');
+  stopped: async ({ node, waitForOperations }: FaultContext) => {
+    await node.stop('SIGTERM');
     await waitForOperations();
     node.start();
   },
   /** On resume, the node executes stale requests whose clients have moved to other nodes. */
-  paused: async ({ node, clients, waitForOperations }: Scene) => {
+  paused: async ({ node, clients, waitForOperations }: FaultContext) => {
     node.pause();
-    clients.hangUp(node.port);
+    clients.disconnect(node.port);
     await waitForOperations();
     node.resume();
   },
   'data directory wiped': loseDirectory,
   /** The node that created the cluster must not create another. */
   'first node wiped': loseDirectory,
-  'restored from an old backup': async ({ node, others, clients, waitForOperations }: Scene) => {
+  'restored from an old backup': async ({
+    node,
+    others,
+    clients,
+    waitForOperations,
+  }: FaultContext) => {
     const { port } = others[0]!;
-    await clients.askEach(port, 'put');
-    await node.end('SIGTERM');
+    await clients.sendEach(port, 'put');
+    await node.stop('SIGTERM');
     const copy = await node.copy();
     node.start();
-    await node.well();
-    await clients.askEach(port, 'delete');
+    await node.waitUntilHealthy();
+    await clients.sendEach(port, 'delete');
     await waitForOperations();
-    await node.end('SIGKILL');
+    await node.stop('SIGKILL');
     node.restoreFrom(copy);
     node.start();
-    await node.reports(REBUILDING);
+    await node.waitForHealth(REBUILDING);
   },
-  cloned: async ({ node, waitForOperations }: Scene) => {
+  cloned: async ({ node, waitForOperations }: FaultContext) => {
     node.pause();
     const clone = await node.copy();
     node.resume();
-    await node.well();
+    await node.waitUntilHealthy();
     clone.start();
     try {
-      await Promise.all([clone.rejected(), waitForOperations()]);
+      await Promise.all([clone.waitForRejection(), waitForOperations()]);
     } finally {
-      await clone.end('SIGKILL');
+      await clone.stop('SIGKILL');
     }
-    clone.loseFolder();
+    clone.wipeDirectory();
   },
-  'restarted on a new port': async ({ node, waitForOperations }: Scene) => {
-    await node.end('SIGKILL');
+  'restarted on a new port': async ({ node, waitForOperations }: FaultContext) => {
+    await node.stop('SIGKILL');
     await waitForOperations();
     await node.changePort();
     node.start();
   },
-  'all nodes restarted on new ports': async ({ node, others }: Scene) => {
+  'all nodes restarted on new ports': async ({ node, others }: FaultContext) => {
     const all = [node, ...others];
-    await Promise.all(all.map((each) => each.end('SIGKILL')));
+    await Promise.all(all.map((each) => each.stop('SIGKILL')));
     for (const each of all) await each.changePort();
     for (const each of all) each.start();
   },
-  'clock jumped forward': (scene: Scene) => jumpClock(scene, JUMP_MS),
-  'clock jumped backward': (scene: Scene) => jumpClock(scene, -JUMP_MS),
-  'disk full': async ({ node, waitForOperations }: Scene) => {
-    await node.end('SIGTERM');
+  'clock jumped forward': (context: FaultContext) => jumpClock(context, JUMP_MS),
+  'clock jumped backward': (context: FaultContext) => jumpClock(context, -JUMP_MS),
+  'disk full': async ({ node, waitForOperations }: FaultContext) => {
+    await node.stop('SIGTERM');
     node.start({ isFull: true });
-    await node.well();
+    await node.waitUntilHealthy();
     await waitForOperations();
     // The node must stay up although its disk writes fail.
-    await node.well();
-    await node.end('SIGTERM');
+    await node.waitUntilHealthy();
+    await node.stop('SIGTERM');
     node.start();
   },
-  'all nodes killed': async ({ node, others }: Scene) => {
+  'all nodes killed': async ({ node, others }: FaultContext) => {
     const all = [node, ...others];
-    await Promise.all(all.map((each) => each.end('SIGKILL')));
+    await Promise.all(all.map((each) => each.stop('SIGKILL')));
     for (const each of all) each.start();
   },
   /** Kills the node a second time while the new node is being removed from the ring. */
@@ -121,55 +126,55 @@ export const FAULTS = {
     others,
     addNode,
     waitForOperations,
-  }: Scene) => {
+  }: FaultContext) => {
     const { port } = others[0]!;
     const other = await addNode();
     other.start();
-    await node.end('SIGKILL');
+    await node.stop('SIGKILL');
     await waitForOperations();
     node.start();
-    await other.well();
+    await other.waitUntilHealthy();
     await waitForOperations();
     const restart = async () => {
-      await node.end('SIGKILL');
+      await node.stop('SIGKILL');
       node.start();
     };
     await Promise.all([other.leaveRing(port), restart()]);
-    await other.end('SIGTERM');
+    await other.stop('SIGTERM');
   },
-} satisfies Record<string, (scene: Scene) => Promise<void>>;
+} satisfies Record<string, (context: FaultContext) => Promise<void>>;
 
-async function loseDirectory({ node, waitForOperations }: Scene): Promise<void> {
-  await node.end('SIGKILL');
+async function loseDirectory({ node, waitForOperations }: FaultContext): Promise<void> {
+  await node.stop('SIGKILL');
   await waitForOperations();
-  node.loseFolder();
+  node.wipeDirectory();
   node.start();
 }
 
 /** Clients keep using the node while its clock is wrong. */
 async function jumpClock(
-  { node, others, clients, waitForOperations }: Scene,
+  { node, others, clients, waitForOperations }: FaultContext,
   offsetMs: number,
 ): Promise<void> {
-  await clients.askEach(node.port, 'put');
+  await clients.sendEach(node.port, 'put');
   node.setClockOffset(offsetMs);
-  await node.reports(CLOCK_SKEWED);
-  for (const { port } of [node, ...others]) await clients.askEach(port, 'read');
+  await node.waitForHealth(CLOCK_SKEWED);
+  for (const { port } of [node, ...others]) await clients.sendEach(port, 'read');
   await waitForOperations();
   node.setClockOffset(0);
 }
 
 const NAMES = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
-const ANSWERS_MAX = 3000;
+const OPERATIONS_MAX = 3000;
 
 /** An endless fault schedule. Each round contains every fault once, in random order. */
-export function* planOf(chance: Stream, nodes: number): Generator<Step, never> {
+export function* faultSchedule(random: Stream, nodes: number): Generator<FaultStep, never> {
   for (;;) {
     const left = [...NAMES];
     while (left.length > 0) {
-      const [fault] = left.splice(chance.below(left.length), 1);
-      const operations = chance.integer(1, ANSWERS_MAX);
-      const node = fault === 'first node wiped' ? 1 : chance.integer(1, nodes);
+      const [fault] = left.splice(random.below(left.length), 1);
+      const operations = random.integer(1, OPERATIONS_MAX);
+      const node = fault === 'first node wiped' ? 1 : random.integer(1, nodes);
       yield { fault: fault!, node, operations };
     }
   }

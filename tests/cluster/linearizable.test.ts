@@ -1,17 +1,17 @@
-import { KeyJudge, type Operation } from './linearizable';
+import { LinearizabilityChecker, type Operation } from './linearizable';
 
 /**
  * Checks a sequential history and returns the index of the first violation, or -1. A bare `read`
  * finds no value, and `?` marks an unknown outcome.
  */
-function judged(judge: KeyJudge, ...words: readonly string[]): number {
-  const operations = words.map((text, i): Operation => {
+function firstViolation(checker: LinearizabilityChecker, ...history: readonly string[]): number {
+  const operations = history.map((text, i): Operation => {
     const [kind, value] = text.replace('?', '').split(' ');
     const completedAt = text.endsWith('?') ? Infinity : 2 * i + 1;
     return { kind: kind as Operation['kind'], invokedAt: 2 * i, completedAt, value };
   });
-  const wrong = judge.judge(operations);
-  return wrong === undefined ? -1 : operations.indexOf(wrong);
+  const violation = checker.check(operations);
+  return violation === undefined ? -1 : operations.indexOf(violation);
 }
 
 const operation = (
@@ -36,8 +36,8 @@ test.each([
     ['put a', 'delete?', 'read', 'put b', 'read'],
     4,
   ],
-])('detects a violation: %s', (_, words, wrong) => {
-  expect(judged(new KeyJudge(), ...words)).toBe(wrong);
+])('detects a violation: %s', (_, history, violation) => {
+  expect(firstViolation(new LinearizabilityChecker(), ...history)).toBe(violation);
 });
 
 test.each([
@@ -45,33 +45,35 @@ test.each([
   [['put a', 'put b?', 'read a', 'read a', 'read b', 'read b']],
   [['put a', 'delete?', 'read a', 'read', 'read', 'put b', 'read b']],
   [['put a', 'delete?', 'delete?', 'put b', 'read', 'put c', 'read', 'read']],
-])('accepts %j', (words) => {
-  expect(judged(new KeyJudge(), ...words)).toBe(-1);
+])('accepts %j', (history) => {
+  expect(firstViolation(new LinearizabilityChecker(), ...history)).toBe(-1);
 });
 
 test('concurrent writes may take effect in any order, but all readers must see the same order', () => {
   const writes = [operation('put', 0, 10, 'a'), operation('put', 1, 9, 'b')];
   const reads = (...values: string[]) =>
     values.map((value, i) => operation('read', 20 + 2 * i, 21 + 2 * i, value));
-  expect(new KeyJudge().judge([...writes, ...reads('a', 'a')])).toBeUndefined();
-  expect(new KeyJudge().judge([...writes, ...reads('b', 'b')])).toBeUndefined();
+  expect(new LinearizabilityChecker().check([...writes, ...reads('a', 'a')])).toBeUndefined();
+  expect(new LinearizabilityChecker().check([...writes, ...reads('b', 'b')])).toBeUndefined();
   const [first, second] = reads('a', 'b');
-  expect(new KeyJudge().judge([...writes, first!, second!])).toBe(second);
+  expect(new LinearizabilityChecker().check([...writes, first!, second!])).toBe(second);
 });
 
 test('once a read sees a write in flight, later reads must see it too', () => {
   const put = operation('put', 0, 9, 'a');
   const early = operation('read', 1, 2, 'a');
-  expect(new KeyJudge().judge([put, early, operation('read', 3, 4, 'a')])).toBeUndefined();
+  expect(
+    new LinearizabilityChecker().check([put, early, operation('read', 3, 4, 'a')]),
+  ).toBeUndefined();
   const late = operation('read', 3, 4);
-  expect(new KeyJudge().judge([put, early, late])).toBe(late);
-  expect(new KeyJudge().judge([put, late])).toBeUndefined();
+  expect(new LinearizabilityChecker().check([put, early, late])).toBe(late);
+  expect(new LinearizabilityChecker().check([put, late])).toBeUndefined();
 });
 
 test('state carries over between batches', () => {
-  const judge = new KeyJudge();
-  expect(judged(judge, 'put a', 'put late?')).toBe(-1);
-  expect(judge.values).toEqual(['a']);
-  expect(judged(judge, 'read a', 'read late', 'read late')).toBe(-1);
-  expect(judged(judge, 'read a')).toBe(0);
+  const checker = new LinearizabilityChecker();
+  expect(firstViolation(checker, 'put a', 'put late?')).toBe(-1);
+  expect(checker.values).toEqual(['a']);
+  expect(firstViolation(checker, 'read a', 'read late', 'read late')).toBe(-1);
+  expect(firstViolation(checker, 'read a')).toBe(0);
 });

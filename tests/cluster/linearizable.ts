@@ -22,7 +22,7 @@ export interface Operation {
 }
 
 /** One possible state of the key. */
-interface Possible {
+interface KeyState {
   readonly value: string | undefined;
   /** Operations that are linearized in this state but have no response yet. */
   readonly done: readonly Operation[];
@@ -31,10 +31,10 @@ interface Possible {
 }
 
 /** Places the end of an indeterminate put just after the first read that observes it. */
-const SHOWN = 0.5;
+const OBSERVED_DELAY = 0.5;
 
-export class KeyJudge {
-  private possible: readonly Possible[] = [{ value: undefined, done: [], deletes: 0 }];
+export class LinearizabilityChecker {
+  private possible: readonly KeyState[] = [{ value: undefined, done: [], deletes: 0 }];
   /** Number of indeterminate deletes so far. */
   private deletes = 0;
   /** Indeterminate puts that no read has observed. */
@@ -50,10 +50,12 @@ export class KeyJudge {
    * @param operations all operations since the previous call; none may be in flight
    * @returns the first operation that cannot be linearized, or undefined if there is none
    */
-  judge(operations: readonly Operation[]): Operation | undefined {
+  check(operations: readonly Operation[]): Operation | undefined {
     const pending = new Set<Operation>();
-    for (const { operation, isAnswer } of inOrder(this.withEnds(operations))) {
-      if (isAnswer) {
+    for (const { operation, isResponse } of sortedEvents(
+      this.resolveIndeterminatePuts(operations),
+    )) {
+      if (isResponse) {
         this.possible = this.after(operation, pending);
         pending.delete(operation);
         if (this.possible.length === 0) return operation;
@@ -64,7 +66,7 @@ export class KeyJudge {
   }
 
   /** Gives each observed indeterminate put an end time, and defers the unobserved ones. */
-  private withEnds(operations: readonly Operation[]): Operation[] {
+  private resolveIndeterminatePuts(operations: readonly Operation[]): Operation[] {
     const readAt = new Map<string | undefined, number>();
     for (const { kind, value, completedAt } of operations) {
       if (kind === 'read') readAt.set(value, Math.min(readAt.get(value) ?? Infinity, completedAt));
@@ -72,21 +74,21 @@ export class KeyJudge {
     const isOpen = ({ kind, completedAt }: Operation) => kind === 'put' && completedAt === Infinity;
     const open = [...this.unread, ...operations.filter(isOpen)];
     this.unread = open.filter(({ value }) => !readAt.has(value));
-    const shown = open.filter(({ value }) => readAt.has(value));
+    const observed = open.filter(({ value }) => readAt.has(value));
     return [
       ...operations.filter((operation) => !isOpen(operation)),
-      ...shown.map((put) => ({ ...put, completedAt: readAt.get(put.value)! + SHOWN })),
+      ...observed.map((put) => ({ ...put, completedAt: readAt.get(put.value)! + OBSERVED_DELAY })),
     ];
   }
 
   /** The possible states after `ending`, which any subset of the pending operations may precede. */
-  private after(ending: Operation, pending: ReadonlySet<Operation>): Possible[] {
-    const found = new Map<string, Possible>();
+  private after(ending: Operation, pending: ReadonlySet<Operation>): KeyState[] {
+    const found = new Map<string, KeyState>();
     const seen = new Set<string>();
-    const places = new Map([...pending].map((operation, place) => [operation, place] as const));
-    const nameOf = ({ value, done }: Possible) =>
-      [...done.map((each) => places.get(each)!).sort(), value].join(' ');
-    const search = (possible: Possible) => {
+    const indexes = new Map([...pending].map((operation, index) => [operation, index] as const));
+    const nameOf = ({ value, done }: KeyState) =>
+      [...done.map((each) => indexes.get(each)!).sort(), value].join(' ');
+    const search = (possible: KeyState) => {
       const { done } = possible;
       if (done.includes(ending)) {
         const rest = { ...possible, done: done.filter((each) => each !== ending) };
@@ -99,7 +101,7 @@ export class KeyJudge {
       if (seen.has(name)) return;
       seen.add(name);
       for (const next of pending) {
-        const then = done.includes(next) ? undefined : this.with(possible, next);
+        const then = done.includes(next) ? undefined : this.apply(possible, next);
         if (then !== undefined) search(then);
       }
     };
@@ -108,7 +110,7 @@ export class KeyJudge {
   }
 
   /** Applies an operation to a state. Returns undefined if the state contradicts it. */
-  private with({ value, done, deletes }: Possible, next: Operation): Possible | undefined {
+  private apply({ value, done, deletes }: KeyState, next: Operation): KeyState | undefined {
     const then = [...done, next];
     if (next.kind !== 'read') return { value: next.value, done: then, deletes };
     if (next.value === value) return { value, done: then, deletes };
@@ -117,11 +119,11 @@ export class KeyJudge {
   }
 }
 
-function inOrder(operations: readonly Operation[]) {
+function sortedEvents(operations: readonly Operation[]) {
   return operations
     .flatMap((operation) => [
-      { operation, time: operation.invokedAt, isAnswer: false },
-      { operation, time: operation.completedAt, isAnswer: true },
+      { operation, time: operation.invokedAt, isResponse: false },
+      { operation, time: operation.completedAt, isResponse: true },
     ])
     .filter(({ time }) => time < Infinity)
     .sort((a, b) => a.time - b.time);

@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RandomRoot } from '../../src/simulation/random';
-import { planOf } from './faults';
-import { NODES, Trial } from './trial';
+import { faultSchedule } from './faults';
+import { NODES, ClusterHarness } from './trial';
 
 const MINUTE_MS = 60_000;
 
@@ -24,33 +24,33 @@ async function main(): Promise<void> {
   console.log(`Injecting faults into a ${NODES}-node cluster for ${minutes} min, SEED=${seed}`);
   const application = join(__dirname, '..', 'Application');
   const random = new RandomRoot(seed);
-  const plan = planOf(random.stream('faults'), NODES);
-  const trial = new Trial({ application, directory, random });
-  const begunAt = performance.now();
-  const minutesGone = () => (performance.now() - begunAt) / MINUTE_MS;
-  let told = 0;
+  const plan = faultSchedule(random.stream('faults'), NODES);
+  const harness = new ClusterHarness({ application, directory, random });
+  const startedAt = performance.now();
+  const elapsedMinutes = () => (performance.now() - startedAt) / MINUTE_MS;
+  let reportedMinutes = 0;
   try {
-    await trial.begin();
-    while (minutesGone() < minutes) {
-      await trial.live(plan.next().value);
-      if (minutesGone() < told + 1) continue;
-      told = Math.floor(minutesGone());
-      console.log(`${told} min: ${trial.summary}`);
+    await harness.start();
+    while (elapsedMinutes() < minutes) {
+      await harness.injectFault(plan.next().value);
+      if (elapsedMinutes() < reportedMinutes + 1) continue;
+      reportedMinutes = Math.floor(elapsedMinutes());
+      console.log(`${reportedMinutes} min: ${harness.summary}`);
     }
-    await trial.readAll();
-    console.log(trial.incidentCounts);
+    await harness.readAll();
+    console.log(harness.faultCounts);
   } catch (error) {
-    console.log(trial.incidentCounts);
-    console.log(`${(error as Error).message}\n\nFAILED: ${trial.summary}.`);
+    console.log(harness.faultCounts);
+    console.log(`${(error as Error).message}\n\nFAILED: ${harness.summary}.`);
     console.log(`SEED=${seed} repeats the fault schedule, but not its exact timing.`);
     console.log(`Data directories and node logs are in ${directory}`);
     process.exitCode = 1;
     return;
   } finally {
-    await trial.stop();
+    await harness.stop();
   }
   rmSync(directory, { recursive: true });
-  console.log(`PASSED: the history is linearizable. ${trial.summary}.`);
+  console.log(`PASSED: the history is linearizable. ${harness.summary}.`);
 }
 
 void main();

@@ -26,11 +26,11 @@ const LIMITED = 'ulimit -f "$1"; shift; exec "$@"';
 const BLOCK_BYTES = 512;
 /** A short timeout, so that requests without a quorum do not stall the clients. */
 const SETTINGS = 'cluster: { replication: { timeout: 1s } }';
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** Number of log lines per node in a failure report. */
-const SAID_MAX = 10;
+const LOG_LINES_MAX = 10;
 /** Time limit for any wait on a node; generous enough for a slow machine. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 /** What all nodes of a cluster share. */
 export interface Deployment {
@@ -57,22 +57,22 @@ export class NodeProcess {
     readonly id: string,
     private readonly directory: string,
     public port: number,
-    private readonly watchPort: number,
+    private readonly metricsPort: number,
   ) {}
 
   /** @param name name of the node's data directory */
-  static async place(deployment: Deployment, id: string, name = id): Promise<NodeProcess> {
+  static async create(deployment: Deployment, id: string, name = id): Promise<NodeProcess> {
     const directory = join(deployment.directory, name);
     return new NodeProcess(deployment, id, directory, await freePort(), await freePort());
   }
 
   start({ isFull = false }: StartOptions = {}): void {
-    const { id, port, directory, watchPort } = this;
+    const { id, port, directory, metricsPort } = this;
     const { application, founders } = this.deployment;
     const settings = `${directory}.yaml`;
     writeFileSync(settings, SETTINGS);
     const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', directory];
-    const options = ['--metrics-addr', watchPort, '--config', settings];
+    const options = ['--metrics-addr', metricsPort, '--config', settings];
     const joins = founders.flatMap((founder) => ['--join', `localhost:${founder.port}`]);
     if (founders.some((founder) => founder.id === id))
       joins.push('--bootstrap-expect', String(founders.length));
@@ -98,21 +98,21 @@ export class NodeProcess {
   }
 
   /** Resolves once the node is healthy. */
-  async well(): Promise<void> {
-    await this.reports(/^ok$/);
+  async waitUntilHealthy(): Promise<void> {
+    await this.waitForHealth(/^ok$/);
     this.isServing = true;
   }
 
   /** Resolves once the text of /healthz matches. */
-  async reports(health: RegExp): Promise<void> {
-    const until = performance.now() + PATIENCE_MS;
-    for (let text = await this.trouble(); !health.test(text); text = await this.trouble()) {
-      if (this.ending !== undefined) throw new Error(`${this.id} ${this.ending}`);
-      if (performance.now() > until)
+  async waitForHealth(pattern: RegExp): Promise<void> {
+    const deadline = performance.now() + TIMEOUT_MS;
+    for (let text = await this.health(); !pattern.test(text); text = await this.health()) {
+      if (this.unexpectedExit !== undefined) throw new Error(`${this.id} ${this.unexpectedExit}`);
+      if (performance.now() > deadline)
         throw new Error(
           `timed out waiting for /healthz of ${this.id} to match ${String(health)}; last response: "${text}"`,
         );
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
   }
 
@@ -120,16 +120,17 @@ export class NodeProcess {
    * Waits for the node to exit with an error. Throws if it becomes healthy or accepts a write
    * first.
    */
-  async rejected(): Promise<void> {
-    const until = performance.now() + PATIENCE_MS;
-    while (this.ending === undefined) {
-      if (performance.now() > until) throw new Error(`the clone in ${this.directory} did not exit`);
-      if ((await this.trouble()) === 'ok' || (await this.acceptsWrite()))
+  async waitForRejection(): Promise<void> {
+    const deadline = performance.now() + TIMEOUT_MS;
+    while (this.unexpectedExit === undefined) {
+      if (performance.now() > deadline)
+        throw new Error(`the clone in ${this.directory} did not exit`);
+      if ((await this.health()) === 'ok' || (await this.acceptsWrite()))
         throw new Error(`the clone in ${this.directory} is serving clients`);
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
     if (![1, 2].includes(this.process!.exitCode ?? 0))
-      throw new Error(`the clone in ${this.directory} ${this.ending}`);
+      throw new Error(`the clone in ${this.directory} ${this.unexpectedExit}`);
   }
 
   /** Lasts until the next call or restart. */
@@ -144,7 +145,7 @@ export class NodeProcess {
 
   /** A node with the same id, a copy of the data directory and other ports. This node must be stopped or paused. */
   async copy(): Promise<NodeProcess> {
-    const copy = await NodeProcess.place(this.deployment, this.id, `${this.id}-copy`);
+    const copy = await NodeProcess.create(this.deployment, this.id, `${this.id}-copy`);
     // The lock is a socket, which cannot be copied.
     const filter = (path: string) =>
       statSync(path, { throwIfNoEntry: false })?.isSocket() === false;
@@ -153,7 +154,7 @@ export class NodeProcess {
   }
 
   restoreFrom(copy: NodeProcess): void {
-    this.loseFolder();
+    this.wipeDirectory();
     renameSync(copy.directory, this.directory);
   }
 
@@ -168,14 +169,14 @@ export class NodeProcess {
   }
 
   /** Stops the process: SIGKILL simulates a crash, and SIGTERM is a clean shutdown. */
-  async end(by: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  async stop(cause: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     const { process: child } = this;
     this.process = undefined;
     this.isServing = false;
     if (child?.exitCode !== null || child.signalCode !== null) return;
-    const ended = once(child, 'exit');
-    child.kill(by);
-    await ended;
+    const exited = once(child, 'exit');
+    child.kill(cause);
+    await exited;
   }
 
   /**
@@ -191,35 +192,35 @@ export class NodeProcess {
       '--port',
       String(port),
     ];
-    await promisify(execFile)(process.execPath, command, { timeout: PATIENCE_MS });
+    await promisify(execFile)(process.execPath, command, { timeout: TIMEOUT_MS });
   }
 
-  loseFolder(): void {
+  wipeDirectory(): void {
     rmSync(this.directory, { recursive: true });
   }
 
   /** The node's health and the end of its log. */
   async report(): Promise<string> {
-    const said = readFileSync(`${this.directory}.log`, 'utf8').trimEnd().split('\n');
+    const logLines = readFileSync(`${this.directory}.log`, 'utf8').trimEnd().split('\n');
     const lines = [
-      `${this.id} on port ${this.port}: ${this.ending ?? (await this.trouble())}`,
-      ...said.slice(-SAID_MAX),
+      `${this.id} on port ${this.port}: ${this.unexpectedExit ?? (await this.health())}`,
+      ...logLines.slice(-LOG_LINES_MAX),
     ];
     return lines.join('\n  ');
   }
 
   /** Describes an unexpected exit. Undefined if the node is running or the test stopped it. */
-  private get ending(): string | undefined {
+  private get unexpectedExit(): string | undefined {
     const { exitCode, signalCode } = this.process ?? { exitCode: null, signalCode: null };
-    const by = exitCode ?? signalCode;
-    return by === null ? undefined : `exited unexpectedly (${by})`;
+    const cause = exitCode ?? signalCode;
+    return cause === null ? undefined : `exited unexpectedly (${cause})`;
   }
 
-  private async trouble(): Promise<string> {
+  private async health(): Promise<string> {
     try {
-      const address = `http://localhost:${this.watchPort}/healthz`;
-      const answer = await fetch(address, { signal: AbortSignal.timeout(PATIENCE_MS) });
-      return (await answer.text()).trim();
+      const address = `http://localhost:${this.metricsPort}/healthz`;
+      const response = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      return (await response.text()).trim();
     } catch (error) {
       return `health check failed: ${(error as Error).message}`;
     }
@@ -230,7 +231,7 @@ export class NodeProcess {
       const client = await RespClient.connect({ host: 'localhost', port: this.port });
       const timeout = setTimeout(() => {
         client.close();
-      }, PATIENCE_MS);
+      }, TIMEOUT_MS);
       const { isError } = await client.send('SET', 'probe', '').finally(() => {
         clearTimeout(timeout);
       });

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RandomRoot } from '../../src/simulation/random';
 import { APPLICATION } from '../support/cli-program';
-import type { Step } from './faults';
-import { Trial } from './trial';
+import type { FaultStep } from './faults';
+import { ClusterHarness } from './trial';
 
-const STEPS: readonly Step[] = [
+const STEPS: readonly FaultStep[] = [
   { fault: 'disk full', node: 2, operations: 50 },
   { fault: 'paused', node: 3, operations: 50 },
   { fault: 'first node wiped', node: 1, operations: 50 },
@@ -20,13 +20,17 @@ const STEPS: readonly Step[] = [
 
 test('a cluster of real processes stays linearizable under faults', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
-  const trial = new Trial({ application: APPLICATION, directory, random: new RandomRoot('1') });
+  const harness = new ClusterHarness({
+    application: APPLICATION,
+    directory,
+    random: new RandomRoot('1'),
+  });
   try {
-    await trial.begin();
-    for (const step of STEPS) await trial.live(step);
-    await trial.readAll();
+    await harness.start();
+    for (const step of STEPS) await harness.injectFault(step);
+    await harness.readAll();
   } finally {
-    await trial.stop();
+    await harness.stop();
     rmSync(directory, { recursive: true });
   }
 }, 600_000);

@@ -1,12 +1,12 @@
 /** Runs clients and faults against a cluster of real processes, and checks the client history. */
 
 import type { RandomRoot } from '../../src/simulation/random';
-import { Clients, type Entry } from './clients';
-import { FAULTS, type Step } from './faults';
-import { KeyJudge } from './linearizable';
+import { Clients, type HistoryEntry } from './clients';
+import { FAULTS, type FaultStep } from './faults';
+import { LinearizabilityChecker } from './linearizable';
 import { NodeProcess } from './node-process';
 
-interface TrialOptions {
+interface HarnessOptions {
   /** Path of the `Application` launcher. */
   readonly application: string;
   /** Holds the nodes' data directories and logs. */
@@ -18,66 +18,66 @@ interface TrialOptions {
 export const NODES = 3;
 const CLIENTS = 6;
 /** Number of successful operations before and after each fault. */
-const ANSWERS = 100;
+const OPERATIONS_BETWEEN_FAULTS = 100;
 /** Number of history entries in a violation report. */
-const TOLD_MAX = 60;
+const REPORTED_ENTRIES_MAX = 60;
 
-export class Trial {
+export class ClusterHarness {
   private last = 'none';
   private readonly counts = { operations: 0, unknown: 0, faults: 0 };
-  private readonly incidents = new Map(Object.keys(FAULTS).map((name) => [name, 0]));
+  private readonly survived = new Map(Object.keys(FAULTS).map((name) => [name, 0]));
   private readonly nodes: NodeProcess[] = [];
   /** Temporary nodes that faults added. */
-  private readonly newcomers: NodeProcess[] = [];
+  private readonly addedNodes: NodeProcess[] = [];
   private readonly clients: Clients;
-  private readonly judges = new Map<string, KeyJudge>();
+  private readonly checkers = new Map<string, LinearizabilityChecker>();
 
-  constructor(private readonly options: TrialOptions) {
+  constructor(private readonly options: HarnessOptions) {
     this.clients = new Clients(CLIENTS, options.random, () =>
       this.all.filter(({ isServing }) => isServing).map(({ port }) => port),
     );
   }
 
-  async begin(): Promise<void> {
-    for (let number = 1; number <= NODES; number++) this.nodes.push(await this.place(number));
+  async start(): Promise<void> {
+    for (let number = 1; number <= NODES; number++) this.nodes.push(await this.createNode(number));
     for (const node of this.nodes) node.start();
-    for (const node of this.nodes) await node.well();
+    for (const node of this.nodes) await node.waitUntilHealthy();
   }
 
   /**
    * Injects one fault under client load, and waits until all nodes are healthy again.
    * @throws Error with the history of a key if that history is not linearizable
    */
-  async live({ fault, node: number, operations }: Step): Promise<void> {
+  async injectFault({ fault, node: number, operations }: FaultStep): Promise<void> {
     const { clients, nodes } = this;
     const node = nodes[number - 1]!;
     this.last = `${fault}, target ${node.id}`;
     const others = nodes.filter((other) => other !== node);
-    clients.begin();
-    await clients.waitForOperations(ANSWERS);
+    clients.start();
+    await clients.waitForOperations(OPERATIONS_BETWEEN_FAULTS);
     const waitForOperations = () => clients.waitForOperations(operations);
     const addNode = async () => {
-      const another = await this.place(this.all.length + 1);
-      this.newcomers.push(another);
+      const another = await this.createNode(this.all.length + 1);
+      this.addedNodes.push(another);
       return another;
     };
     try {
       await FAULTS[fault]({ node, others, clients, addNode, waitForOperations });
-      for (const each of nodes) await each.well();
-      await clients.waitForOperations(ANSWERS);
-      await clients.askEach(node.port, 'read');
+      for (const each of nodes) await each.waitUntilHealthy();
+      await clients.waitForOperations(OPERATIONS_BETWEEN_FAULTS);
+      await clients.sendEach(node.port, 'read');
     } catch (error) {
       const reports = await Promise.all(this.all.map((each) => each.report()));
       throw new Error([(error as Error).message, ...reports].join('\n'), { cause: error });
     }
-    this.judge(await clients.pause());
+    this.check(await clients.pause());
     this.counts.faults++;
-    this.incidents.set(fault, this.incidents.get(fault)! + 1);
+    this.survived.set(fault, this.survived.get(fault)! + 1);
   }
 
   /** How many times the cluster survived each fault, one line per fault. */
-  get incidentCounts(): string {
-    return [...this.incidents]
+  get faultCounts(): string {
+    return [...this.survived]
       .map(([name, count]) => `${String(count).padStart(5)}  ${name}`)
       .join('\n');
   }
@@ -90,50 +90,55 @@ export class Trial {
   /** Reads every key from every node, and checks the results. */
   async readAll(): Promise<void> {
     for (const { port } of this.nodes) await this.clients.readAll(port);
-    this.judge(await this.clients.pause());
+    this.check(await this.clients.pause());
   }
 
   /** Kills all nodes, but keeps their files. */
   async stop(): Promise<void> {
-    await Promise.all(this.all.map((node) => node.end('SIGKILL')));
+    await Promise.all(this.all.map((node) => node.stop('SIGKILL')));
     // Any client error has already been reported.
     await this.clients.pause().catch(() => undefined);
   }
 
   private get all(): readonly NodeProcess[] {
-    return [...this.nodes, ...this.newcomers];
+    return [...this.nodes, ...this.addedNodes];
   }
 
-  private place(number: number): Promise<NodeProcess> {
+  private createNode(number: number): Promise<NodeProcess> {
     const { application, directory } = this.options;
-    return NodeProcess.place({ application, directory, founders: this.nodes }, `node${number}`);
+    return NodeProcess.create({ application, directory, founders: this.nodes }, `node${number}`);
   }
 
-  private judge(ledger: readonly Entry[]): void {
-    for (const key of new Set(ledger.map((entry) => entry.key))) {
-      const checker = this.judges.get(key) ?? new KeyJudge();
-      this.judges.set(key, checker);
+  private check(history: readonly HistoryEntry[]): void {
+    for (const key of new Set(history.map((entry) => entry.key))) {
+      const checker = this.checkers.get(key) ?? new LinearizabilityChecker();
+      this.checkers.set(key, checker);
       const before = checker.values;
-      const entries = ledger.filter((entry) => entry.key === key);
-      const wrong = checker.judge(entries);
-      if (wrong !== undefined) throw new Error(this.story(before, entries, wrong as Entry));
+      const entries = history.filter((entry) => entry.key === key);
+      const violation = checker.check(entries);
+      if (violation !== undefined)
+        throw new Error(this.formatViolation(before, entries, violation as HistoryEntry));
     }
-    this.counts.operations += ledger.length;
-    this.counts.unknown += ledger.filter(({ completedAt }) => completedAt === Infinity).length;
+    this.counts.operations += history.length;
+    this.counts.unknown += history.filter(({ completedAt }) => completedAt === Infinity).length;
   }
 
   /** Formats the history of a key up to a violation, in request order. */
-  private story(before: readonly Value[], entries: readonly Entry[], wrong: Entry): string {
+  private formatViolation(
+    before: readonly Value[],
+    entries: readonly HistoryEntry[],
+    violation: HistoryEntry,
+  ): string {
     const asked = [...entries].sort((a, b) => a.invokedAt - b.invokedAt);
-    const shown = asked.filter(({ invokedAt }) => invokedAt < wrong.completedAt);
+    const shown = asked.filter(({ invokedAt }) => invokedAt < violation.completedAt);
     return [
-      `linearizability violation on key ${wrong.key}, observed by client ${wrong.client}:`,
-      `  initial value: ${before.map(wordOf).join(' or ')}`,
-      ...shown.slice(-TOLD_MAX).map((entry) => {
+      `linearizability violation on key ${violation.key}, observed by client ${violation.client}:`,
+      `  initial value: ${before.map(formatValue).join(' or ')}`,
+      ...shown.slice(-REPORTED_ENTRIES_MAX).map((entry) => {
         const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
         const end = entry.completedAt === Infinity ? 'unknown' : entry.completedAt;
-        const what = `${entry.command} ${entry.kind === 'read' ? 'returned ' : ''}${wordOf(entry.value)}`;
-        const mark = entry === wrong ? ' <- violation' : '';
+        const what = `${entry.command} ${entry.kind === 'read' ? 'returned ' : ''}${formatValue(entry.value)}`;
+        const mark = entry === violation ? ' <- violation' : '';
         return `  ${entry.invokedAt}-${end} client ${entry.client} at ${node}: ${what}${mark}`;
       }),
     ].join('\n');
@@ -142,6 +147,6 @@ export class Trial {
 
 type Value = string | undefined;
 
-function wordOf(value: Value): string {
+function formatValue(value: Value): string {
   return value ?? '(nil)';
 }

@@ -1,5 +1,5 @@
 import { CourseOutput } from '../../src/course/course-output';
-import { Story } from '../support/hand-made-events';
+import { HistoryBuilder } from '../support/hand-made-events';
 import { type CourseScenario, recorded, shipped } from '../support/course-runs';
 
 const STARTS = [3, 2, 1, 0, 7, 6, 5, 4, 9, 8].map(
@@ -68,7 +68,7 @@ test.each(['create', 'read', 'update', 'delete'] as const)(
 test('a large cluster lists only its first 100 starts', () => {
   const printed: string[] = [];
   const output = new CourseOutput(shipped('read'), (line) => printed.push(line));
-  new Story(output).starts(...Array.from({ length: 1000 }, (_, i) => i + 1));
+  new HistoryBuilder(output).starts(...Array.from({ length: 1000 }, (_, i) => i + 1));
   expect(printed).toHaveLength(101);
   expect(printed.slice(99)).toEqual([
     '99-th introduced node is assigned with the address: 100:0',

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { type LogFilter, matchesFilter } from '../../src/course/log-filter';
 import { anyCharacter } from '../support/any-character';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const ENTRY = {
   address: '5.0.0.0:0',
@@ -72,6 +72,6 @@ test('a key may contain any characters', () => {
     fc.property(fc.string({ unit: anyCharacter, minLength: 1 }), (key) => {
       for (const text of linesWithKey(key)) expect(matches({ key }, text)).toBe(true);
     }),
-    { seed: 1, numRuns: tries(1000) },
+    { seed: 1, numRuns: scaledTrials(1000) },
   );
 });

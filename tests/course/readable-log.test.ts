@@ -4,7 +4,7 @@ import type { LogEntry } from '../../src/course/dbg-log';
 import type { LogFilter } from '../../src/course/log-filter';
 import { ReadableLog } from '../../src/course/readable-log';
 import { anyCharacter } from '../support/any-character';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const plain = (_: number, name: string) => name;
 
@@ -113,6 +113,6 @@ test('control characters and line breaks are escaped', () => {
         expect(lines).toHaveLength(entries.length);
       },
     ),
-    { seed: 1, numRuns: tries(500) },
+    { seed: 1, numRuns: scaledTrials(500) },
   );
 });

@@ -8,7 +8,7 @@ import {
 } from '../../src/scenario/parts/workload';
 import { range } from '../support/course-logs';
 import { confOf } from '../support/course-runs';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const TIMES = ['150', '175', '225', '275', '285'];
@@ -51,7 +51,7 @@ function linesOf(step: OperationStep, request: number): string[] {
 }
 
 describe('the key-value pairs', () => {
-  const seeds = range(1, tries(200)).map(String);
+  const seeds = range(1, scaledTrials(200)).map(String);
 
   test('have 100 sorted keys of five letters and digits, unique ignoring case', () => {
     for (const seed of seeds) {
@@ -87,7 +87,7 @@ describe('the key-value pairs', () => {
   });
 
   test.each(COURSE_TESTS)('%s: no key appears in a line about another key', (test) => {
-    for (const seed of seeds.slice(0, tries(25))) {
+    for (const seed of seeds.slice(0, scaledTrials(25))) {
       const { operations } = timeline(test, seed);
       const lines = operations.flatMap((step, i) =>
         linesOf(step, i + 1).map((line) => ({ key: step.key, line: line.toLowerCase() })),

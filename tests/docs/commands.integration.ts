@@ -1,7 +1,7 @@
 /** Runs the commands of each page in order, in one directory, and compares the output shown. */
 
-import { askCommand } from '../support/ask-program';
-import { folderPerTest, type Result } from '../support/cli-program';
+import { runCliCommand } from '../support/ask-program';
+import { tempDirectoryPerTest, type Result } from '../support/cli-program';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
 
 /** Pages that other suites in this directory cover, or whose commands need a running cluster. */
@@ -9,7 +9,7 @@ const SKIPPED_PAGES = /README|operations\/|custom-protocols|membership/;
 /** Matches the commands that work without a running cluster. */
 const OFFLINE_COMMAND = /^\.\/Application(?! (serve|cluster|owners|kv|load)\b)/;
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 function offlineCommandsIn(block: string): string[] {
   // This block prepares files for the commands that follow it.
@@ -31,7 +31,7 @@ function withOneSeed(command: string): string {
 /** Runs a command in this process, unless it needs a shell. */
 async function run(command: string): Promise<Result> {
   const needsShell = !OFFLINE_COMMAND.test(command) || /[|<>;&#]/.test(command);
-  return needsShell ? a.here.shell(command) : askCommand(a.here, command);
+  return needsShell ? a.here.shell(command) : runCliCommand(a.here, command);
 }
 
 const PAGES = DOCUMENTS.filter((document) => !SKIPPED_PAGES.test(document)).filter((document) =>

@@ -1,14 +1,14 @@
-import { ask, askCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/ask-program';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTables } from '../../scripts/protocol-docs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
 import { fileKeyOf } from '../../src/scenario/builder/membership';
-import { folderPerTest, ROOT } from '../support/cli-program';
-import { BEATS, BLOCKS, doingInPeriod } from '../support/users-protocols';
+import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
+import { BEATS, BLOCKS, withPeriodStatement } from '../support/users-protocols';
 import { problemsIn } from '../support/yaml-files';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 /** One seed is enough to check that a command works. */
 const withFewerSeeds = (command: string) => command.replace(/--seeds \S+/, '--seeds 1');
@@ -44,7 +44,7 @@ test('the example scenario in the reference is valid', () => {
 test('the commands in the reference succeed', async () => {
   const [, commands = ''] = /^```sh\n(.*?)^```$/ms.exec(REFERENCE)!;
   for (const command of commands.trimEnd().split('\n')) {
-    const { code, stderr } = await askCommand(a.here, withFewerSeeds(command));
+    const { code, stderr } = await runCliCommand(a.here, withFewerSeeds(command));
     expect({ command, code, stderr }).toEqual({ command, code: 0, stderr: '' });
   }
 });
@@ -56,7 +56,7 @@ test.each(COMMANDS)(
   async ({ content }) => {
     let printed = '';
     for (const command of content.trimEnd().split('\n')) {
-      const { code, stdout, stderr } = await askCommand(a.here, withFewerSeeds(command));
+      const { code, stdout, stderr } = await runCliCommand(a.here, withFewerSeeds(command));
       expect({ command, code, stderr }).toEqual({ command, code: 0, stderr: '' });
       printed += stdout;
     }
@@ -71,8 +71,8 @@ test('the guide has a short example protocol and commands that use it', () => {
 });
 
 test('the guide shows the actual error for a protocol that reads the clock', async () => {
-  a.here.write('beats.js', doingInPeriod('Date.now();'));
-  const { stderr } = await ask(a.here, 'run', 'mine.yaml', '--protocol', './beats.js');
+  a.here.write('beats.js', withPeriodStatement('Date.now();'));
+  const { stderr } = await runCli(a.here, 'run', 'mine.yaml', '--protocol', './beats.js');
   const shown = BLOCKS.find(({ info }) => info === 'output')!.content;
   const normalize = (line: string) => line.replaceAll(/\(\S+\)|\d+/g, '');
   expect(normalize(stderr)).toBe(normalize(shown));

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
-import { askOnTerminal } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCliOnTerminal } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import {
   codeBlocksOf,
   DOCUMENTS,
@@ -14,7 +14,7 @@ const TRANSCRIPTS = BLOCKS.filter(({ info }) => info === 'console').flatMap(({ c
   transcriptsOf(content),
 );
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('the README shows a failure and its explanation', () => {
   expect(TRANSCRIPTS.map(({ command }) => command.split(' ')[1])).toEqual(['run', 'explain']);
@@ -23,7 +23,7 @@ test('the README shows a failure and its explanation', () => {
 test.each(TRANSCRIPTS)(
   'the README shows the real output of $command',
   async ({ command, output }) => {
-    const { stdout } = await askOnTerminal(80, a.here, ...command.split(' ').slice(1));
+    const { stdout } = await runCliOnTerminal(80, a.here, ...command.split(' ').slice(1));
     expect(output).toMatch(/\w/);
     expect(missingExcerpts(output, stripVTControlCharacters(stdout))).toEqual([]);
   },

@@ -7,7 +7,7 @@ import type { StepWords, TimedOptions } from '../../src/scenario/fluent/input-ty
 import { FAULTS } from '../../src/scenario/schema/keys/faults';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
 /** Converts a scenario file to options for `cluster`. */
@@ -250,7 +250,7 @@ test('any plan gives the same scenario as chained calls, as a list and in YAML',
       expect(built).toStrictEqual(file);
       expect({ ...built }).toEqual(drawn);
     }),
-    { numRuns: tries(150) },
+    { numRuns: scaledTrials(150) },
   );
 });
 

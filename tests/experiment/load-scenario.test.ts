@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { InputError, loadScenario, readConf } from '../../src/index';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { shipped } from '../support/course-runs';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 function warnings(): string[] {
   const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);

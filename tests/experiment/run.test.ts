@@ -3,9 +3,9 @@ import { Application } from '../../src/experiment/application';
 import { cluster, loadScenario, runScenario, type Scenario, simulation } from '../../src/index';
 import { DBG_LOG_HEAD, dbgLogLine } from '../../src/course/dbg-log';
 import { recorded, shipped } from '../support/course-runs';
-import { folderPerTest, ROOT } from '../support/cli-program';
+import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 describe.each(['multifailure', 'msgdropsinglefailure', 'read', 'delete'] as const)(
   '%s through the library',

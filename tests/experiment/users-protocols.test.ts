@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { cluster, fields, loadScenario, membershipProtocol, runScenario } from '../../src/index';
 import { explained } from '../support/explained-runs';
 import type { Host, Membership, MembershipListener, UsersProtocol } from '../../src/index';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 interface LonelyOptions {
   readonly periodTicks: number;

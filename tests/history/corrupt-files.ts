@@ -12,7 +12,7 @@ import { anyCharacter } from '../support/any-character';
 import { EVERY_ACTION } from '../support/every-action';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
 import { eventsOf } from '../support/course-runs';
-import { keptRun } from '../support/random-plans';
+import { savedRun } from '../support/random-plans';
 
 const junk: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown[]>(
@@ -86,7 +86,7 @@ function read<T>(reads: () => T): T | undefined {
 export function testCorruptFiles(numRuns: number): void {
   const timeout = 3_600_000;
   const wholes = [EVERY_ACTION, EVERY_STORE_SETTING].map((each) => {
-    return JSON.stringify(keptRun(each, '3'));
+    return JSON.stringify(savedRun(each, '3'));
   });
   const [whole] = wholes as [string];
 

@@ -9,7 +9,7 @@ import {
   simulation,
 } from '../../src/index';
 import { History } from '../../src/history/history';
-import { Story } from '../support/hand-made-events';
+import { HistoryBuilder } from '../support/hand-made-events';
 
 const SCENARIO = cluster({
   nodes: 6,
@@ -163,7 +163,7 @@ describe('where', () => {
 
 describe('the event limit', () => {
   function history(keptMax: number): History {
-    return new Story(new History('outcomes', keptMax)).startsTogether(1, 2).sink;
+    return new HistoryBuilder(new History('outcomes', keptMax)).startsTogether(1, 2).sink;
   }
 
   test('keeps the first events and counts the rest', () => {

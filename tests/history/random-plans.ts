@@ -11,7 +11,7 @@ import { ENVIRONMENT, ROOT } from '../support/cli-program';
 import {
   type Fate,
   fatesOf,
-  keptRun,
+  savedRun,
   randomScenario,
   runWith,
   seeds,
@@ -61,7 +61,7 @@ export function testRandomPlans(numRuns: number): void {
   test(`${numRuns} random plans replay after being saved and read back`, () => {
     fc.assert(
       fc.property(randomScenario, seeds, (scenario, seed) => {
-        const kept = keptRun(scenario, seed);
+        const kept = savedRun(scenario, seed);
         const back = readSavedRun('run.json', JSON.stringify(kept));
         expect(back).toEqual(kept);
         const again = runWith(replayScenario(back), seed, []);
@@ -76,7 +76,7 @@ export function testRandomPlans(numRuns: number): void {
     let compared = 0;
     fc.assert(
       fc.property(randomScenario, seeds, fc.nat(), (scenario, seed, pick) => {
-        const kept = keptRun(scenario, seed);
+        const kept = savedRun(scenario, seed);
         const { faults } = kept.plan;
         const removed = faults[pick % Math.max(1, faults.length)];
         if (removed === undefined) return;

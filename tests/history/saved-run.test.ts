@@ -8,9 +8,9 @@ import {
 import { cluster } from '../../src/scenario/builder/cluster';
 import { EVERY_ACTION } from '../support/every-action';
 import { EVERY_STORE_SETTING } from '../support/every-store-setting';
-import { keptRun, throughJson } from '../support/random-plans';
+import { savedRun, throughJson } from '../support/random-plans';
 
-const saved = keptRun(EVERY_ACTION, '3');
+const saved = savedRun(EVERY_ACTION, '3');
 
 /** Modifies the saved run and returns the error from reading it back. */
 function problemWith(change: (run: Record<string, never>) => void): string {
@@ -28,7 +28,7 @@ test.each([
   ['every fault action', EVERY_ACTION],
   ['every store setting', EVERY_STORE_SETTING],
 ])('a saved run with %s round-trips and is not reported as edited', (_, scenario) => {
-  const kept = keptRun(scenario, '3');
+  const kept = savedRun(scenario, '3');
   const back = readSavedRun('run.json', JSON.stringify(kept, null, 2));
   expect(back).toEqual(kept);
   expect(detectEdits(back)).toEqual({ world: false, plan: false });
@@ -43,7 +43,7 @@ test('edits to the scenario and to the plan are detected separately', () => {
 });
 
 test('a run saved before a protocol parameter existed gets the legacy value', () => {
-  const kept = keptRun(
+  const kept = savedRun(
     cluster({ nodes: 3, durationTicks: 50, membership: { protocol: 'swim' } }),
     '3',
   );

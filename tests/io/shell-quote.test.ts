@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { type Shell, quoteShellArg, withEnvironment } from '../../src/io/shell-quote';
 import { escapeControlCharacters } from '../../src/common/input-error';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const SHELLS: readonly Shell[] = ['posix', 'cmd', 'powershell'];
 
@@ -119,7 +119,7 @@ test('any arguments round-trip through cmd.exe and the C runtime', () => {
       const spelled = words.map((word) => quoteShellArg(word, 'cmd')).join(' ');
       expect(windowsArguments(throughCmd(spelled))).toEqual(words);
     }),
-    { seed: 2, numRuns: tries(3000) },
+    { seed: 2, numRuns: scaledTrials(3000) },
   );
 });
 
@@ -131,7 +131,7 @@ test('any argument round-trips through a batch file such as npx.cmd', () => {
       const twice = throughCmd(once.replaceAll('%', '\ue000')).replaceAll('\ue000', '%');
       expect(windowsArguments(twice)).toEqual([word]);
     }),
-    { seed: 3, numRuns: tries(3000) },
+    { seed: 3, numRuns: scaledTrials(3000) },
   );
 });
 
@@ -155,7 +155,7 @@ test('any argument round-trips through PowerShell', () => {
       if (spelled === word) expect(word).toMatch(/^[\w./\\:][\w./\\:@+=-]*$/);
       else expect(throughPowershell(spelled)).toBe(word);
     }),
-    { seed: 4, numRuns: tries(3000) },
+    { seed: 4, numRuns: scaledTrials(3000) },
   );
 });
 

@@ -1,10 +1,10 @@
 import '../../src/jest';
 import { cluster, runScenario, type Scenario, simulation } from '../../src/index';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { messageOf } from '../support/observations';
 
 const VARIABLE = 'RINGSIM_EXPLAIN';
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 afterEach(() => {
   // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- of an environment variable

@@ -2,7 +2,7 @@
 
 import '../../src/jest';
 import { ROOT } from '../support/cli-program';
-import { JestProject, type TestEnd } from '../support/jest-project';
+import { JestProject, type TestResult } from '../support/jest-project';
 
 const LIBRARY = JSON.stringify(`${ROOT}/dist/index.js`);
 const ODD_NAME = `it's "50%" of (a|b) [c] $HOME \\ ^x? \``;
@@ -49,7 +49,7 @@ xtest.seeds(1)('xtest', () => { throw new Error('not to be run'); });
 };
 
 let project: JestProject;
-let ends: Map<string, TestEnd>;
+let ends: Map<string, TestResult>;
 
 beforeAll(() => {
   project = new JestProject(FILES);
@@ -75,7 +75,7 @@ function lastLine(name: string): string {
 }
 
 /** Returns the tests that were not skipped. */
-function executed(of: Map<string, TestEnd>): Map<string, TestEnd> {
+function executed(of: Map<string, TestResult>): Map<string, TestResult> {
   return new Map([...of].filter(([, { status }]) => status !== 'pending'));
 }
 

@@ -12,7 +12,7 @@ import {
   text,
   unsigned,
 } from '../../src/node/fields';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 interface Point {
   readonly x: number;
@@ -103,7 +103,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       expect(field.read(reader)).toEqual(value);
       expect(reader.isFullyRead()).toBe(true);
     });
-    fc.assert(property, { seed: 9, numRuns: tries(600) });
+    fc.assert(property, { seed: 9, numRuns: scaledTrials(600) });
   });
 
   test('rejects out-of-range values with a RangeError', () => {
@@ -122,7 +122,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       field.read(reader);
       expect(reader.isFullyRead()).toBe(false);
     });
-    fc.assert(property, { seed: 10, numRuns: tries(600) });
+    fc.assert(property, { seed: 10, numRuns: scaledTrials(600) });
   });
 
   test('decodes arbitrary bytes without throwing, and valid input re-encodes identically', () => {
@@ -137,7 +137,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       const value = field.read(reader);
       if (reader.isFullyRead()) expect([...encoded(field, value)]).toEqual([...bytes]);
     });
-    fc.assert(property, { seed: 11, numRuns: tries(1000) });
+    fc.assert(property, { seed: 11, numRuns: scaledTrials(1000) });
   });
 
   test('has equal digests exactly for equal values', () => {
@@ -146,7 +146,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       expect(digestOf(field, one) === digestOf(field, structuredClone(one))).toBe(true);
       expect(digestOf(field, one) === digestOf(field, other)).toBe(same);
     });
-    fc.assert(property, { seed: 12, numRuns: tries(1000) });
+    fc.assert(property, { seed: 12, numRuns: scaledTrials(1000) });
   });
 });
 
@@ -260,7 +260,7 @@ describe('Digest', () => {
         expect(listed(words.with(index, value))).not.toBe(listed(words));
       },
     );
-    fc.assert(property, { seed: 13, numRuns: tries(2000) });
+    fc.assert(property, { seed: 13, numRuns: scaledTrials(2000) });
   });
 
   test('addWords() depends on length and order', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 import { HashTrie } from '../../src/node/hash-trie';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 /** Random inserts, overwrites and deletes. An undefined value is a delete. */
 const changes = fc.array(
@@ -38,7 +38,7 @@ describe('a hash trie', () => {
         expect(shown.length).toBe(map.size);
         if (size === 0) expect([...trie]).toEqual([...map]);
       }),
-      { seed: 1, numRuns: tries(size === 0 ? 1000 : 40) },
+      { seed: 1, numRuns: scaledTrials(size === 0 ? 1000 : 40) },
     );
   });
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { address, counter, Digest, listOf, oneOf, text, unsigned } from '../../src/node/fields';
 import { Catalog, type Kinded } from '../../src/node/message';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 type Note =
   | { readonly kind: 'empty' }
@@ -41,7 +41,7 @@ test('every kind round-trips, and its size is the encoded length', () => {
     expect(bytes.length).toBe(catalog.size(note));
     expect(catalog.decode(bytes)).toEqual(note);
   });
-  fc.assert(property, { seed: 14, numRuns: tries(1000) });
+  fc.assert(property, { seed: 14, numRuns: scaledTrials(1000) });
 });
 
 test('the encoding is the kind number followed by the fields in declaration order', () => {
@@ -60,7 +60,7 @@ test('decode() never throws on corrupted, truncated, extended or random bytes', 
     const property = fc.property(spoiled, (it) => {
       expect(catalog.decode(it)).toBeUndefined();
     });
-    fc.assert(property, { seed: 15, numRuns: tries(500) });
+    fc.assert(property, { seed: 15, numRuns: scaledTrials(500) });
   }
   const flipped = fc.tuple(bytes, fc.nat(), fc.nat(255)).map(([it, at, byte]) => {
     it[at % it.length] = byte;
@@ -72,7 +72,7 @@ test('decode() never throws on corrupted, truncated, extended or random bytes', 
     const note = catalog.decode(it);
     if (note !== undefined) expect([...catalog.encode(note)]).toEqual([...it]);
   });
-  fc.assert(property, { seed: 16, numRuns: tries(2000) });
+  fc.assert(property, { seed: 16, numRuns: scaledTrials(2000) });
 });
 
 test('unknown kinds and empty input decode to undefined', () => {
@@ -108,7 +108,7 @@ test('the digest depends on content and kind, but not on property order', () => 
     const [a, b] = [catalog.encode(one), catalog.encode(other)];
     expect(digestOf(one) === digestOf(other)).toBe(a.join() === b.join());
   });
-  fc.assert(property, { seed: 17, numRuns: tries(1000) });
+  fc.assert(property, { seed: 17, numRuns: scaledTrials(1000) });
 });
 
 describe('a catalog', () => {

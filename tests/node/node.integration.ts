@@ -2,7 +2,7 @@
 
 import '../../src/jest';
 import { Fuzz } from '../support/protocol-fuzz';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 1_000_000 };
 
@@ -19,21 +19,21 @@ describe('after random crashes and restarts', () => {
     expect({ flaws, faults }).toEqual({ flaws: [], faults });
   }
 
-  test.seeds(numbered('one', tries(100)))(
+  test.seeds(numbered('one', scaledTrials(100)))(
     'views agree and all keys are on their replicas, with one introducer',
     ({ seed }) => {
       expectNoFlaws(seed, {});
     },
   );
 
-  test.seeds(numbered('two', tries(100)))(
+  test.seeds(numbered('two', scaledTrials(100)))(
     'the cluster converges with two introducers and concurrent writes',
     ({ seed }) => {
       expectNoFlaws(seed, { introducers: [1, 2], writesDuringFaults: true });
     },
   );
 
-  test.seeds(numbered('slow', tries(75)))(
+  test.seeds(numbered('slow', scaledTrials(75)))(
     'the cluster converges with slow disks, arrival order and concurrent writes',
     ({ seed }) => {
       const slow = { introducers: [3, 7], diskLatency: 2, nodeOrder: 'arrival' };
@@ -41,7 +41,10 @@ describe('after random crashes and restarts', () => {
     },
   );
 
-  test.seeds(numbered('lossy', tries(75)))('views agree despite 10% message loss', ({ seed }) => {
-    expectNoFlaws(seed, { introducers: [1, 2], loss: LOSS, store: false });
-  });
+  test.seeds(numbered('lossy', scaledTrials(75)))(
+    'views agree despite 10% message loss',
+    ({ seed }) => {
+      expectNoFlaws(seed, { introducers: [1, 2], loss: LOSS, store: false });
+    },
+  );
 });

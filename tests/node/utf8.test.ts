@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { utf8Bytes, utf8Length, utf8Text } from '../../src/node/utf8';
 import { anyCharacter } from '../support/any-character';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const wellFormed = fc.string({ unit: anyCharacter });
 
@@ -11,7 +11,7 @@ test('any text round-trips, and utf8Length() equals the encoded length', () => {
     expect(utf8Length(text)).toBe(bytes.length);
     expect(utf8Text(bytes)).toBe(text);
   });
-  fc.assert(property, { seed: 6, numRuns: tries(500) });
+  fc.assert(property, { seed: 6, numRuns: scaledTrials(500) });
 });
 
 test('a byte order mark is preserved', () => {

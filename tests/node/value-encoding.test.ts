@@ -5,7 +5,7 @@ import { byteLength, byteText } from '../../src/node/value-encoding';
 import { ByteReader, ByteWriter } from '../../src/node/fields';
 import { utf8Length } from '../../src/node/utf8';
 import { anyCharacter } from '../support/any-character';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const MAX = 70_000;
 const field = byteText(MAX);
@@ -29,7 +29,7 @@ test('every value round-trips', () => {
   const property = fc.property(value, (text) => {
     expect(readFrom(written(text))).toBe(text);
   });
-  fc.assert(property, { seed: 1, numRuns: tries(500) });
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
 });
 
 test.each([
@@ -64,7 +64,7 @@ test('arbitrary bytes are rejected unless they are the canonical encoding of a v
     const text = readFrom(bytes);
     if (text !== undefined) expect(written(text)).toEqual(bytes);
   });
-  fc.assert(property, { seed: 2, numRuns: tries(2000) });
+  fc.assert(property, { seed: 2, numRuns: scaledTrials(2000) });
 });
 
 test('Latin-1 text that is encoded as UTF-8 is rejected', () => {

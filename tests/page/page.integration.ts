@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 /** Unless it is escaped, this closes the enclosing script element and runs its own code. */
 const HOSTILE = '</script><img src=x onerror=document.title=1><!--<script>';
@@ -14,7 +14,7 @@ describeInBrowser('the viewer in a browser', () => {
 
   async function open(...args: string[]): Promise<string> {
     const { here } = a;
-    const { code, stderr } = await ask(here, 'view', ...args, '--out', 'page.html');
+    const { code, stderr } = await runCli(here, 'view', ...args, '--out', 'page.html');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const url = pathToFileURL(here.at('page.html')).href;
     await tab.page.goto(url);
@@ -24,7 +24,7 @@ describeInBrowser('the viewer in a browser', () => {
 
   test('reproduces the CLI run offline and opens at the failed check', async () => {
     const url = await open(STALE, '--seed', '7');
-    const { fingerprint } = await ask(a.here, 'run', STALE, '--seed', '7', '--no-logs');
+    const { fingerprint } = await runCli(a.here, 'run', STALE, '--seed', '7', '--no-logs');
     expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
     expect(await tab.page.locator('.verdict').textContent()).toBe(
       'The run failed its expectation.',
@@ -38,7 +38,7 @@ describeInBrowser('the viewer in a browser', () => {
     await tab.page.getByText('Full explanation').click();
     const full = tab.page.locator('.story pre', { hasText: 'Causal chain' });
     const check = ['--check', 'acknowledgedWritesSurvive'];
-    const { stdout } = await ask(a.here, 'explain', STALE, '--seed', '7', ...check);
+    const { stdout } = await runCli(a.here, 'explain', STALE, '--seed', '7', ...check);
     expect(stdout).toContain((await full.textContent())!);
   });
 
@@ -130,9 +130,10 @@ describeInBrowser('the viewer in a browser', () => {
 
   test('opens two runs where they diverge and steps through them together', async () => {
     const { here } = a;
-    for (const seed of ['7', '8']) await ask(here, STALE, '--seed', seed, '--save', `seed-${seed}`);
+    for (const seed of ['7', '8'])
+      await runCli(here, STALE, '--seed', seed, '--save', `seed-${seed}`);
     await open('seed-7', 'seed-8');
-    const { lastLine } = await ask(here, 'diff', 'seed-7', 'seed-8');
+    const { lastLine } = await runCli(here, 'diff', 'seed-7', 'seed-8');
     const [, event] = /event (\d+)/.exec(lastLine)!;
     await tab.page.getByText(`The runs diverge at event ${event},`).waitFor();
     const told = tab.page.getByText(new RegExp(`^[\\d.]+ m?s, event ${event}$`));

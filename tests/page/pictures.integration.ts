@@ -1,9 +1,9 @@
 import { pathToFileURL } from 'node:url';
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 /** Closes the enclosing element unless escaped, and has characters that XML forbids. */
 const HOSTILE = `]]></text></svg><script>document.title=1</script>&amp;"'\u0001\uffff${'漢字'.repeat(40)}`;
 
@@ -11,7 +11,7 @@ describeInBrowser('in a browser', () => {
   const tab = tabPerTest();
 
   async function open(file: string, ...args: string[]): Promise<void> {
-    const { code, stderr } = await ask(a.here, ...args, file);
+    const { code, stderr } = await runCli(a.here, ...args, file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const url = pathToFileURL(a.here.at(file)).href;
     await tab.page.goto(url);
@@ -26,7 +26,7 @@ describeInBrowser('in a browser', () => {
       'x.yaml',
       `name: ${name}\nduration: 3s\ncluster: { nodes: 3, replication: {} }\nworkload:\n  operations: [${create}]\n`,
     );
-    await ask(here, 'run', 'x.yaml', '--save', 'kept');
+    await runCli(here, 'run', 'x.yaml', '--save', 'kept');
     const ended = here
       .read('kept/events.ndjson')
       .split('\n')

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { ask } from '../support/ask-program';
-import { folderPerTest } from '../support/cli-program';
+import { runCli } from '../support/ask-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
 
 describeInBrowser('the playground in a browser', () => {
@@ -12,7 +12,7 @@ describeInBrowser('the playground in a browser', () => {
   let url: string;
 
   beforeEach(async () => {
-    const { code, stderr } = await ask(a.here, 'view', '--out', 'playground.html', '--no-open');
+    const { code, stderr } = await runCli(a.here, 'view', '--out', 'playground.html', '--no-open');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     url = pathToFileURL(a.here.at('playground.html')).href;
     await tab.page.goto(url);
@@ -32,7 +32,7 @@ describeInBrowser('the playground in a browser', () => {
 
   test('reproduces the CLI run offline and reruns on every edit', async () => {
     const { here } = a;
-    const { fingerprint } = await ask(here, 'run', STALE, '--no-logs');
+    const { fingerprint } = await runCli(here, 'run', STALE, '--no-logs');
     expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
     await edit('r: 1', 'r: 3');
     await verdict('The run met its expectation.');
@@ -47,7 +47,7 @@ describeInBrowser('the playground in a browser', () => {
     const remark = tab.page.locator('.cm-line', { hasText: 'duration' }).locator('.remark');
     const words = (await remark.textContent())!;
     here.write('x.yaml', 'duration: 15 apples\ncluster: { nodes: 3 }\n');
-    const { stderr } = await ask(here, 'validate', 'x.yaml');
+    const { stderr } = await runCli(here, 'validate', 'x.yaml');
     expect(stderr).toContain(words);
     await tab.page.getByText(/^Fix the error on line \d+ /).waitFor();
     await verdict('The run failed its expectation.');

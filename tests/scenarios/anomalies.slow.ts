@@ -1,4 +1,4 @@
-import { ANOMALIES, misfits } from '../support/anomalies';
+import { ANOMALIES, unexpectedVerdicts } from '../support/anomalies';
 
 const SEEDS = 100;
 const TIMEOUT_MS = 600_000;
@@ -6,7 +6,7 @@ const TIMEOUT_MS = 600_000;
 test.each(ANOMALIES)(
   '$name fails on every seed with the fault and passes with the cure',
   (anomaly) => {
-    expect(misfits(anomaly, SEEDS)).toEqual([]);
+    expect(unexpectedVerdicts(anomaly, SEEDS)).toEqual([]);
   },
   TIMEOUT_MS,
 );

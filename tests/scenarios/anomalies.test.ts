@@ -1,5 +1,5 @@
 import { toYaml } from '../../src/scenario/formats/yaml/write';
-import { ANOMALIES, misfits, verdictsOf } from '../support/anomalies';
+import { ANOMALIES, unexpectedVerdicts, verdictsOf } from '../support/anomalies';
 import { differences } from '../support/differences';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
 
@@ -70,7 +70,7 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
   });
 
   test('fails with the fault and passes with the cure', () => {
-    expect(misfits(anomaly, SEEDS)).toEqual([]);
+    expect(unexpectedVerdicts(anomaly, SEEDS)).toEqual([]);
   });
 });
 

@@ -1,4 +1,4 @@
-import { Folder, SCENARIOS } from '../support/cli-program';
+import { TempDirectory, SCENARIOS } from '../support/cli-program';
 
 /** `make grade-full` runs more seeds. */
 const SEEDS = '1..5';
@@ -19,7 +19,7 @@ interface Document {
   readonly lost: readonly unknown[];
 }
 
-const here = new Folder();
+const here = new TempDirectory();
 afterAll(() => {
   here.remove();
 });

@@ -1,6 +1,6 @@
 import { runScenario } from '../../src/experiment/application';
 import { courseScenario } from '../support/cli-course';
-import { Folder, LOGS } from '../support/cli-program';
+import { TempDirectory, LOGS } from '../support/cli-program';
 
 const FILE = 'testcases/update.conf';
 const SEED = 'one seed';
@@ -11,9 +11,9 @@ const ENVIRONMENTS: [string, NodeJS.ProcessEnv][] = [
   ['a process without a JIT', { NODE_OPTIONS: '--jitless' }],
 ];
 
-const folders: Folder[] = [];
-function newFolder(): Folder {
-  const folder = new Folder();
+const folders: TempDirectory[] = [];
+function newFolder(): TempDirectory {
+  const folder = new TempDirectory();
   folders.push(folder);
   return folder;
 }

@@ -2,9 +2,9 @@
 
 import '../../src/jest';
 import { cluster, simulation } from '../../src/index';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
-const SEEDS = tries(20);
+const SEEDS = scaledTrials(20);
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 300 };
 
 test.seeds(SEEDS)('every node removes the failed nodes and no others', ({ seed }) => {

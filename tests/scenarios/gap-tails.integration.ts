@@ -6,14 +6,14 @@
 
 import { gapCounts, tailBound, tailShare } from '../../bench/gap-tails';
 import { DESIGN_LOSS } from '../../src/node/membership/heartbeat/fan-out';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 /** The minimum number of samples for a gap length to be checked. */
 const ENOUGH = 100;
 
 describe.each([
-  { nodes: 10, seeds: tries(60), ticks: 400 },
-  { nodes: 30, seeds: tries(24), ticks: 300 },
+  { nodes: 10, seeds: scaledTrials(60), ticks: 400 },
+  { nodes: 30, seeds: scaledTrials(24), ticks: 300 },
 ])('gaps at $nodes nodes', ({ nodes, seeds, ticks }) => {
   const counts = gapCounts(nodes, DESIGN_LOSS, seeds, ticks);
   const total = counts.reduce((sum, count) => sum + count, 0);

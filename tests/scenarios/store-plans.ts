@@ -1,14 +1,14 @@
 /** Checks the store's guarantees against a given number of random fault plans. */
 
 import fc from 'fast-check';
-import { brokenPromises, storePlan } from '../support/store-plans';
+import { violatedGuarantees, storePlan } from '../support/store-plans';
 
 export function testStorePlans(numRuns: number): void {
   test(`${numRuns} random plans lose no acknowledged write, resurrect no key and converge`, () => {
     let within = 0;
     const seeds = fc.integer({ min: 1, max: 1_000_000 }).map(String);
     const property = fc.property(storePlan, seeds, (scenario, seed) => {
-      const broken = brokenPromises(scenario, seed);
+      const broken = violatedGuarantees(scenario, seed);
       if (broken === undefined) return;
       within++;
       expect(broken).toEqual([]);

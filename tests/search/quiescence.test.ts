@@ -4,7 +4,7 @@ import { RunEvaluator } from '../../src/experiment/run-evaluator';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import { runUntilQuiescent } from '../../src/search/quiescence';
 import { ANOMALIES } from '../support/anomalies';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 import { scenarioOf } from '../support/yaml-files';
 
 const TEXT = readFileSync(`${__dirname}/planted/store.yaml`, 'utf8');
@@ -13,7 +13,7 @@ const UNSAFE = `${TEXT.replace('strict', 'sloppy').replace('r: 2', 'r: 1').repla
 expect: [acknowledgedWritesSurvive]`;
 
 test('stopping at quiescence gives the same results as a full run', () => {
-  const judged = Array.from({ length: tries(12) }, (_, i) => {
+  const judged = Array.from({ length: scaledTrials(12) }, (_, i) => {
     const seed = String(i + 1);
     const written = scenarioOf(i % 2 === 0 ? TEXT : UNSAFE, seed);
     const scenario = generateScenario(written, seed, { beyond: true });

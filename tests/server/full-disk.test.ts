@@ -2,12 +2,12 @@
 
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { readIdentity } from '../../src/server/host/identity-file';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { freePort } from '../support/free-port';
 import { until } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('a new node that cannot write node.json exits and leaves no partial file', async () => {
   const port = await freePort();

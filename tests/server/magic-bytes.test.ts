@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { NodeListener } from '../../src/server/net/listener';
 import { freePort } from '../support/free-port';
-import { arrive, untilEnd } from '../support/resp-servers';
+import { openConnection, readUntilClose } from '../support/resp-servers';
 
 const echoAs = (label: string) => (socket: Socket) => {
   socket.write(label);
@@ -28,14 +28,14 @@ test.each([
   });
   const port = await freePort();
   await listener.open({ host: '127.0.0.1', port });
-  const socket = (await arrive(port)).setNoDelay();
+  const socket = (await openConnection(port)).setNoDelay();
   for (const chunk of chunks) {
     socket.write(chunk);
     // A full turn of the event loop lies between these two, in which the listener reads the chunk.
     await nextTurn();
     await nextTurn();
   }
-  const received = await untilEnd(socket.end());
+  const received = await readUntilClose(socket.end());
   await listener.close();
   expect(received).toBe(expected);
 });

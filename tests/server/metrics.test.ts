@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { InstrumentedStore } from '../../src/server/metrics/instrumented-store';
 import { Metrics } from '../../src/server/metrics/metrics';
-import { MapKeyValues } from '../support/map-key-values';
+import { InMemoryStore } from '../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
 let nodes: RealNodes;
@@ -75,9 +75,9 @@ test('operations are timed only if there is an observer', async () => {
       store.read('k', resolve);
     });
   const now = jest.spyOn(performance, 'now').mockReturnValueOnce(10).mockReturnValue(40);
-  await read(new InstrumentedStore(new MapKeyValues(), () => ({})));
+  await read(new InstrumentedStore(new InMemoryStore(), () => ({})));
   expect(now).not.toHaveBeenCalled();
   const observeLatency = jest.fn();
-  await read(new InstrumentedStore(new MapKeyValues(), () => ({}), { observeLatency }));
+  await read(new InstrumentedStore(new InMemoryStore(), () => ({}), { observeLatency }));
   expect(observeLatency.mock.calls).toEqual([['read', 0.03]]);
 });

@@ -1,11 +1,11 @@
 /** A single node on a real socket and data directory. */
 
 import { mkdirSync } from 'node:fs';
-import { folderPerTest } from '../support/cli-program';
+import { tempDirectoryPerTest } from '../support/cli-program';
 import { call } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 let nodes: RealNodes;
 
 beforeEach(() => {

@@ -9,7 +9,7 @@ import { startHttpServer } from '../../src/server/metrics/http-server';
 import { Metrics } from '../../src/server/metrics/metrics';
 import { freePort } from '../support/free-port';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
-import { arrive, untilEnd } from '../support/resp-servers';
+import { openConnection, readUntilClose } from '../support/resp-servers';
 
 const nodes = new RealNodes();
 let node: RunningNode | undefined;
@@ -49,9 +49,9 @@ test('/healthz returns 503 with the reason until the node is healthy', async () 
 });
 
 test('a malformed request closes only its own connection', async () => {
-  const socket = await arrive(port);
+  const socket = await openConnection(port);
   socket.write('nonsense\r\n\r\n');
-  expect(await untilEnd(socket)).toContain('400 Bad Request');
+  expect(await readUntilClose(socket)).toContain('400 Bad Request');
   expect((await get('/healthz'))[0]).toBe(200);
 });
 

@@ -7,7 +7,7 @@ import type { LinkRule } from '../../src/simulation/network/links';
 import { RandomRoot } from '../../src/simulation/random';
 import { network, NODES, parcel, SEED, TYPE } from '../support/emulated-network';
 import { constant } from '../support/toy-protocol';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const MESSAGES = 100_000;
 const UNIFORM: Delay = { distribution: 'uniform', minTicks: 11, maxTicks: 20 };
@@ -220,7 +220,7 @@ describe("a message's fate depends only on its link, tick and send order", () =>
       );
       expectSame(unrelated, fates(sent, rules), fates(others, rules));
     });
-    fc.assert(property, { seed: 5, numRuns: tries(200) });
+    fc.assert(property, { seed: 5, numRuns: scaledTrials(200) });
   });
 
   test('removing a node does not affect messages between other nodes', () => {
@@ -228,7 +228,7 @@ describe("a message's fate depends only on its link, tick and send order", () =>
       const others = sent.filter(({ from, to }) => from !== victim && to !== victim);
       expectSame(others, fates(sent, rules), fates(others, rules));
     });
-    fc.assert(property, { seed: 6, numRuns: tries(200) });
+    fc.assert(property, { seed: 6, numRuns: scaledTrials(200) });
   });
 
   test('removing a rule does not affect links that it does not match', () => {
@@ -243,7 +243,7 @@ describe("a message's fate depends only on its link, tick and send order", () =>
       const others = rules.filter((each) => each !== victim);
       expectSame(untouched, fates(sent, rules), fates(sent, others));
     });
-    fc.assert(property, { seed: 7, numRuns: tries(200) });
+    fc.assert(property, { seed: 7, numRuns: scaledTrials(200) });
   });
 
   test('disabling duplication does not change delays or reordering', () => {

@@ -5,7 +5,7 @@ import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import type { Kernel } from '../../src/simulation/kernel';
 import {
   constant,
-  Keeper,
+  EventRecorder,
   PING,
   scripted,
   simulation,
@@ -212,7 +212,7 @@ describe('link capacity', () => {
 describe('duplicates', () => {
   test('are delivered separately, both caused by the same send event', () => {
     const { world, link } = chatter();
-    const keeper = new Keeper(['sent', 'delivered']);
+    const keeper = new EventRecorder(['sent', 'delivered']);
     world.subscribe(keeper);
     world.net.addRule('twice', { ...LINK_12, duplicate: 1 });
     world.advance(50);

@@ -4,7 +4,7 @@ import { ProgramError } from '../../src/simulation/execution-context';
 import type { Kernel } from '../../src/simulation/kernel';
 import {
   constant,
-  Keeper,
+  EventRecorder,
   PING,
   type Script,
   scripted,
@@ -103,7 +103,7 @@ describe('the network', () => {
         message: () => false,
       }),
     );
-    const keeper = new Keeper(['sent', 'dropped']);
+    const keeper = new EventRecorder(['sent', 'dropped']);
     world.subscribe(keeper);
     start(world, 2, 1);
     world.advance(5);
@@ -189,7 +189,7 @@ describe('boots', () => {
       },
     }));
     const world = simulation(program);
-    const keeper = new Keeper(['started', 'crashed']);
+    const keeper = new EventRecorder(['started', 'crashed']);
     world.subscribe(keeper);
     start(world, 2);
     restart(world, 2, 3, 3);
@@ -517,7 +517,7 @@ describe('advance', () => {
 
 describe('causes', () => {
   const world = toyRun();
-  const keeper = new Keeper(ALL_KINDS);
+  const keeper = new EventRecorder(ALL_KINDS);
   world.subscribe(keeper);
   world.advance(TOY_TICKS);
   const events = keeper.seen;
@@ -705,8 +705,8 @@ describe('the fingerprint of a run', () => {
     const run = (changed: boolean) => {
       const padding = (laps: number) => (changed && laps === 9 ? 'nothinG' : 'nothing');
       const world = toyRun({ padding });
-      const outcomes = new Keeper(OUTCOMES);
-      const batons = new Keeper(['delivered']);
+      const outcomes = new EventRecorder(OUTCOMES);
+      const batons = new EventRecorder(['delivered']);
       world.subscribe(outcomes);
       world.subscribe(batons);
       return {
@@ -741,7 +741,7 @@ describe('the fingerprint of a run', () => {
 
   test('does not depend on event subscribers', () => {
     const watched = toyRun();
-    watched.subscribe(new Keeper(ALL_KINDS));
+    watched.subscribe(new EventRecorder(ALL_KINDS));
     expect(fingerprintOf(watched)).toBe(fingerprintOf(toyRun()));
   });
 

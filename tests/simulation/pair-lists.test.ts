@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { PairLists } from '../../src/simulation/pair-lists';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const LISTS = 3;
 
@@ -47,7 +47,7 @@ test('any sequence of append, peek and shift matches plain arrays', () => {
       expect(found).toEqual(right);
     }
   };
-  const runs = { seed: 20_251_121, numRuns: tries(500) };
+  const runs = { seed: 20_251_121, numRuns: scaledTrials(500) };
   fc.assert(fc.property(fc.array(step, { maxLength: 60, size: 'max' }), follow), runs);
 });
 

@@ -2,7 +2,7 @@ import type { TimerKind } from '../../src/node/host';
 import type { Kernel, KernelOptions } from '../../src/simulation/kernel';
 import {
   constant,
-  Keeper,
+  EventRecorder,
   PING,
   type Script,
   scripted,
@@ -212,7 +212,7 @@ describe('while a node is paused', () => {
 
   test('a command is recorded when the node handles it, not when it is queued', () => {
     const { lines, world } = journal();
-    const keeper = new Keeper(['command', 'paused', 'resumed']);
+    const keeper = new EventRecorder(['command', 'paused', 'resumed']);
     world.subscribe(keeper);
     world.start(1);
     paused(world, 1, 2, 6);
@@ -253,7 +253,7 @@ describe('the mailbox', () => {
     [MAILBOX + 70, 70],
   ])('given %i messages drops the newest %i', (count, dropped) => {
     const { lines, world } = filled(count);
-    const keeper = new Keeper(['dropped']);
+    const keeper = new EventRecorder(['dropped']);
     world.subscribe(keeper);
     world.advance(3);
     expect(world.net.counts.dropped['mailbox full']).toBe(dropped);
@@ -347,7 +347,7 @@ describe('crashing a paused node', () => {
       },
       { disk: { latencyTicks: 2 } },
     );
-    const keeper = new Keeper(['started', 'paused', 'resumed', 'crashed', 'dropped']);
+    const keeper = new EventRecorder(['started', 'paused', 'resumed', 'crashed', 'dropped']);
     for (const node of [1, 2]) world.start(node);
     world.subscribe(keeper);
     world.pause(1);
@@ -427,7 +427,7 @@ describe('leaving', () => {
         host.setTimer(0, PING);
       },
     });
-    const keeper = new Keeper(['sent', 'stopped']);
+    const keeper = new EventRecorder(['sent', 'stopped']);
     world.subscribe(keeper);
     for (const node of [1, 2]) world.start(node);
     at(world, 5, () => {

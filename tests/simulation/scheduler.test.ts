@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { type Handle, Scheduler } from '../../src/simulation/scheduler';
-import { tries } from '../support/trials';
+import { scaledTrials } from '../support/trials';
 
 const LANES = 3;
 const RANKS = 2;
@@ -193,7 +193,7 @@ describe.each([RANKS, 20])('a timing wheel with %i ranks matches the reference',
   test('for any sequence of schedule, cancel and take', () => {
     fc.assert(fc.property(fc.array(step, { maxLength: 120, size: 'max' }), follow), {
       seed: 20_250_701,
-      numRuns: tries(700),
+      numRuns: scaledTrials(700),
     });
   });
 
@@ -204,7 +204,7 @@ describe.each([RANKS, 20])('a timing wheel with %i ranks matches the reference',
     );
     fc.assert(fc.property(fc.array(nearStep, { maxLength: 150, size: 'max' }), follow), {
       seed: 20_250_702,
-      numRuns: tries(350),
+      numRuns: scaledTrials(350),
     });
   });
 

@@ -18,7 +18,7 @@ export function verdictsOf(text: string, seed: string): string[] {
 }
 
 /** Lists the checks that do not fail in the fault scenario, or do not pass in the cure scenario. */
-export function misfits({ fault, cure }: Anomaly, seeds: number): string[] {
+export function unexpectedVerdicts({ fault, cure }: Anomaly, seeds: number): string[] {
   return Array.from({ length: seeds }, (_, i) => String(i + 1)).flatMap((seed) => {
     const wrong = verdictsOf(fault, seed).filter((verdict) => !verdict.endsWith(': fail'));
     const right = verdictsOf(cure, seed).filter((verdict) => !verdict.endsWith(': pass'));

@@ -7,10 +7,10 @@ import './as-application';
 import { spawnSync } from 'node:child_process';
 import { Writable } from 'node:stream';
 import { runProgram } from '../../src/cli/program';
-import { ENVIRONMENT, type Folder, Result, ROOT } from './cli-program';
+import { ENVIRONMENT, type TempDirectory, Result, ROOT } from './cli-program';
 
 /** Captures stdout or stderr. Acts as a terminal if `columns` is set. */
-class Kept extends Writable {
+class CapturedStream extends Writable {
   text = '';
   readonly isTTY: boolean;
 
@@ -26,25 +26,29 @@ class Kept extends Writable {
 }
 
 /** Runs the CLI with `here` as its working directory. */
-export function ask(here: Folder, ...args: string[]): Promise<Result> {
-  return resultOf(here, () => runProgram(args));
+export function runCli(here: TempDirectory, ...args: string[]): Promise<Result> {
+  return captureOutput(here, () => runProgram(args));
 }
 
 /** Runs the CLI with stdout attached to a fake terminal of the given width. */
-export function askOnTerminal(columns: number, here: Folder, ...args: string[]): Promise<Result> {
-  return resultOf(here, () => runProgram(args), new Kept(columns));
+export function runCliOnTerminal(
+  columns: number,
+  here: TempDirectory,
+  ...args: string[]
+): Promise<Result> {
+  return captureOutput(here, () => runProgram(args), new CapturedStream(columns));
 }
 
 /**
  * Runs a function in `here` and captures its output and exit code. Calls must not overlap, because
  * a process has only one working directory.
  */
-export async function resultOf(
-  here: Folder,
+export async function captureOutput(
+  here: TempDirectory,
   part: () => Promise<number>,
-  stdout = new Kept(),
+  stdout = new CapturedStream(),
 ): Promise<Result> {
-  const stderr = new Kept();
+  const stderr = new CapturedStream();
   const replaced = [
     jest.spyOn(process, 'stdout', 'get').mockReturnValue(stdout as never),
     jest.spyOn(process, 'stderr', 'get').mockReturnValue(stderr as never),
@@ -62,7 +66,7 @@ export async function resultOf(
 }
 
 /** Runs a command line that the CLI printed, using a real shell to split it into arguments. */
-export function askCommand(here: Folder, command: string): Promise<Result> {
+export function runCliCommand(here: TempDirectory, command: string): Promise<Result> {
   const { stdout } = spawnSync('sh', ['-c', `printf '%s\\0' ${command}`], {
     cwd: here.path,
     encoding: 'utf8',
@@ -70,5 +74,5 @@ export function askCommand(here: Folder, command: string): Promise<Result> {
   });
   const [program, ...args] = stdout.split('\0').slice(0, -1);
   if (program !== './Application') throw new Error(`not an ./Application command: ${command}`);
-  return ask(here, ...args);
+  return runCli(here, ...args);
 }

@@ -2,7 +2,7 @@
  * Replaces a method, which may be private, with a wrapper around the original.
  * `jest.restoreAllMocks` restores it.
  */
-export function bend(
+export function patchMethod(
   { prototype }: { readonly prototype: object },
   method: string,
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- methods are private

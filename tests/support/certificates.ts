@@ -18,7 +18,7 @@ vnzOPiafVOBjJr0=
 `);
 
 /** A node certificate for localhost and 127.0.0.1. */
-export const OF_NODE = {
+export const NODE_TLS = {
   ca: CA,
   cert: Buffer.from(`-----BEGIN CERTIFICATE-----
 MIIBhjCCAS2gAwIBAgIUIDZlj3YlkK6FANXTKKMbowvjuvQwCgYIKoZIzj0EAwIw
@@ -41,7 +41,7 @@ GxHWhtljl3cIGUIU2PQi+4W7SZDzNJY/7ampdnl1SEbHsh+mTANo12S5
 };
 
 /** A self-signed certificate that the CA does not vouch for. */
-export const OF_STRANGER = {
+export const UNTRUSTED_TLS = {
   ca: CA,
   cert: Buffer.from(`-----BEGIN CERTIFICATE-----
 MIIBfjCCASOgAwIBAgIUdw6VC1lXCXvjNizDUGuF+mPDbk0wCgYIKoZIzj0EAwIw

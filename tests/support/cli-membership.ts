@@ -1,6 +1,6 @@
 /** Runs course scenarios of any cluster size through the CLI and checks their output. */
 
-import { Folder } from './cli-program';
+import { TempDirectory } from './cli-program';
 
 export const MEMBERSHIP_SCENARIOS = {
   singlefailure: 'SINGLE_FAILURE: 1\nDROP_MSG: 0\nMSG_DROP_PROB: 0.1\n',
@@ -67,7 +67,7 @@ class Membership {
  * Without message loss, no other node may be removed.
  */
 export function expectMembership(name: MembershipScenario, nodes: number): void {
-  const here = new Folder();
+  const here = new TempDirectory();
   try {
     const text = `MAX_NNB: ${nodes}\n${MEMBERSHIP_SCENARIOS[name]}`;
     here.write(`${name}.conf`, text);
@@ -100,7 +100,7 @@ export function expectMembership(name: MembershipScenario, nodes: number): void 
 
 /** Expects a key-value scenario to earn full points with the given number of nodes. */
 export function expectOperations(test: string, nodes: number): void {
-  const here = new Folder();
+  const here = new TempDirectory();
   try {
     here.write('x.conf', `MAX_NNB: ${nodes}\nCRUD_TEST: ${test}\n`);
     const { code, stdout } = here.run('x.conf', '--quiet');

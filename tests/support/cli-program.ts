@@ -41,7 +41,7 @@ export const ENVIRONMENT: NodeJS.ProcessEnv = Object.fromEntries(
 );
 
 /** A temporary working directory with symlinks to `Application` and `testcases`. */
-export class Folder {
+export class TempDirectory {
   readonly path = mkdtempSync(join(tmpdir(), 'ringsim-'));
 
   constructor() {
@@ -100,7 +100,7 @@ export class Folder {
   }
 }
 
-type Ended = Pick<SpawnSyncReturns<string>, 'status' | 'stdout' | 'stderr'>;
+type ProcessOutput = Pick<SpawnSyncReturns<string>, 'status' | 'stdout' | 'stderr'>;
 
 /** The output and exit code of a command. */
 export class Result {
@@ -108,7 +108,7 @@ export class Result {
   readonly stdout: string;
   readonly stderr: string;
 
-  constructor({ status, stdout, stderr }: Ended) {
+  constructor({ status, stdout, stderr }: ProcessOutput) {
     this.code = status;
     this.stdout = stdout;
     this.stderr = stderr;
@@ -144,16 +144,16 @@ export class Result {
 }
 
 /** Creates a temporary directory before each test and removes it afterward. */
-export function folderPerTest(): { readonly here: Folder } {
-  let here: Folder | undefined;
+export function tempDirectoryPerTest(): { readonly here: TempDirectory } {
+  let here: TempDirectory | undefined;
   beforeEach(() => {
-    here = new Folder();
+    here = new TempDirectory();
   });
   afterEach(() => {
     here?.remove();
   });
   return {
-    get here(): Folder {
+    get here(): TempDirectory {
       return here!;
     },
   };

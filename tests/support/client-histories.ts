@@ -6,7 +6,7 @@ import type { OperationName, OperationOptions } from '../../src/node/store/messa
 import type { EventSink } from '../../src/node/events';
 
 /** An operation that has been invoked. */
-export interface Begun {
+export interface InvokedOperation {
   readonly client: number;
   readonly request: number;
   readonly operation: OperationName;
@@ -15,7 +15,7 @@ export interface Begun {
   readonly options?: OperationOptions;
 }
 
-export class ClientStory<S extends EventSink> {
+export class ClientHistoryBuilder<S extends EventSink> {
   /** The id of the last event. */
   id = 0;
   private now = 0;
@@ -30,28 +30,28 @@ export class ClientStory<S extends EventSink> {
   }
 
   /** Invokes an operation. Client 0 stands for a scripted operation. */
-  begins(operation: OperationName, key: string, value = '', client = 1): Begun {
+  begins(operation: OperationName, key: string, value = '', client = 1): InvokedOperation {
     const begun = { client, request: ++this.requests, operation, key, value };
-    this.tell(client > 0 ? 'asked' : 'invoked', begun);
+    this.emit(client > 0 ? 'asked' : 'invoked', begun);
     return begun;
   }
 
   /** Completes an operation. For a read, `value` is the result. */
-  ends(begun: Begun, outcome: Outcome = 'ok', value = begun.value): this {
+  ends(begun: InvokedOperation, outcome: Outcome = 'ok', value = begun.value): this {
     const kind = begun.client > 0 ? 'answered' : 'completed';
-    return this.tell(kind, { ...begun, value, outcome });
+    return this.emit(kind, { ...begun, value, outcome });
   }
 
   /** Emits a node event that is not visible to clients. */
   does(kind: string, node: number, data?: unknown): this {
-    return this.tell(kind, data, node);
+    return this.emit(kind, data, node);
   }
 
   /** Invokes a put with a TTL. */
-  puts(key: string, value: string, ttlTicks: number, client = 1): Begun {
+  puts(key: string, value: string, ttlTicks: number, client = 1): InvokedOperation {
     const options = { quorum: 0, ttlTicks, seen: 0, version: NO_VERSION };
     const begun = { client, request: ++this.requests, operation: 'put', key, value } as const;
-    this.tell(client > 0 ? 'asked' : 'invoked', { ...begun, options });
+    this.emit(client > 0 ? 'asked' : 'invoked', { ...begun, options });
     return begun;
   }
 
@@ -72,7 +72,7 @@ export class ClientStory<S extends EventSink> {
     return this.at(to).ends(read, value === undefined ? 'fail' : 'ok', value ?? '');
   }
 
-  private tell(kind: string, data: unknown, node = 1): this {
+  private emit(kind: string, data: unknown, node = 1): this {
     this.id++;
     if (this.sink.kinds.includes(kind)) {
       const numbers = { a: 0, b: 0, c: 0 };

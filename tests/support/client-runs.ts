@@ -28,7 +28,7 @@ export interface Attempt extends Operation {
 }
 
 /** The result of an operation as seen by its client. */
-export interface Answer extends Operation {
+export interface ClientResult extends Operation {
   readonly time: number;
   readonly node: Address;
   readonly outcome: Outcome;
@@ -73,7 +73,7 @@ const ANSWER: TimerKind = { name: 'answer', layer: 'store' };
 export class ClientRun {
   readonly asked: Attempt[] = [];
   readonly attempts: Attempt[] = [];
-  readonly answered: Answer[] = [];
+  readonly answered: ClientResult[] = [];
   readonly simulation: Kernel;
 
   constructor(
@@ -107,7 +107,7 @@ export class ClientRun {
       kinds: ['asked', 'answered'],
       on: ({ kind, time, node, data }) => {
         if (kind === 'asked') this.asked.push({ ...(data as Operation), time, node });
-        else this.answered.push({ ...(data as Answer), time, node });
+        else this.answered.push({ ...(data as ClientResult), time, node });
       },
     });
     for (let node = 1; node <= nodes; node++) {

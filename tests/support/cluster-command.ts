@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { APPLICATION, type Folder } from './cli-program';
+import { APPLICATION, type TempDirectory } from './cli-program';
 
 const programs: ChildProcess[] = [];
 
@@ -13,7 +13,7 @@ interface Started {
 }
 
 /** Runs the `cluster` command as a child process. */
-export function startCluster(here: Folder, count: number, port: number): Started {
+export function startCluster(here: TempDirectory, count: number, port: number): Started {
   const args = ['cluster', String(count), '--port', String(port)];
   const program = spawn(process.execPath, [APPLICATION, ...args], { cwd: here.path });
   programs.push(program);

@@ -27,7 +27,7 @@ export function caseResult(
 }
 
 /** Runs every case with seeds 1 to `seeds` and describes each failure. */
-export function unstood(protocol: string, seeds: number, protocols?: Protocols): string[] {
+export function failedCases(protocol: string, seeds: number, protocols?: Protocols): string[] {
   return CASES.flatMap((each) => {
     const results = Array.from({ length: seeds }, (_, i) => {
       const seed = String(i + 1);

@@ -2,7 +2,7 @@ import type { LogEntry } from '../../src/course/dbg-log';
 
 /** Synthetic ten-node logs that earn full points, built from the course's grading rules alone. */
 
-export type SpoiledLog = (log: readonly LogEntry[]) => LogEntry[];
+export type LogMutation = (log: readonly LogEntry[]) => LogEntry[];
 
 const NODES = 10;
 const INVALID = 'invalidKey';
@@ -60,7 +60,7 @@ export function multiFailureLog(first = 3): LogEntry[] {
   ];
 }
 
-interface Asked {
+interface LoggedOperation {
   readonly operation: 'create' | 'read' | 'update' | 'delete';
   readonly key: string;
   readonly value: string;
@@ -69,13 +69,18 @@ interface Asked {
   readonly coordinator: number;
 }
 
-function operationLine({ operation, key, value, time, coordinator }: Asked): LogEntry {
+function operationLine({ operation, key, value, time, coordinator }: LoggedOperation): LogEntry {
   const part = value === '' ? '' : ` VALUE: ${value}`;
   const text = `${operation.toUpperCase()} OPERATION KEY: ${key}${part} at time: ${time}`;
   return entry(coordinator, time, text);
 }
 
-function outcomeLine(asked: Asked, server: number, result: 'success' | 'fail', after: number) {
+function outcomeLine(
+  asked: LoggedOperation,
+  server: number,
+  result: 'success' | 'fail',
+  after: number,
+) {
   const { operation, key, value, transId, coordinator } = asked;
   const time = asked.time + after;
   const role = server === 0 ? 'coordinator' : 'server';
@@ -86,7 +91,7 @@ function outcomeLine(asked: Asked, server: number, result: 'success' | 'fail', a
 }
 
 /** The log lines of one operation: replicas respond after one tick, the coordinator after two. */
-function answered(asked: Asked, result: 'success' | 'fail', servers = 3): LogEntry[] {
+function answered(asked: LoggedOperation, result: 'success' | 'fail', servers = 3): LogEntry[] {
   return [
     operationLine(asked),
     ...range(1, servers).map((server) => outcomeLine(asked, server, result, 1)),
@@ -125,7 +130,7 @@ export type Servers = 2 | 3;
 export function failureTestsLog(operation: 'read' | 'update', servers: Servers = 3): LogEntry[] {
   const key = 'Abc1D';
   const value = operation === 'update' ? 'newValue' : 'value42';
-  const asked = (time: number, transId: number): Asked => ({
+  const asked = (time: number, transId: number): LoggedOperation => ({
     operation,
     key,
     value,
@@ -159,12 +164,12 @@ function indexOf(log: readonly LogEntry[], pattern: RegExp, from: number): numbe
 }
 
 /** Removes the first line that matches the pattern at or after tick `from`. */
-export function without(pattern: RegExp, from = 0): SpoiledLog {
+export function without(pattern: RegExp, from = 0): LogMutation {
   return (log) => log.toSpliced(indexOf(log, pattern, from), 1);
 }
 
 /** Duplicates the first matching line. */
-export function twice(pattern: RegExp, from = 0): SpoiledLog {
+export function twice(pattern: RegExp, from = 0): LogMutation {
   return (log) => {
     const index = indexOf(log, pattern, from);
     return log.toSpliced(index, 0, log[index]!);
@@ -172,7 +177,7 @@ export function twice(pattern: RegExp, from = 0): SpoiledLog {
 }
 
 /** Applies a replacement to the first matching line. */
-export function changed(pattern: RegExp, replacement: string, from = 0): SpoiledLog {
+export function changed(pattern: RegExp, replacement: string, from = 0): LogMutation {
   return (log) => {
     const index = indexOf(log, pattern, from);
     const old = log[index]!;
@@ -181,6 +186,6 @@ export function changed(pattern: RegExp, replacement: string, from = 0): Spoiled
 }
 
 /** Adds a line at the end. */
-export function added(line: LogEntry): SpoiledLog {
+export function added(line: LogEntry): LogMutation {
   return (log) => [...log, line];
 }

@@ -13,11 +13,11 @@ export function parcel(bytes = 10, type = TYPE, content: unknown = { bytes }): P
 }
 
 /** Returns the size of an in-flight parcel that has the default content. */
-export function bytesOf({ content }: Carried): number {
+export function bytesOf({ content }: InFlightParcel): number {
   return (content as { readonly bytes: number }).bytes;
 }
 
-export interface Carried {
+export interface InFlightParcel {
   readonly from: number;
   readonly to: number;
   readonly boot: number;
@@ -31,7 +31,7 @@ export interface Carried {
 export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
   const options = { delay: constant(1), maxMessageBytes: 100, maxInFlight: 1_000_000, ...changes };
   const log = new EventLog([]);
-  const carried: Carried[] = [];
+  const carried: InFlightParcel[] = [];
   const boots = new Map<number, number>();
   const net = new EmulNet(options, nodes, new RandomRoot(SEED), log, {
     bootOf: (node) => boots.get(node) ?? 1,

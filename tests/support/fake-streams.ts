@@ -3,19 +3,19 @@
 import type { TokenRange } from '../../src/node/ring/placement/token-range';
 import type { StreamSession, StreamSessions } from '../../src/node/store/streaming/sessions';
 
-type Asked = Parameters<StreamSessions['begin']>[0];
+type SessionRequest = Parameters<StreamSessions['begin']>[0];
 
-interface Begun extends Asked {
+interface OpenSession extends SessionRequest {
   readonly arcs: readonly TokenRange[];
   readonly stream: StreamSession;
 }
 
 export class FakeStreams {
   /** The sessions in progress, oldest first. */
-  open: Begun[] = [];
+  open: OpenSession[] = [];
   /** The stand-in for `StreamSessions`. */
   readonly streams = {
-    begin: (asked: Asked, arcs: readonly TokenRange[]) => {
+    begin: (asked: SessionRequest, arcs: readonly TokenRange[]) => {
       const stream = { ...asked, arcs } as unknown as StreamSession;
       this.open.push({ ...asked, arcs, stream });
       return stream;
@@ -31,7 +31,7 @@ export class FakeStreams {
   }
 
   /** Completes every session from a source. */
-  bring(source: number, whole = true): void {
+  complete(source: number, whole = true): void {
     for (const begun of this.open.filter((each) => each.source === source)) {
       this.open.splice(this.open.indexOf(begun), 1);
       begun.onDone(whole);

@@ -8,7 +8,7 @@ import { DROP_REASONS, type EventView } from '../../src/node/events';
 import { ALL_KINDS } from './course-runs';
 
 /** Membership timeouts so long that no node is ever suspected, so all nodes keep gossiping. */
-export const TRUSTING = { failTicks: 10_000, removeTicks: 20_000 };
+export const NEVER_SUSPECT = { failTicks: 10_000, removeTicks: 20_000 };
 
 /** A completed run. */
 export class FaultRun {
@@ -37,9 +37,9 @@ export class FaultRun {
   }
 
   /** Node lifecycle events after startup, formatted as `crashed n3 at 20`. */
-  get lives(): string[] {
+  get lifecycle(): string[] {
     const events = this.of('started', 'crashed', 'stopped', 'paused', 'resumed');
-    return events.filter(({ time }) => time > 1).map(inWords);
+    return events.filter(({ time }) => time > 1).map(formatEvent);
   }
 
   /**
@@ -82,6 +82,6 @@ export function asPlan(resolved: readonly ResolvedFault[]): FaultStep[] {
   return resolved.map(({ rule: _rule, ...step }) => step);
 }
 
-function inWords({ kind, node, time }: EventView): string {
+function formatEvent({ kind, node, time }: EventView): string {
   return `${kind} n${node} at ${time}`;
 }

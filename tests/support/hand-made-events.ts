@@ -6,7 +6,7 @@ import type { Outcome } from '../../src/node/store/events';
 import type { EventSink } from '../../src/node/events';
 
 /** An operation of the history's only client. */
-export interface Asked {
+export interface ScriptedOperation {
   readonly operation: OperationName;
   readonly request: number;
   readonly key: string;
@@ -16,7 +16,7 @@ export interface Asked {
 }
 
 /** Emits events in order. The sink receives only the kinds that it subscribes to. */
-export class Story<S extends EventSink> {
+export class HistoryBuilder<S extends EventSink> {
   /** The id of the last event. */
   id = 0;
   now = 0;
@@ -38,7 +38,7 @@ export class Story<S extends EventSink> {
     for (const node of nodes) {
       const boot = (this.boots.get(node) ?? 0) + 1;
       this.boots.set(node, boot);
-      this.tell('started', node, undefined, boot, this.storageOf(node));
+      this.emit('started', node, undefined, boot, this.storageOf(node));
       this.joins(node, node);
     }
     return this;
@@ -53,7 +53,7 @@ export class Story<S extends EventSink> {
   }
 
   crashes(...nodes: number[]): this {
-    for (const node of nodes) this.tell('crashed', node, undefined, this.boots.get(node) ?? 0);
+    for (const node of nodes) this.emit('crashed', node, undefined, this.boots.get(node) ?? 0);
     return this;
   }
 
@@ -65,12 +65,12 @@ export class Story<S extends EventSink> {
 
   /** Shuts nodes down gracefully. */
   leaves(...nodes: number[]): this {
-    for (const node of nodes) this.tell('stopped', node, undefined, this.boots.get(node) ?? 0);
+    for (const node of nodes) this.emit('stopped', node, undefined, this.boots.get(node) ?? 0);
     return this;
   }
 
   suspects(node: number, member: number): this {
-    return this.tell('suspected', node, { kind: 'suspected', member });
+    return this.emit('suspected', node, { kind: 'suspected', member });
   }
 
   /** Adds members to a node's view. */
@@ -99,32 +99,38 @@ export class Story<S extends EventSink> {
   }
 
   /** Invokes an operation on a coordinator. */
-  invokes(node: number, operation: OperationName, key: string, value = '', ttlTicks = 0): Asked {
+  invokes(
+    node: number,
+    operation: OperationName,
+    key: string,
+    value = '',
+    ttlTicks = 0,
+  ): ScriptedOperation {
     const request = ++this.requests;
     const version = { timestamp: this.now, storageId: this.storageOf(node), counter: request };
     const asked = { operation, request, key, value };
     const options = { quorum: 0, ttlTicks, seen: 0, version: NO_VERSION };
     const beside = ttlTicks === 0 ? {} : { options };
-    this.tell('invoked', node, { kind: 'invoked', client: 0, ...asked, ...beside });
+    this.emit('invoked', node, { kind: 'invoked', client: 0, ...asked, ...beside });
     return { ...asked, version };
   }
 
   /** Replicas apply an operation, or reject it if `outcome` is not `ok`. */
-  serves(asked: Asked, nodes: readonly number[], outcome: Outcome = 'ok'): this {
+  serves(asked: ScriptedOperation, nodes: readonly number[], outcome: Outcome = 'ok'): this {
     for (const node of nodes) {
       if (outcome === 'ok' && asked.operation !== 'read')
         this.store(node, asked.key, asked.version);
       const version = this.versionAt(node, asked.key);
       const end = { outcome, reason: reasonOf(asked, outcome), version };
-      this.tell('served', node, { kind: 'served', client: 0, ...asked, ...end });
+      this.emit('served', node, { kind: 'served', client: 0, ...asked, ...end });
     }
     return this;
   }
 
-  completes(node: number, asked: Asked, outcome: Outcome = 'ok'): this {
+  completes(node: number, asked: ScriptedOperation, outcome: Outcome = 'ok'): this {
     const version = outcome === 'ok' ? asked.version : NO_VERSION;
     const end = { outcome, reason: reasonOf(asked, outcome), version };
-    return this.tell('completed', node, { kind: 'completed', client: 0, ...asked, ...end });
+    return this.emit('completed', node, { kind: 'completed', client: 0, ...asked, ...end });
   }
 
   /** Emits a complete operation: replicas apply it after one tick, and it completes after two. */
@@ -154,28 +160,28 @@ export class Story<S extends EventSink> {
   copies(node: number, key: string, from: number): this {
     this.store(node, key, this.versionAt(from, key));
     const version = this.versionAt(node, key);
-    return this.tell('copied', node, { kind: 'copied', key, from, version });
+    return this.emit('copied', node, { kind: 'copied', key, from, version });
   }
 
   handsOff(node: number, key: string): this {
     this.held.delete(`${node} ${key}`);
-    return this.tell('handedOff', node, { kind: 'handedOff', key });
+    return this.emit('handedOff', node, { kind: 'handedOff', key });
   }
 
   /** A node purges its tombstone for a key. */
   purges(node: number, key: string): this {
     const version = this.versionAt(node, key);
     this.held.delete(`${node} ${key}`);
-    return this.tell('purged', node, { kind: 'purged', key, version });
+    return this.emit('purged', node, { kind: 'purged', key, version });
   }
 
   /** Emits a fault that changes a node's clock. */
   changes(node: number): this {
-    return this.tell('changed', node, { step: 'clock', text: 'clock' });
+    return this.emit('changed', node, { step: 'clock', text: 'clock' });
   }
 
   private member(kind: string, node: number, member: number, incarnation: number): void {
-    this.tell(kind, node, { kind, member, incarnation });
+    this.emit(kind, node, { kind, member, incarnation });
   }
 
   private storageOf(node: number): number {
@@ -191,7 +197,7 @@ export class Story<S extends EventSink> {
     this.held.set(`${node} ${key}`, version);
   }
 
-  private tell(kind: string, node: number, data: unknown, a = 0, b = 0): this {
+  private emit(kind: string, node: number, data: unknown, a = 0, b = 0): this {
     this.id++;
     if (this.sink.kinds.includes(kind)) {
       this.sink.on({ id: this.id, time: this.now, node, kind, cause: 0, a, b, c: 0, data });
@@ -201,7 +207,7 @@ export class Story<S extends EventSink> {
 }
 
 /** Returns the usual reason for an outcome, assuming that a failure is due to the key's state. */
-function reasonOf({ operation }: Asked, outcome: Outcome): Reason {
+function reasonOf({ operation }: ScriptedOperation, outcome: Outcome): Reason {
   if (outcome === 'ok') return '';
   if (outcome === 'unknown') return 'no quorum';
   return operation === 'create' ? 'exists' : 'no such key';

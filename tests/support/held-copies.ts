@@ -16,13 +16,17 @@ interface Inspected {
 }
 
 /** The version of each key on each live node, as tracked (`told`) and as actually stored. */
-export interface Held {
+export interface ReplicaSnapshot {
   readonly told: Readonly<Record<string, Readonly<Record<string, Version>>>>;
   readonly stored: Readonly<Record<string, Readonly<Record<string, Version>>>>;
 }
 
 /** Yields a snapshot every `between` ticks and at the end of the run. */
-export function* heldCopies(scenario: Scenario, seed: string, between: number): Generator<Held> {
+export function* replicaSnapshots(
+  scenario: Scenario,
+  seed: string,
+  between: number,
+): Generator<ReplicaSnapshot> {
   const { cluster, disk, durationTicks } = scenario;
   const copies = new ReplicaTracker(3, ringPlan(cluster));
   const application = new Application(scenario, seed, [copies]);
@@ -36,10 +40,16 @@ export function* heldCopies(scenario: Scenario, seed: string, between: number): 
   yield heldNow(application, copies, cluster.nodes);
 }
 
-function heldNow({ simulation }: Application, copies: ReplicaTracker, nodes: number): Held {
+function heldNow(
+  { simulation }: Application,
+  copies: ReplicaTracker,
+  nodes: number,
+): ReplicaSnapshot {
   const up = allNodes(nodes).filter((node) => simulation.isUp(node));
   const of = (heldBy: (node: number) => object) => {
-    return Object.fromEntries(up.map((node) => [`n${node}`, heldBy(node)])) as Held['told'];
+    return Object.fromEntries(
+      up.map((node) => [`n${node}`, heldBy(node)]),
+    ) as ReplicaSnapshot['told'];
   };
   return {
     told: of((node) => {
@@ -55,7 +65,7 @@ function heldNow({ simulation }: Application, copies: ReplicaTracker, nodes: num
   };
 }
 
-export const HELD_CLIENTS: ClientsOptions = {
+export const RETRYING_CLIENTS: ClientsOptions = {
   count: 4,
   loop: 'open',
   intervalTicks: 5,
@@ -87,7 +97,7 @@ export function busyScenario(seed: string, options: Partial<ClusterOptions>): Sc
     store: true,
     durationTicks: DURATION,
     faults,
-    workload: { announcements: [], operations: [], clients: HELD_CLIENTS },
+    workload: { announcements: [], operations: [], clients: RETRYING_CLIENTS },
     ...options,
   });
 }

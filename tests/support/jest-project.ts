@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { ENVIRONMENT, ROOT } from './cli-program';
 
 /** The result of one test in the project. */
-export interface TestEnd {
+export interface TestResult {
   readonly fullName: string;
   readonly status: 'passed' | 'failed' | 'pending';
   readonly failureMessages: readonly string[];
@@ -17,7 +17,7 @@ interface Report {
   readonly testResults: readonly {
     readonly name: string;
     readonly message: string;
-    readonly assertionResults: readonly TestEnd[];
+    readonly assertionResults: readonly TestResult[];
   }[];
 }
 
@@ -39,13 +39,13 @@ export class JestProject {
   }
 
   /** Runs all tests and returns their results, keyed by file and full name. */
-  run(): Map<string, TestEnd> {
+  run(): Map<string, TestResult> {
     const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
     return endsOf(this.spawn(process.execPath, [jest, '--json', '--runInBand']));
   }
 
   /** Runs a jest command line through the shell. */
-  shell(command: string): Map<string, TestEnd> {
+  shell(command: string): Map<string, TestResult> {
     return endsOf(this.spawn('sh', ['-c', `${command} --json`]));
   }
 
@@ -63,8 +63,8 @@ export class JestProject {
   }
 }
 
-function endsOf({ stdout, stderr }: SpawnSyncReturns<string>): Map<string, TestEnd> {
-  const ends = new Map<string, TestEnd>();
+function endsOf({ stdout, stderr }: SpawnSyncReturns<string>): Map<string, TestResult> {
+  const ends = new Map<string, TestResult>();
   if (!stdout.startsWith('{')) throw new Error(`jest did not report:\n${stdout}\n${stderr}`);
   for (const { name, message, assertionResults } of (JSON.parse(stdout) as Report).testResults) {
     const file = name.replace(/^.*[\\/]/, '');

@@ -1,13 +1,13 @@
 import type { StoreResult, KeyPage, KeyValueStore } from '../../src/server/key-value-store';
 
-interface Kept {
+interface Entry {
   readonly value: string;
   readonly expiresAt: number | undefined;
 }
 
 /** An in-memory store that responds in a microtask and never fails. */
-export class MapKeyValues implements KeyValueStore {
-  private readonly kept = new Map<string, Kept>();
+export class InMemoryStore implements KeyValueStore {
+  private readonly kept = new Map<string, Entry>();
 
   read(key: string, done: (answer: StoreResult) => void): void {
     const found = this.find(key);
@@ -54,7 +54,7 @@ export class MapKeyValues implements KeyValueStore {
     return { Store: { keys: this.kept.size } };
   }
 
-  private find(key: string): Kept | undefined {
+  private find(key: string): Entry | undefined {
     const found = this.kept.get(key);
     return (found?.expiresAt ?? Infinity) > Date.now() ? found : undefined;
   }

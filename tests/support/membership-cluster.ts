@@ -23,7 +23,7 @@ export interface MembershipClusterOptions {
   readonly network?: Partial<NetworkOptions>;
 }
 
-const NOBODY: MembershipListener = {
+const NO_OP_LISTENER: MembershipListener = {
   joined: () => undefined,
   returned: () => undefined,
   suspected: () => undefined,
@@ -54,7 +54,7 @@ export class MembershipCluster {
         messages,
         events: membershipEvents,
         create: (host) => {
-          const membership = create(host, NOBODY);
+          const membership = create(host, NO_OP_LISTENER);
           this.memberships.set(host.self, membership);
           return programOf(membership);
         },

@@ -6,18 +6,18 @@ import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
 import type { ObservedRun } from '../../src/jest/observation';
 import { cluster } from '../../src/scenario/builder/cluster';
-import { Story } from './hand-made-events';
+import { HistoryBuilder } from './hand-made-events';
 
 export const SEED = '7';
 
 /** Starts an event history to pass to `observation`. */
-export function history(keptMax?: number): Story<History> {
-  return new Story(new History('outcomes', keptMax));
+export function history(keptMax?: number): HistoryBuilder<History> {
+  return new HistoryBuilder(new History('outcomes', keptMax));
 }
 
 /** Builds the matchers' view of a run from an event history. */
 export function observation(
-  { sink: events, now }: Story<History>,
+  { sink: events, now }: HistoryBuilder<History>,
   nodes = 5,
   operations: readonly ClientOperation[] = [],
 ): ObservedRun {

@@ -15,7 +15,7 @@ const node = fc.integer({ min: 1, max: PLAN_NODES });
 const of = fc.constantFrom(...PLAN_KEYS);
 
 /** Targets that are chosen at random from the live nodes. */
-export const drawnTarget: fc.Arbitrary<Target> = fc.oneof(
+export const randomTarget: fc.Arbitrary<Target> = fc.oneof(
   fc.constant({ draw: 'one' } as const),
   fc.constant({ draw: 'half' } as const),
   fc.record({ random: fc.integer({ min: 1, max: 3 }) }),
@@ -23,7 +23,7 @@ export const drawnTarget: fc.Arbitrary<Target> = fc.oneof(
 );
 
 const target: fc.Arbitrary<Target> = fc.oneof(
-  drawnTarget,
+  randomTarget,
   fc.record({ nodes: fc.uniqueArray(node, { maxLength: 3 }) }),
   fc.record({ replica: fc.constantFrom('primary', 'secondary', 'tertiary'), of }),
   fc.record({ noReplicaOf: of }),
@@ -181,7 +181,7 @@ function changesLinks(step: FaultStep): boolean {
 /** Plans with fixed times and random targets that neither crash nor pause a node. */
 export const quietPlan: fc.Arbitrary<FaultStep[]> = fc
   .array(
-    fc.tuple(fixedTrigger, quietAction(drawnTarget)).map(([t, a]) => ({ ...t, ...a })),
+    fc.tuple(fixedTrigger, quietAction(randomTarget)).map(([t, a]) => ({ ...t, ...a })),
     { minLength: 2, maxLength: 5 },
   )
   .map(named);

@@ -28,9 +28,9 @@ interface Key {
   lost: boolean;
 }
 
-const TROUBLE_FROM = 40;
-const TROUBLE_TO = 200;
-const PEACE = 120;
+const FAULTS_FROM = 40;
+const FAULTS_TO = 200;
+const QUIET_TICKS = 120;
 const UP_MIN = 5;
 
 export class Fuzz {
@@ -57,8 +57,8 @@ export class Fuzz {
     if (this.options.store !== false) {
       for (let i = 0; i < 12; i++) this.write('create', `key ${i}`);
     }
-    cluster.run(TROUBLE_FROM - cluster.now);
-    while (cluster.now < TROUBLE_TO) {
+    cluster.run(FAULTS_FROM - cluster.now);
+    while (cluster.now < FAULTS_TO) {
       if (this.draw.below(3) === 0) this.crashOne();
       if (this.draw.below(3) === 0) this.restartOne();
       if (this.options.writesDuringFaults && cluster.now >= this.recoveredAt) this.writeAny();
@@ -67,7 +67,7 @@ export class Fuzz {
     for (const node of this.down()) {
       if (this.introducers.includes(node) || this.draw.below(2) === 0) this.restart(node);
     }
-    cluster.run(PEACE);
+    cluster.run(QUIET_TICKS);
     this.learn();
     return [...cluster.disagreeing(), ...this.misplaced()];
   }

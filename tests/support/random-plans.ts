@@ -119,7 +119,7 @@ export function throughJson<T>(value: T): T {
 }
 
 /** Runs a scenario and returns what `--save` would write. */
-export function keptRun(scenario: Scenario, seed: string): SavedRun {
+export function savedRun(scenario: Scenario, seed: string): SavedRun {
   const checks = new RunChecks(scenario);
   const run = runWith(scenario, seed, checks.sinks);
   const events = { level: 'outcomes', kept: 0, leftOut: 0 } as const;

@@ -22,7 +22,7 @@ export async function withServer(
 }
 
 /** Runs `work` against a stub server that sends the given replies in order and then disconnects. */
-export async function withAnswers(
+export async function withStubServer(
   answers: readonly string[],
   work: (port: number) => Promise<void>,
 ): Promise<void> {
@@ -45,22 +45,22 @@ export async function withAnswers(
 }
 
 /** Opens a connection and waits until it is established. */
-export async function arrive(port: number): Promise<Socket> {
+export async function openConnection(port: number): Promise<Socket> {
   const socket = connect(port, HOST);
   await once(socket, 'connect');
   return socket;
 }
 
 /** Reads until the server closes the connection, and decodes the bytes as Latin-1. */
-export async function untilEnd(socket: Socket): Promise<string> {
+export async function readUntilClose(socket: Socket): Promise<string> {
   return (await buffer(socket)).toString('latin1');
 }
 
 /** Sends a request, half-closes the connection and returns everything the server sends. */
 export async function exchange(port: number, request: string | Buffer): Promise<string> {
-  const socket = await arrive(port);
+  const socket = await openConnection(port);
   socket.end(request);
-  return untilEnd(socket);
+  return readUntilClose(socket);
 }
 
 /** Encodes a command as a RESP array of bulk strings. */

@@ -1,12 +1,12 @@
 import { EventEmitter, once } from 'node:events';
 import type { StoreResult } from '../../src/server/key-value-store';
-import { MapKeyValues } from './map-key-values';
+import { InMemoryStore } from './map-key-values';
 
 /**
  * A store in which every operation on a key that starts with `failed` or `unknown` has that
  * outcome.
  */
-export class FailingKeyValues extends MapKeyValues {
+export class FailingStore extends InMemoryStore {
   override read(key: string, done: (answer: StoreResult) => void): void {
     if (!this.fails(key, done)) super.read(key, done);
   }
@@ -35,10 +35,10 @@ export class FailingKeyValues extends MapKeyValues {
 }
 
 /** A store that blocks reads and writes until the test releases them. */
-export class HeldKeyValues extends MapKeyValues {
+export class BlockingStore extends InMemoryStore {
   /** The keys of the operations received so far. */
   readonly begun: string[] = [];
-  private readonly goOn = new Map<string, () => void>();
+  private readonly resume = new Map<string, () => void>();
   private readonly arrivals = new EventEmitter();
 
   override read(key: string, done: (answer: StoreResult) => void): void {
@@ -64,12 +64,12 @@ export class HeldKeyValues extends MapKeyValues {
   }
 
   release(key: string): void {
-    this.goOn.get(key)?.();
+    this.resume.get(key)?.();
   }
 
-  private hold(key: string, goOn: () => void): void {
+  private hold(key: string, resume: () => void): void {
     this.begun.push(key);
-    this.goOn.set(key, goOn);
+    this.resume.set(key, resume);
     this.arrivals.emit('arrival');
   }
 }

@@ -8,7 +8,7 @@ import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';
 
 /** Adds generated faults to a failing scenario, halving their number until it still fails. */
-export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {
+export function withGeneratedFaults(scenario: Scenario, seed: string): Scenario {
   const { faults: own, durationTicks } = scenario;
   const { faults: all } = generateScenario(scenario, seed, { beyond: true });
   const inTime = all.filter((step) => !('at' in step) || step.at < durationTicks);
@@ -20,7 +20,7 @@ export function withDrawnFaults(scenario: Scenario, seed: string): Scenario {
 }
 
 /** Shrinks a failing scenario and returns the result with the failure's signature. */
-export function smallestOf(scenario: Scenario, seed: string) {
+export function shrinkFailure(scenario: Scenario, seed: string) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
   let smallest: Scenario | undefined;
@@ -29,7 +29,11 @@ export function smallestOf(scenario: Scenario, seed: string) {
 }
 
 /** Lists the fault steps, operations and nodes that can be removed without changing the failure. */
-export function superfluous(smallest: Scenario, seed: string, failure: FailureSignature): string[] {
+export function removableParts(
+  smallest: Scenario,
+  seed: string,
+  failure: FailureSignature,
+): string[] {
   const { faults, cluster, workload, expectFailure } = smallest;
   const whole = { ...smallest, expect: expectFailure, expectFailure: [] };
   const operations = 'operations' in workload ? workload.operations : [];

@@ -56,7 +56,7 @@ class ClientStore extends StoreNode {
   }
 }
 
-interface Asking {
+interface SubmitOptions {
   readonly at?: number;
   readonly request?: number;
   readonly client?: number;
@@ -106,7 +106,7 @@ export class StoreClients {
   }
 
   /** Submits an operation to a node and returns its request number. */
-  ask(operation: OperationName, key: string, value = '', asking: Asking = {}): number {
+  submit(operation: OperationName, key: string, value = '', asking: SubmitOptions = {}): number {
     const { at = 1, request = ++this.requests, client = 1, options } = asking;
     const command: Operation = {
       kind: 'operation',
@@ -127,15 +127,15 @@ export class StoreClients {
   }
 
   /** Submits an operation and runs until it completes. */
-  does(
+  execute(
     operation: OperationName,
     key: string,
     value = '',
-    asking: Asking = {},
+    asking: SubmitOptions = {},
   ): StoreCompletedEvent {
     const completed = this.world.host(asking.at ?? 1).events;
     const before = completed.length;
-    const request = this.ask(operation, key, value, asking);
+    const request = this.submit(operation, key, value, asking);
     const end = () => {
       const found = completed.slice(before).find((event) => {
         return event.kind === 'completed' && (event as StoreCompletedEvent).request === request;

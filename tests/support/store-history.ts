@@ -50,66 +50,72 @@ export class StoreHistory<S extends EventSink> {
 
   /** Starts nodes. Pass `storage` to start them on a different disk. */
   starts(nodes: readonly number[], storage?: number): this {
-    for (const node of nodes) this.tells('started', node, undefined, storage ?? node);
+    for (const node of nodes) this.emit('started', node, undefined, storage ?? node);
     return this;
   }
 
   /** Creates a request. Client 0 stands for a scripted operation. */
-  wants(client: number, operation: OperationName, key: string, value = '', quorum = 0): Request {
+  createRequest(
+    client: number,
+    operation: OperationName,
+    key: string,
+    value = '',
+    quorum = 0,
+  ): Request {
     const options = { quorum, ttlTicks: 0, seen: 0, version: versionOf(0) };
     const request = { client, request: ++this.requests, operation, key, value };
     return quorum === 0 ? request : { ...request, options };
   }
 
   asks(request: Request): this {
-    return this.tells('asked', 1, request);
+    return this.emit('asked', 1, request);
   }
 
   invokes(node: number, request: Request): this {
-    return this.tells('invoked', node, request);
+    return this.emit('invoked', node, request);
   }
 
   serves(nodes: readonly number[], request: Request, end: End): this {
-    for (const node of nodes) this.tells('served', node, ended(request, end));
+    for (const node of nodes) this.emit('served', node, ended(request, end));
     return this;
   }
 
   completes(node: number, request: Request, end: End): this {
-    return this.tells('completed', node, ended(request, end));
+    return this.emit('completed', node, ended(request, end));
   }
 
   answers(request: Request, end: End = {}): this {
     const { outcome = 'ok', value = request.value } = end;
-    return this.tells('answered', 1, { ...request, outcome, value });
+    return this.emit('answered', 1, { ...request, outcome, value });
   }
 
   /** Emits a complete scripted operation coordinated by n1, without replica events. */
   does(operation: OperationName, key: string, version: number, value = `v${version}`): this {
-    const request = this.wants(0, operation, key, operation === 'read' ? '' : value);
+    const request = this.createRequest(0, operation, key, operation === 'read' ? '' : value);
     const outcome = operation === 'read' && value === '' ? 'fail' : 'ok';
     return this.invokes(1, request).completes(1, request, { version, value, outcome });
   }
 
   /** A node purges a tombstone. */
   purges(node: number, key: string, version: number): this {
-    return this.tells('purged', node, { key, version: versionOf(version) });
+    return this.emit('purged', node, { key, version: versionOf(version) });
   }
 
   copies(node: number, key: string, version: number): this {
-    return this.tells('copied', node, { key, from: 9, version: versionOf(version) });
+    return this.emit('copied', node, { key, from: 9, version: versionOf(version) });
   }
 
   /** A node replays its WAL and recovers the given versions. */
-  readsBack(node: number, found: Readonly<Record<string, number>>): this {
+  replaysWal(node: number, found: Readonly<Record<string, number>>): this {
     const entries = Object.entries(found);
-    this.tells('recovered', node, { records: entries.length });
+    this.emit('recovered', node, { records: entries.length });
     for (const [key, version] of entries) {
-      this.tells('recalled', node, { key, version: versionOf(version) });
+      this.emit('recalled', node, { key, version: versionOf(version) });
     }
     return this;
   }
 
-  tells(kind: string, node: number, data?: object, b = 0): this {
+  emit(kind: string, node: number, data?: object, b = 0): this {
     this.id++;
     const told = data === undefined ? undefined : { ...data, kind };
     const numbers = { a: 0, b, c: 0 };

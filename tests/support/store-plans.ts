@@ -324,7 +324,7 @@ const keys = Array.from({ length: KEYS }, (_, i) => `k${i + 1}`);
  * Runs a scenario and returns the violated guarantees, or undefined if it exceeded the fault
  * budget.
  */
-export function brokenPromises(scenario: Scenario, seed: string): string[] | undefined {
+export function violatedGuarantees(scenario: Scenario, seed: string): string[] | undefined {
   const folds = new SinkRegistry(scenario.cluster);
   const judges = scenario.expect.map((expectation) =>
     createEvaluator(expectation, scenario, folds),

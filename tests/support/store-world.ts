@@ -22,7 +22,7 @@ const OPTIONS: StoreOptions = {
 };
 
 /** An address that no node has. */
-const STRANGER = 1000;
+const UNKNOWN_SENDER = 1000;
 
 /** Spaces nodes 1/16 of the ring apart and places keys with the course's hash. */
 export const SIXTEENTHS: TokenSpace = {
@@ -96,7 +96,7 @@ export class Stores {
   }
 
   /** Notifies the given nodes, or by default all nodes, of the current ring. */
-  see(...nodes: number[]): this {
+  notifyRing(...nodes: number[]): this {
     this.epoch++;
     const { ring } = this;
     for (const [node, program] of this.world.programs) {
@@ -131,7 +131,7 @@ export class Stores {
   give(node: number, key: string, record: StoredRecord): this {
     const copy = { kind: 'copy', key, record };
     const program = this.world.program(node);
-    program.onMessage(STRANGER, copy);
+    program.onMessage(UNKNOWN_SENDER, copy);
     completeDisk(this.world.host(node), program);
     return this;
   }
@@ -141,7 +141,7 @@ export class Stores {
     const nodes = [...this.world.programs.keys()];
     this.world.crash(...nodes);
     this.world.start(...nodes).step();
-    return this.see();
+    return this.notifyRing();
   }
 
   /** The records for one key, by node. */

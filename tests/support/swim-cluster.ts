@@ -93,18 +93,18 @@ export class SwimCluster {
   readonly simulation: Kernel;
   readonly events: Recorded[] = [];
   /** Each node's listener notifications, across all its boots. */
-  readonly told: string[][] = [];
+  readonly notifications: string[][] = [];
 
   constructor(private readonly options: SwimClusterOptions) {
     const { nodes, network } = options;
     const all = Array.from({ length: nodes }, (_, i) => i + 1);
     const parameters = { ...LIFEGUARD_LAN, ...options.parameters };
     const swim = { ...parameters, introducers: options.introducers ?? [1] };
-    this.told = Array.from({ length: nodes + 1 }, () => []);
+    this.notifications = Array.from({ length: nodes + 1 }, () => []);
     const create = (host: Host) => {
       const isConverged = options.converged === true && host.boot === 1;
       const members = isConverged ? MemberColumns.converged(all) : undefined;
-      return new SwimProgram(host, swim, this.told[host.self]!, members);
+      return new SwimProgram(host, swim, this.notifications[host.self]!, members);
     };
     this.simulation = new Kernel({
       seed: options.seed,

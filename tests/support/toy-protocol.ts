@@ -182,7 +182,7 @@ export function simulation(
 }
 
 /** Records a copy of every event of the given kinds. */
-export class Keeper implements EventSink {
+export class EventRecorder implements EventSink {
   readonly seen: EventView[] = [];
 
   constructor(readonly kinds: readonly string[]) {}

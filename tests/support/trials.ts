@@ -6,11 +6,11 @@
 export const trials = { share: 0.125 };
 
 /** Returns how many of `count` trials to run. */
-export function tries(count: number): number {
+export function scaledTrials(count: number): number {
   return Math.ceil(count * trials.share);
 }
 
 /** Returns the seeds from 1 to `count`, scaled down in the same way. */
 export function trialSeeds(count: number): string[] {
-  return Array.from({ length: tries(count) }, (_, i) => String(i + 1));
+  return Array.from({ length: scaledTrials(count) }, (_, i) => String(i + 1));
 }

@@ -14,20 +14,20 @@ export const BLOCKS = fences.map(([, info, content]) => ({ info: info!, content:
 export const BEATS = BLOCKS.find(({ info }) => info === 'js')!.content;
 
 /** Returns the protocol with `part` replaced. Throws if the protocol does not contain `part`. */
-export function bent(part: string, instead: string, module = BEATS): string {
+export function patchedProtocol(part: string, instead: string, module = BEATS): string {
   if (!module.includes(part)) throw new Error(`the example protocol does not contain ${part}`);
   return module.replace(part, () => instead);
 }
 
 /** Returns the protocol with a statement added to its `period` handler. */
-export function doingInPeriod(statement: string): string {
-  return bent('  period() {\n', `  period() {\n    ${statement}\n`);
+export function withPeriodStatement(statement: string): string {
+  return patchedProtocol('  period() {\n', `  period() {\n    ${statement}\n`);
 }
 
 /**
  * A module that throws if it sees the same boot twice, which means that state leaked between runs.
  */
-export const LIVES = `const seen = new Set();
+export const BOOT_TRACKER = `const seen = new Set();
 exports.note = ({ self, boot }) => {
   if (seen.has(self + '/' + boot)) throw new Error('left from another run');
   seen.add(self + '/' + boot);
@@ -35,5 +35,5 @@ exports.note = ({ self, boot }) => {
 `;
 
 /** The example protocol, patched to report each boot to that module. */
-export const NOTING_LIVES = `const { note } = require('./lives.js');
-${bent('  start() {\n', '  start() {\n    note(this.host);\n')}`;
+export const TRACKING_BOOTS = `const { note } = require('./lives.js');
+${patchedProtocol('  start() {\n', '  start() {\n    note(this.host);\n')}`;

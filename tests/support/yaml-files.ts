@@ -8,7 +8,7 @@ import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { ROOT } from './cli-program';
 
 /** A minimal valid scenario, for tests to extend. */
-export const LEAST = 'duration: 60s\ncluster: { nodes: 5, replication: {} }\n';
+export const MINIMAL_SCENARIO = 'duration: 60s\ncluster: { nodes: 5, replication: {} }\n';
 
 export function scenarioOf(text: string, seed = '1'): Scenario {
   return readYaml('x.yaml', new TextEncoder().encode(text)).scenarioFor(seed);

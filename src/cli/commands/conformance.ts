@@ -161,8 +161,8 @@ async function runCase(
   const { CaseChecker, scenarioOfCase } =
     await import('../../experiment/conformance/conformance.js');
   const scenario = scenarioOfCase(each, name, protocols, seed);
-  const judge = new CaseChecker(each, scenario);
-  const application = await startRun(scenario, seed, judge.sinks);
+  const evaluator = new CaseChecker(each, scenario);
+  const application = await startRun(scenario, seed, evaluator.sinks);
   try {
     await advance(application);
   } catch (error) {
@@ -171,7 +171,7 @@ async function runCase(
     const broken = { check: 'contract', verdict: 'fail', reason, evidence: [] } as const;
     return { result: 'fail', unmet: [broken] };
   }
-  return judge.finish(application.run());
+  return evaluator.finish(application.run());
 }
 
 function summarizeCase(

@@ -21,7 +21,7 @@ export const init = command({
   flags: initFlags,
   run: async ({ directory: word, _: rest }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'init');
-    const [folder = '.', ...more] = given;
+    const [directory = '.', ...more] = given;
     if (more.length > 0) throw new InputError(PROGRAM, 'init takes one directory at a time');
     const { jsonSchema } = await import('../../scenario/schema/schema.js');
     const texts = new Map([
@@ -29,15 +29,15 @@ export const init = command({
       [TEST, TEST_TEXT],
       [SCHEMA, `${JSON.stringify(jsonSchema(), null, 2)}\n`],
     ]);
-    const existing = [...texts.keys()].find((name) => existsSync(join(folder, name)));
+    const existing = [...texts.keys()].find((name) => existsSync(join(directory, name)));
     if (existing !== undefined) {
-      throw new InputError(join(folder, existing), 'already exists; nothing was written');
+      throw new InputError(join(directory, existing), 'already exists; nothing was written');
     }
-    printLine(escapeControlCharacters(`Writing ${[...texts.keys()].join(', ')} in ${folder}`));
-    const files = new OutputFiles(folder, [...texts.keys()], folder);
+    printLine(escapeControlCharacters(`Writing ${[...texts.keys()].join(', ')} in ${directory}`));
+    const files = new OutputFiles(directory, [...texts.keys()], directory);
     for (const [name, text] of texts) files.write(name, text);
     files.commit();
-    const again = formatCommand('run', join(folder, SCENARIO));
+    const again = formatCommand('run', join(directory, SCENARIO));
     printLine(`Done. To run the scenario: ${again}; to run the test: npx jest`);
     return 0;
   },

@@ -61,7 +61,7 @@ export const replay = command({
 
 /** Returns the exit code. */
 async function replayCommand(kept: SavedRunFile, protocol: string | undefined): Promise<number> {
-  const { saved, folder } = kept;
+  const { saved, directory } = kept;
   const { scenario, seed } = saved;
   printLine(
     escapeControlCharacters(`Replaying ${kept.file}: ${formatTitle(scenario)}, seed ${seed}`),
@@ -69,7 +69,7 @@ async function replayCommand(kept: SavedRunFile, protocol: string | undefined): 
   const color = await loadColors();
   const checks = new RunChecks(scenario);
   const run = await driveRun({ scenario: replayScenario(saved), seed }, checks.sinks);
-  const again = formatCommand('replay', folder) + formatProtocolFlag(protocol);
+  const again = formatCommand('replay', directory) + formatProtocolFlag(protocol);
   if (run.fingerprint === saved.fingerprint) {
     printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
     printLine(`${color.green('The replay is identical to the saved run.')} Rerun: ${again}`);
@@ -141,7 +141,7 @@ function printChangedVerdicts(before: SavedRun, now: CheckResults): void {
   if (changed.length === 0) printLine('Every check has the same result as before.');
 }
 
-async function printDifference({ saved, folder }: SavedRunFile, run: RunRecord): Promise<void> {
+async function printDifference({ saved, directory }: SavedRunFile, run: RunRecord): Promise<void> {
   if (saved.ringsim !== VERSION) {
     printLine(
       escapeControlCharacters(
@@ -150,7 +150,7 @@ async function printDifference({ saved, folder }: SavedRunFile, run: RunRecord):
     );
   }
   printLine(describeDivergence(saved, run));
-  for (const line of await describeFirstDifference(join(folder, EVENTS_FILE), saved)) {
+  for (const line of await describeFirstDifference(join(directory, EVENTS_FILE), saved)) {
     printLine(escapeControlCharacters(line));
   }
 }

@@ -129,10 +129,10 @@ function loadScenarioRun(file: string, given: string | undefined): GivenRun {
 }
 
 function loadSavedRun(given: string): GivenRun {
-  const { file, folder, saved } = readSavedRunFile(given);
+  const { file, directory, saved } = readSavedRunFile(given);
   const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
   const run = { scenario: replayScenario(saved), seed: saved.seed, before };
-  return { name: basename(resolve(folder)), files: [file, join(folder, EVENTS_FILE)], run };
+  return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
 }
 
 /** Returns the message that the viewer shows if its run diverges from the saved run. */

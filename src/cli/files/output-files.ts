@@ -53,28 +53,28 @@ export class OutputFiles {
    * @throws InputError if the files cannot be written
    */
   constructor(
-    folder: string,
+    directory: string,
     names: readonly string[],
-    private readonly flag = `--out ${folder}`,
+    private readonly flag = `--out ${directory}`,
     inputs: readonly string[] = [],
     stale: readonly string[] = [],
   ) {
-    this.stale = stale.map((name) => join(folder, name));
+    this.stale = stale.map((name) => join(directory, name));
     onExit(discardUnfinished);
     unfinished.add(this);
     this.attempt(() => {
-      makeDirectory(normalize(folder));
+      makeDirectory(normalize(directory));
       // Check up front, so that a commit does not fail after replacing only some of the files.
-      for (const name of [...names, ...stale]) requireReplaceable(name, join(folder, name));
+      for (const name of [...names, ...stale]) requireReplaceable(name, join(directory, name));
       this.requireNoInput(
-        names.map((name) => join(folder, name)),
+        names.map((name) => join(directory, name)),
         inputs,
       );
-      removeLeftovers(folder, [...names, ...stale]);
+      removeLeftovers(directory, [...names, ...stale]);
       for (const name of names) {
-        const temporary = temporaryPath(folder, name);
+        const temporary = temporaryPath(directory, name);
         const descriptor = openSync(temporary, 'w');
-        this.files.set(name, { path: join(folder, name), temporary, descriptor, buffered: '' });
+        this.files.set(name, { path: join(directory, name), temporary, descriptor, buffered: '' });
       }
     });
   }
@@ -146,8 +146,10 @@ function resolveRealPath(path: string): string {
   try {
     return realpathSync(path);
   } catch {
-    const folder = dirname(resolve(path));
-    return folder === resolve(path) ? folder : join(resolveRealPath(folder), basename(path));
+    const directory = dirname(resolve(path));
+    return directory === resolve(path)
+      ? directory
+      : join(resolveRealPath(directory), basename(path));
   }
 }
 
@@ -188,9 +190,9 @@ function isWritable(path: string, mode: number): boolean {
  * Creates a directory and its parents. Node's recursive mkdir is avoided because it loops forever
  * if mkdir keeps failing with ENOENT, as it does under /proc.
  */
-function makeDirectory(folder: string): void {
-  if (directoryExists(folder)) return;
-  if (dirname(folder) !== folder) makeDirectory(dirname(folder));
-  requireUtf8Name(basename(folder));
-  mkdirSync(folder);
+function makeDirectory(directory: string): void {
+  if (directoryExists(directory)) return;
+  if (dirname(directory) !== directory) makeDirectory(dirname(directory));
+  requireUtf8Name(basename(directory));
+  mkdirSync(directory);
 }

@@ -26,17 +26,17 @@ const COURSE_LOG = 'msgcount.log';
 
 /**
  * Opens the output files of a run.
- * @param folder undefined to write no files
+ * @param directory undefined to write no files
  * @param inputs input files, which must not be overwritten
  * @throws InputError if the files cannot be written, or if logs would overwrite part of a saved run
  */
 export function openRunDirectory(
-  folder: RunDirectory | undefined,
+  directory: RunDirectory | undefined,
   scenario: Scenario,
   inputs: readonly string[],
 ): OutputFiles {
-  if (folder === undefined) return new OutputFiles('.', []);
-  const { path, isSaved } = folder;
+  if (directory === undefined) return new OutputFiles('.', []);
+  const { path, isSaved } = directory;
   const { rubric } = scenario;
   const flag = `${isSaved ? '--save' : '--out'} ${path}`;
   const kept = [EVENTS_FILE, RUN_FILE];
@@ -61,9 +61,9 @@ function warnIfLogIsLarge(scenario: Scenario): void {
 }
 
 /** Formats the flag that makes a replay write to the same directory, with a leading space. */
-export function formatOutputFlag(folder: RunDirectory | undefined): string {
-  if (folder === undefined) return NO_LOGS;
-  const { path, isSaved } = folder;
+export function formatOutputFlag(directory: RunDirectory | undefined): string {
+  if (directory === undefined) return NO_LOGS;
+  const { path, isSaved } = directory;
   if (isSaved) return ` ${formatFlag('save', path)}`;
   return path === '.' ? '' : ` ${formatFlag('out', path)}`;
 }

@@ -15,7 +15,7 @@ export const EVENTS_FILE = 'events.ndjson';
 export interface SavedRunFile {
   /** Path of the run.json. */
   readonly file: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly saved: SavedRun;
 }
 
@@ -36,7 +36,7 @@ export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS
   }
   return {
     file,
-    folder: dirname(file),
+    directory: dirname(file),
     saved: readSavedRun(file, decodeText(file, readBytes(file)), protocols),
   };
 }
@@ -158,6 +158,6 @@ function unreadable(file: string, error: unknown): InputError {
 
 /** True if the path looks like a saved run: a directory or a `.json` file. */
 export function isSavedRunPath(given: string): boolean {
-  const isFolder = statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
-  return isFolder || given.endsWith('.json');
+  const isDirectory = statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isDirectory || given.endsWith('.json');
 }

@@ -5,15 +5,15 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-export function temporaryPath(folder: string, name: string): string {
-  return join(folder, `.${name}.${process.pid}.tmp`);
+export function temporaryPath(directory: string, name: string): string {
+  return join(directory, `.${name}.${process.pid}.tmp`);
 }
 
 /** Removes temporary files for `names` that were left behind by processes that no longer exist. */
-export function removeLeftovers(folder: string, names: readonly string[]): void {
-  for (const file of readdirSync(folder)) {
+export function removeLeftovers(directory: string, names: readonly string[]): void {
+  for (const file of readdirSync(directory)) {
     const [, name = '', process = ''] = /^\.(.+)\.([0-9]+)\.tmp$/.exec(file) ?? [];
-    if (names.includes(name) && !isRunning(Number(process))) rmSync(join(folder, file));
+    if (names.includes(name) && !isRunning(Number(process))) rmSync(join(directory, file));
   }
 }
 

@@ -91,9 +91,9 @@ export async function parseArguments(args: string[]): Promise<number> {
 
 /** Rejects a misspelled command, which would otherwise be treated as a scenario file. */
 function rejectMisspelledCommand(word: string): void {
-  const meant = nearestWord(word, NAMES);
-  if (meant === undefined || meant === word || existsSync(word)) return;
-  throw new InputError(word, `no such command or file; did you mean ${meant}?`);
+  const suggestion = nearestWord(word, NAMES);
+  if (suggestion === undefined || suggestion === word || existsSync(word)) return;
+  throw new InputError(word, `no such command or file; did you mean ${suggestion}?`);
 }
 
 /** Rejects a command that follows a file name, which would otherwise be treated as another file. */

@@ -38,6 +38,6 @@ export function toUsageError(problem: string, declared: Declarations): InputErro
 function suggestFlag(problem: string, { flags }: Declarations): string | undefined {
   const unknown = UNKNOWN.exec(problem)?.[1];
   if (unknown === undefined) return undefined;
-  const meant = nearestWord(unknown, flags.flatMap(flagNames));
-  return meant === undefined ? undefined : `did you mean --${meant}?`;
+  const suggestion = nearestWord(unknown, flags.flatMap(flagNames));
+  return suggestion === undefined ? undefined : `did you mean --${suggestion}?`;
 }

@@ -53,13 +53,13 @@ const PROCESSORS = 8;
 
 /**
  * Runs a command until it exits or is killed.
- * @param folder the working directory
+ * @param directory the working directory
  * @param errors the file that receives the command's stderr
  * @throws InputError if `sh` cannot be started
  */
 export function runInProcessGroup(
   command: readonly string[],
-  folder: string,
+  directory: string,
   errors: string,
   env: NodeJS.ProcessEnv,
   { seconds, megabytes }: ProcessLimits,
@@ -69,7 +69,7 @@ export function runInProcessGroup(
   return new Promise((resolve, reject) => {
     onExit(killAllGroups);
     const child = spawn('sh', ['-c', ULIMIT_SCRIPT, 'sh', ...limits, ...command], {
-      cwd: folder,
+      cwd: directory,
       env,
       detached: true,
       stdio: ['ignore', 'ignore', descriptor],

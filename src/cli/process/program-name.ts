@@ -45,7 +45,7 @@ function workingDirectory(): string {
 export function programName({ script, here, path, platform, shell }: Invocation): string {
   const paths = platform === 'win32' ? win32 : posix;
   const { delimiter, sep } = paths;
-  const isOnPath = (folder: string) => path.split(delimiter).includes(folder);
+  const isOnPath = (directory: string) => path.split(delimiter).includes(directory);
   const [project = '', installed] = script.split(`${sep}node_modules${sep}`);
   if (installed !== undefined) {
     // On Windows, a global install is launched by a shim next to `node_modules`.

@@ -26,7 +26,7 @@ export interface CheckedRun {
   readonly name: string;
   readonly seed: string;
   readonly fingerprint: string;
-  readonly judgement: RunEvaluation;
+  readonly evaluation: RunEvaluation;
   readonly idleSteps: readonly IdleStep[];
   readonly replay: string;
   /** The command that opens the run in the viewer, if the viewer supports it. */
@@ -75,11 +75,11 @@ export async function runAndCheckSeed(
   scenario: Scenario,
   seed: string,
   options: ApplicationOptions = {},
-): Promise<Pick<CheckedRun, 'fingerprint' | 'judgement' | 'idleSteps'>> {
-  const judge = new RunEvaluator(scenario);
-  const application = await startRun(scenario, seed, judge.sinks, options);
+): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps'>> {
+  const evaluator = new RunEvaluator(scenario);
+  const application = await startRun(scenario, seed, evaluator.sinks, options);
   await advance(application);
   const run = application.run();
   const { fingerprint } = run;
-  return { fingerprint, judgement: judge.finish(run), idleSteps: application.idleSteps() };
+  return { fingerprint, evaluation: evaluator.finish(run), idleSteps: application.idleSteps() };
 }

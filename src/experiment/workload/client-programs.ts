@@ -41,7 +41,7 @@ export function clientProgram(host: Host, setting: ClientSetting): Program {
     retries,
     backoffTicks,
     stamps: stamp === 'client',
-    tellsSeen: lone.store.clock === 'hybrid',
+    sendsSeenTime: lone.store.clock === 'hybrid',
     coordinator: coordinator === 'client' ? lone : undefined,
   });
 }

@@ -40,7 +40,7 @@ export interface ClientOptions {
    * Whether requests carry the newest timestamp that the client has seen, so that the coordinator's
    * hybrid logical clock assigns a later one.
    */
-  readonly tellsSeen: boolean;
+  readonly sendsSeenTime: boolean;
   /** Set for a smart client, which coordinates its own operations. */
   readonly coordinator?: StandaloneCoordinatorOptions | undefined;
 }
@@ -233,9 +233,9 @@ export class StoreClient implements Program {
   /** Adds the client's version and newest seen timestamp, which stay the same in all attempts. */
   private withClientOptions(of: Operation): Operation {
     const { kind, client, request, operation, key, value, options } = of;
-    const { stamps, tellsSeen } = this.options;
+    const { stamps, sendsSeenTime } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
-    const seen = tellsSeen ? this.seen : NO_VERSION;
+    const seen = sendsSeenTime ? this.seen : NO_VERSION;
     const { quorum, ttlTicks } = options ?? {};
     const clientOptions = operationOptions({ quorum, ttlTicks, seen, version });
     return { kind, client, request, operation, key, value, options: clientOptions };

@@ -46,10 +46,10 @@ export class ActiveNode {
 
   constructor(
     session: NodeSession,
-    readonly keeper: IdentityStore,
+    readonly identityStore: IdentityStore,
   ) {
     const { settings, isSpare } = session.options;
-    const { identity, peers } = keeper;
+    const { identity, peers } = identityStore;
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
     const node = new Node(host, {
@@ -80,7 +80,7 @@ export class ActiveNode {
     });
     this.ownership = new Ownership(
       host,
-      keeper,
+      identityStore,
       () => isSpare || owners().includes(nodeName(host.self)),
     );
   }
@@ -136,7 +136,7 @@ export class ActiveNode {
    */
   private outrankForceRemoved(): void {
     const restores = this.node.ringFacts()?.state.forced?.epoch ?? 0;
-    if (restores > this.keeper.identity.restores) this.keeper.change({ restores });
+    if (restores > this.identityStore.identity.restores) this.identityStore.change({ restores });
   }
 
   onRound(): void {
@@ -144,14 +144,14 @@ export class ActiveNode {
     this.router.checkTimeouts();
     if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
     this.hasSettled = true;
-    const { peers } = this.keeper;
+    const { peers } = this.identityStore;
     this.departures.watch(peers.present.map(({ number }) => nodeName(number)));
     this.markDepartures();
   }
 
   private markDepartures(): void {
     for (const peer of this.departures.collectDeparted(this.status()))
-      this.keeper.peers.markLeft(peer);
+      this.identityStore.peers.markLeft(peer);
   }
 
   onDisconnected(peer: Address): void {
@@ -162,11 +162,11 @@ export class ActiveNode {
   private broadcastProgress(): void {
     const progress = progressOf(this.node.status().ring!);
     if (progress === undefined) return;
-    for (const { number } of this.keeper.peers.present) this.host.send(number, progress);
+    for (const { number } of this.identityStore.peers.present) this.host.send(number, progress);
   }
 
   private hostFor({ host }: NodeSession): Host {
-    const { identity, peers } = this.keeper;
+    const { identity, peers } = this.identityStore;
     const { number: self, boot, storageId } = identity;
     return {
       self,

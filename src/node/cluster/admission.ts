@@ -71,12 +71,12 @@ export class Admission {
 
   constructor(
     private readonly session: NodeSession,
-    private readonly keeper: IdentityStore,
+    private readonly identityStore: IdentityStore,
     private readonly listener: AdmissionListener,
   ) {
-    const { boot, claimedBy } = keeper.identity;
+    const { boot, claimedBy } = identityStore.identity;
     if (claimedBy !== undefined) session.halt(claimedMessage(claimedBy));
-    this.peers = keeper.peers;
+    this.peers = identityStore.peers;
     this.claims = new Claims(session, boot === 0);
     this.startedAt = session.now;
   }
@@ -97,7 +97,8 @@ export class Admission {
     // Request the full peer table from only one peer at a time, in round-robin order.
     const turn = (this.rounds / KEEP_ALIVE_ROUNDS) % connected.length;
     for (const [i, peer] of connected.entries()) session.greet([peer], profile, i === turn);
-    if (this.rounds % CHECKPOINT_ROUNDS === 0 && connected.length > 0) this.keeper.checkpoint();
+    if (this.rounds % CHECKPOINT_ROUNDS === 0 && connected.length > 0)
+      this.identityStore.checkpoint();
   }
 
   onGreeting({ sender, sentAt, wantsPeers }: Greeting): GreetingReply {
@@ -149,14 +150,21 @@ export class Admission {
   }
 
   private get identity(): Identity {
-    return this.keeper.identity;
+    return this.identityStore.identity;
   }
 
   private get profile(): Profile & { readonly member: MemberProfile } {
     const { cluster, number, restores, storageId } = this.identity;
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.store()?.isRebuilding === true;
-    const member = { cluster, number, state, ...this.keeper.durable, restores, isRebuilding };
+    const member = {
+      cluster,
+      number,
+      state,
+      ...this.identityStore.durable,
+      restores,
+      isRebuilding,
+    };
     return { ...this.session.profile(storageId), member };
   }
 
@@ -214,7 +222,7 @@ export class Admission {
     if (id === this.identity.id || this.duplicateOf(sender) !== undefined) return false;
     if (member !== undefined) {
       if (member.restores > this.identity.restores)
-        this.keeper.change({ restores: member.restores });
+        this.identityStore.change({ restores: member.restores });
       if (member.state === 'active' && !this.isStale(member))
         this.peers.admit(peerOf(sender, member), sender.session);
     }
@@ -243,7 +251,7 @@ export class Admission {
     const { address } = session.options;
     const isAdmitted = this.ownRecords.get(sender.id)?.session === session.id;
     if (isAdmitted && (identity.address === undefined || this.hasMoved))
-      this.keeper.change({ address });
+      this.identityStore.change({ address });
   }
 
   private get hasMoved(): boolean {
@@ -268,8 +276,10 @@ export class Admission {
       session.host.restart();
     }
     this.state = evidence === undefined ? 'starting' : 'rolledBack';
-    const hasHeardAll = this.startupContacts().every((each) => this.settled.has(addressOf(each)));
-    if (!hasHeardAll && session.now - this.startedAt < STARTUP_WAIT_TICKS) return;
+    const haveAllResponded = this.startupContacts().every((each) =>
+      this.settled.has(addressOf(each)),
+    );
+    if (!haveAllResponded && session.now - this.startedAt < STARTUP_WAIT_TICKS) return;
     if (session.now - this.duplicateAt < STARTUP_WAIT_TICKS) return;
     if (evidence === undefined) this.activate();
     else this.recover(evidence);
@@ -296,7 +306,7 @@ export class Admission {
         'restored',
         `${problem}, and peers cannot rebuild it; keeping it as a restored backup. Later writes may be lost and deleted keys may return`,
       );
-      this.keeper.change({ restores: identity.restores + 1 });
+      this.identityStore.change({ restores: identity.restores + 1 });
       this.activate();
     } else if (
       [evidence, identity.address ?? evidence].some((each) =>
@@ -340,7 +350,7 @@ export class Admission {
       this.identity.boot,
       ...[...this.ownRecords.values()].map(({ boot }) => boot),
     );
-    this.keeper.beginBoot(last + 1, () => {
+    this.identityStore.beginBoot(last + 1, () => {
       this.state = 'active';
       this.session.greet([...this.peers.present, ...this.unlinkedSeeds()], this.profile);
       this.listener.activated();
@@ -359,7 +369,7 @@ export class Admission {
     if (store?.isRecovered !== true) return;
     if (store.keys === 0)
       this.session.reset([claimant], `this node belongs to the cluster of ${claimant.id}`);
-    this.keeper.change({ claimedBy: contactOf(claimant) }, () =>
+    this.identityStore.change({ claimedBy: contactOf(claimant) }, () =>
       this.session.halt(claimedMessage(claimant)),
     );
   }

@@ -125,9 +125,9 @@ export class Bootstrap {
   private decide(): void {
     const { now } = this.session;
     const hasWaited = now - this.startedAt >= STARTUP_WAIT_TICKS;
-    const hasHeardAll = this.replies.size >= this.contacts.size;
+    const haveAllResponded = this.replies.size >= this.contacts.size;
     if (this.offers.size > 0) {
-      if (hasHeardAll || now - this.firstOfferAt >= STARTUP_WAIT_TICKS) this.join();
+      if (haveAllResponded || now - this.firstOfferAt >= STARTUP_WAIT_TICKS) this.join();
     } else if (this.seeds.length === 0) {
       // Wait before creating a single-node cluster. If this node has lost its data, its former
       // peers are still dialing it and need time to connect.

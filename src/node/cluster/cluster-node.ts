@@ -64,7 +64,7 @@ export class ClusterNode {
   }
 
   isAdmitted(peer: Address, session: number): boolean {
-    return this.active?.keeper.peers.admitted(peer)?.session === session;
+    return this.active?.identityStore.peers.admitted(peer)?.session === session;
   }
 
   onMessage(from: Address, session: number, message: Message): void {
@@ -97,10 +97,10 @@ export class ClusterNode {
   }
 
   private beginAdmission(identity: Identity): void {
-    const keeper = new IdentityStore(this.session, identity);
-    this.phase = new Admission(this.session, keeper, {
+    const identityStore = new IdentityStore(this.session, identity);
+    this.phase = new Admission(this.session, identityStore, {
       activated: () => {
-        this.active = new ActiveNode(this.session, keeper);
+        this.active = new ActiveNode(this.session, identityStore);
         this.active.node.start();
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),

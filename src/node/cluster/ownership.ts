@@ -13,7 +13,7 @@ export class Ownership {
   /** @param isSettled whether the node is an owner or a spare */
   constructor(
     private readonly host: Host,
-    private readonly keeper: IdentityStore,
+    private readonly identityStore: IdentityStore,
     private readonly isSettled: () => boolean,
   ) {}
 
@@ -22,14 +22,15 @@ export class Ownership {
    * that is removed while it is down does not add itself again.
    */
   update(): void {
-    if (!this.keeper.identity.isMember && this.isSettled()) this.keeper.change({ isMember: true });
+    if (!this.identityStore.identity.isMember && this.isSettled())
+      this.identityStore.change({ isMember: true });
   }
 
   onRound(): void {
-    const { host, keeper } = this;
+    const { host, identityStore } = this;
     this.update();
-    if (keeper.identity.isMember || ++this.rounds % REQUEST_ROUNDS !== 0) return;
-    const peers = keeper.peers.present;
+    if (identityStore.identity.isMember || ++this.rounds % REQUEST_ROUNDS !== 0) return;
+    const peers = identityStore.peers.present;
     const peer = peers[(this.rounds / REQUEST_ROUNDS) % peers.length];
     const request: RingCommand = { kind: 'addOwner', member: host.self };
     if (peer !== undefined) host.send(peer.number, request);

@@ -330,10 +330,10 @@ export const LIST_HEADER_BYTES = 3;
  * header.
  */
 export const STREAM_HEADER_BYTES = 16;
-export const STREAM_ARC_BYTES = 8;
+export const STREAM_RANGE_BYTES = 8;
 export const STREAM_LIST_BYTES = 14;
 /** Encoded sizes in anti-entropy messages: a token range's header, and one digest. */
-export const ARC_HEADER_BYTES = 10;
+export const RANGE_HEADER_BYTES = 10;
 export const DIGEST_BYTES = 12;
 
 const word = unsigned(0xffff_ffff);

@@ -211,7 +211,7 @@ export class Store {
     this.streams = new StreamSessions(host, options.offerRetryTicks, listed, {
       epoch: () => dependencies.ring().epoch,
       compareWith: (node) => dependencies.onRingMismatch?.(node),
-      isIntact: (arcs) => intersectRanges(mergeRanges(arcs), this.missingRanges).length === 0,
+      isIntact: (ranges) => intersectRanges(mergeRanges(ranges), this.missingRanges).length === 0,
     });
     this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {
       self: host.self,
@@ -219,8 +219,8 @@ export class Store {
       streamed: (version) => dependencies.streamed?.(version),
     });
     this.rebuild = new Rebuild(host.self, options, this.streams, {
-      onRangesMissing: (arcs) => {
-        this.onRangesMissing(arcs);
+      onRangesMissing: (ranges) => {
+        this.onRangesMissing(ranges);
       },
       onRebuilt: (version) => {
         this.onRebuilt(version);
@@ -590,9 +590,9 @@ export class Store {
     }
   }
 
-  private onRangesMissing(arcs: readonly TokenRange[]): void {
+  private onRangesMissing(ranges: readonly TokenRange[]): void {
     this.identity.markDataMissing();
-    this.missingRanges = arcs.map((arc) => this.index.toTokenRange(arc));
+    this.missingRanges = ranges.map((range) => this.index.toTokenRange(range));
   }
 
   private onRebuilt(version: string): void {

@@ -128,9 +128,11 @@ function buildEventPattern(
     'event' in when ? when : { event: when, node: undefined, member: undefined, key: undefined };
   const kind = event.value;
   if (!EVENT_KINDS.includes(kind)) {
-    const meant = nearestWord(kind, EVENT_KINDS);
+    const suggestion = nearestWord(kind, EVENT_KINDS);
     const hint =
-      meant === undefined ? `expected one of ${EVENT_KINDS.join(', ')}` : `did you mean ${meant}?`;
+      suggestion === undefined
+        ? `expected one of ${EVENT_KINDS.join(', ')}`
+        : `did you mean ${suggestion}?`;
     values.report(event.path, `unknown event ${quoteInput(kind)}, ${hint}`);
   }
   return {

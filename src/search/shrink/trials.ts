@@ -78,14 +78,14 @@ export function runAndCheck(
   sinks: readonly EventSink[] = [],
 ): {
   readonly run?: RunRecord;
-  readonly judgement?: RunEvaluation;
+  readonly evaluation?: RunEvaluation;
   readonly failure: FailureSignature | undefined;
 } {
-  const judge = new RunEvaluator(scenario);
+  const evaluator = new RunEvaluator(scenario);
   try {
-    const run = runScenario(scenario, seed, [...judge.sinks, ...sinks]);
-    const judgement = judge.finish(run);
-    return { run, judgement, failure: failureSignature(judgement) };
+    const run = runScenario(scenario, seed, [...evaluator.sinks, ...sinks]);
+    const evaluation = evaluator.finish(run);
+    return { run, evaluation, failure: failureSignature(evaluation) };
   } catch (error) {
     return { failure: crashSignature(error) };
   }

@@ -19,7 +19,7 @@ const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
  * @param value JSON-serializable data; names with no known ID are left unchanged
  */
 export function withNodeIds<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
-  const { identity, peers } = node?.keeper ?? {};
+  const { identity, peers } = node?.identityStore ?? {};
   const replaceName = (_: string, each: unknown): unknown => {
     if (typeof each !== 'string' || !NAME.test(each)) return each;
     const number = parseAddress(each)!;

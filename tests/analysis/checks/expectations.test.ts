@@ -10,7 +10,7 @@ import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 import type { OperationStep, Script } from '../../../src/scenario/parts/workload';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const DURATION = 400;
 const CRASH: FaultStep = { id: 'c', at: 60, crash: { nodes: [3] } };
@@ -151,11 +151,11 @@ const TWINS: readonly (readonly [Expectation, Options, Options])[] = [
 ];
 
 describe.each(TWINS)('%j', (expectation, good, wrong) => {
-  test.seeds(tries(20))('passes', ({ seed }) => {
+  test.seeds(scaledTrials(20))('passes', ({ seed }) => {
     expect(verdictOf(expectation, good, seed)).toBe(`${expectation.check} pass`);
   });
 
-  test.seeds(tries(20))('fails when misconfigured', ({ seed }) => {
+  test.seeds(scaledTrials(20))('fails when misconfigured', ({ seed }) => {
     const options = { ...good, ...wrong };
     expect(verdictOf(expectation, options, seed)).toBe(`${expectation.check} fail`);
   });

@@ -22,7 +22,7 @@ import { RangeStreamer } from '../../../src/node/store/streaming/range-streamer'
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
-import { bend } from '../../support/bend';
+import { patchMethod } from '../../support/bend';
 
 const INVARIANTS = [
   'readsWereWritten',
@@ -165,7 +165,7 @@ interface Bend {
 }
 
 function skipStreaming(): void {
-  bend(RangeStreamer, 'begin', () => {
+  patchMethod(RangeStreamer, 'begin', () => {
     return function ({ name }: RingVersion) {
       // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
       this.view.streamed(name);
@@ -180,7 +180,7 @@ const BENDS: readonly Bend[] = [
     // No deletes: a fabricated value would also violate deletesStayDeleted.
     changes: { workload: clients({ mix: { ...MOSTLY_READ, put: 0.2 } }) },
     bend: () => {
-      bend(Replica, 'reply', (original) => {
+      patchMethod(Replica, 'reply', (original) => {
         return function (
           asker,
           request,
@@ -214,7 +214,7 @@ const BENDS: readonly Bend[] = [
     where: 'copies are not stored',
     changes: { workload: clients({ keys: { count: 40, distribution: 'uniform' } }) },
     bend: () => {
-      bend(Replica, 'onCopy', () => () => undefined);
+      patchMethod(Replica, 'onCopy', () => () => undefined);
     },
   },
   {
@@ -225,7 +225,7 @@ const BENDS: readonly Bend[] = [
       workload: clients({ count: 8, keys: ONE_KEY, mix: { ...MOSTLY_READ, put: 0.2 } }),
     },
     bend: () => {
-      bend(Coordinator, 'startBlockingRepair', () => {
+      patchMethod(Coordinator, 'startBlockingRepair', () => {
         return function (progress: { replies: readonly ReceivedReply[] }) {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
           this.endRead(progress, newestFound(progress.replies));
@@ -241,14 +241,14 @@ const BENDS: readonly Bend[] = [
       workload: clients({ mix: { ...MOSTLY_READ, put: 0.15, delete: 0.05 } }),
     },
     bend: () => {
-      bend(
+      patchMethod(
         ExpiryScheduler,
         'isPurgeable',
         () =>
           ({ deleted }: StoredRecord) =>
             deleted,
       );
-      bend(
+      patchMethod(
         ExpiryScheduler,
         'deadlineOf',
         () =>
@@ -266,7 +266,7 @@ const BENDS: readonly Bend[] = [
       network: { ...SLOW.network, duplicate: 0.3 },
     },
     bend: () => {
-      bend(Replica, 'wins', (original) => {
+      patchMethod(Replica, 'wins', (original) => {
         return function (...args) {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-member-access -- private
           return this.host.self === 2 || (original.apply(this, args) as boolean);
@@ -313,20 +313,20 @@ const BENDS: readonly Bend[] = [
       workload: clients({ count: 1, loop: 'closed', stamp: 'client', timeoutTicks: 15 }),
     },
     bend: () => {
-      bend(Coordinator, 'versionFor', () => {
+      patchMethod(Coordinator, 'versionFor', () => {
         return function () {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
           return this.clock.stamp() as Version;
         };
       });
-      bend(ReplyCache, 'get', () => () => undefined);
+      patchMethod(ReplyCache, 'get', () => () => undefined);
     },
   },
   {
     breaks: 'storageKeepsAcknowledged',
     where: 'storage acknowledges writes without fsync',
     bend: () => {
-      bend(WalStorage, 'run', (original) => {
+      patchMethod(WalStorage, 'run', (original) => {
         return function (operations: readonly FileOperation[], then: unknown) {
           const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
           original.call(this, unsynced, then);

@@ -7,19 +7,19 @@ import {
   UNKNOWN_MAX,
 } from '../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../src/history/verdict';
-import { ClientStory } from '../../support/client-histories';
+import { ClientHistoryBuilder } from '../../support/client-histories';
 
 describe('the limit on writes with unknown outcomes', () => {
   /**
    * Writes `new` to `k`, followed by `count` writes with unknown outcomes, starting with `lost 0`.
    */
-  function lost(count: number): ClientStory<StaleReadDetector> {
-    const trace = new ClientStory(new StaleReadDetector()).writes(1, 2, 'k', 'new');
+  function lost(count: number): ClientHistoryBuilder<StaleReadDetector> {
+    const trace = new ClientHistoryBuilder(new StaleReadDetector()).writes(1, 2, 'k', 'new');
     for (let i = 0; i < count; i++) trace.writes(3, 4, 'k', `lost ${i}`, 'unknown');
     return trace;
   }
 
-  function verdicts({ sink }: ClientStory<StaleReadDetector>): string[] {
+  function verdicts({ sink }: ClientHistoryBuilder<StaleReadDetector>): string[] {
     const judged = [acknowledgedWritesSurvive(sink), deletesStayDeleted(sink)];
     return judged.map((one) => finalizeDefaultVerdict(one).verdict);
   }
@@ -55,7 +55,7 @@ describe('the limit on writes with unknown outcomes', () => {
   });
 
   test('a delete with an unknown outcome is never evicted', () => {
-    const trace = new ClientStory(new StaleReadDetector())
+    const trace = new ClientHistoryBuilder(new StaleReadDetector())
       .writes(1, 2, 'k', 'v')
       .deletes(3, 4, 'k', 'unknown');
     for (let i = 0; i <= UNKNOWN_MAX; i++) trace.writes(5, 6, 'k', `lost ${i}`, 'unknown');

@@ -4,14 +4,14 @@ import { replayScenario } from '../../../src/history/replay-scenario';
 import { readSavedRun, type SavedRun } from '../../../src/history/saved-run';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { EVERY_ACTION } from '../../support/every-action';
-import { keptRun, runWith, throughJson } from '../../support/random-plans';
+import { savedRun, runWith, throughJson } from '../../support/random-plans';
 
 function readBack(saved: object): SavedRun {
   return readSavedRun('run.json', JSON.stringify(saved));
 }
 
 describe('a step added to a saved plan by hand', () => {
-  const saved = keptRun(EVERY_ACTION, '3');
+  const saved = savedRun(EVERY_ACTION, '3');
   const added = (step: object): SavedRun =>
     readBack({ ...saved, plan: { ...saved.plan, faults: [...saved.plan.faults, step] } });
 
@@ -63,7 +63,7 @@ test('a saved operation keeps its requested coordinator even if that node was do
       ],
     },
   });
-  const saved = readBack(keptRun(scenario, '1'));
+  const saved = readBack(savedRun(scenario, '1'));
   const [first, second, drawn] = saved.plan.operations;
   expect([first?.coordinator, first?.asked]).toEqual([undefined, 2]);
   expect([second?.coordinator, second?.asked]).toEqual([3, 3]);
@@ -80,7 +80,7 @@ test('a saved operation keeps its requested coordinator even if that node was do
 });
 
 test('a saved run in another format version is rejected with both version numbers', () => {
-  const saved = throughJson(keptRun(cluster({ nodes: 2, durationTicks: 20 }), '1'));
+  const saved = throughJson(savedRun(cluster({ nodes: 2, durationTicks: 20 }), '1'));
   expect(RUN_VERSION).toBe(4);
   const uses = `for this ringsim, which uses version ${RUN_VERSION}`;
   for (const [version, problem] of [

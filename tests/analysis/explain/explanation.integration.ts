@@ -3,7 +3,7 @@ import { runScenario } from '../../../src/index';
 import { EVERY_STORE_SETTING } from '../../support/every-store-setting';
 import { explained } from '../../support/explained-runs';
 import { randomScenario, seeds } from '../../support/random-plans';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 import { expectEveryKindToFit, expectToFit } from './screen-fit';
 
 test('any event of a random run has an explanation that fits the screen', () => {
@@ -20,7 +20,7 @@ test('any event of a random run has an explanation that fits the screen', () => 
       expect(lines[0]).toMatch(/^\S/);
       expectToFit(lines);
     }),
-    { numRuns: tries(300) },
+    { numRuns: scaledTrials(300) },
   );
   expect(kinds.size).toBeGreaterThan(12);
 });

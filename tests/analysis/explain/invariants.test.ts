@@ -4,7 +4,7 @@ import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
 import { WalStorage } from '../../../src/node/storage/wal-storage';
 import { Replica } from '../../../src/node/store/replica/replica';
-import { bend } from '../../support/bend';
+import { patchMethod } from '../../support/bend';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
@@ -93,7 +93,7 @@ test('replicasAgree: shows the write that a replica lacks', () => {
 test('readsWereWritten: shows the read and where each replica got its value', () => {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
   const { get } = Replica.prototype;
-  bend(
+  patchMethod(
     Replica,
     'get',
     () =>
@@ -122,14 +122,14 @@ test('readsWereWritten: traces a corrupt value to a recovery from disk', () => {
 });
 
 test('writesReachQuorum: shows the acknowledged write', () => {
-  bend(Replica, 'store', () => () => undefined);
+  patchMethod(Replica, 'store', () => () => undefined);
   const text = textOf('writesReachQuorum', { operations: [WRITE] });
   expect(text).toMatch(/^At tick 5\d \(event \d+\), n1's create of "k" \(request 1\) succeeded/);
   expect(text).toContain('Causal chain, latest first:');
 });
 
 test('versionsNeverFall: shows the write that stored the older version', () => {
-  bend(Replica, 'wins', () => () => true);
+  patchMethod(Replica, 'wins', () => () => true);
   const late: Scenario['faults'] = [
     {
       id: 'slow',
@@ -152,7 +152,7 @@ test('versionsNeverFall: shows the write that stored the older version', () => {
 });
 
 test('storageKeepsAcknowledged: shows the recovery and the restart that caused it', () => {
-  bend(WalStorage, 'run', (original) => {
+  patchMethod(WalStorage, 'run', (original) => {
     return function (operations: readonly FileOperation[], then: unknown) {
       const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
       original.call(this, unsynced, then);

@@ -1,16 +1,16 @@
 import { DetectionTracker, type MeasuredFailure } from '../../../src/analysis/measures/detection';
-import { Story } from '../../support/hand-made-events';
+import { HistoryBuilder } from '../../support/hand-made-events';
 
-function story(followedMax?: number): Story<DetectionTracker> {
-  return new Story(new DetectionTracker(followedMax));
+function story(followedMax?: number): HistoryBuilder<DetectionTracker> {
+  return new HistoryBuilder(new DetectionTracker(followedMax));
 }
 
 /** Five nodes with complete views. n3 fails at tick 100. */
-function failing(): Story<DetectionTracker> {
+function failing(): HistoryBuilder<DetectionTracker> {
   return story().startsTogether(1, 2, 3, 4, 5).at(100).crashes(3);
 }
 
-function only({ sink }: Story<DetectionTracker>): MeasuredFailure {
+function only({ sink }: HistoryBuilder<DetectionTracker>): MeasuredFailure {
   const [failure, ...more] = sink.failures();
   expect(more).toEqual([]);
   return failure!;

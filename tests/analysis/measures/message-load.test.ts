@@ -1,8 +1,8 @@
 import { computeMessageLoad, UpTime } from '../../../src/analysis/measures/message-load';
-import { Story } from '../../support/hand-made-events';
+import { HistoryBuilder } from '../../support/hand-made-events';
 
 test('node time counts only while a node is up', () => {
-  const trace = new Story(new UpTime()).starts(1, 2).at(10).crashes(2).at(15).starts(3);
+  const trace = new HistoryBuilder(new UpTime()).starts(1, 2).at(10).crashes(2).at(15).starts(3);
   trace.at(20).leaves(1).at(30).starts(2);
   expect(trace.sink.nodeTicks(100)).toBe(20 + 10 + 85 + 70);
 });

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, statSync, symlinkSync, truncateSync, utimesSync } from 'node:fs';
 import { copyDirectory } from '../../../src/cli/files/copy-directory';
-import { folderPerTest } from '../../support/cli-program';
+import { tempDirectoryPerTest } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 beforeEach(() => {
   mkdirSync(a.here.at('from'));

@@ -1,7 +1,7 @@
-import { ask, askOnTerminal } from '../../support/ask-program';
-import { Folder } from '../../support/cli-program';
+import { runCli, runCliOnTerminal } from '../../support/ask-program';
+import { TempDirectory } from '../../support/cli-program';
 
-const here = new Folder();
+const here = new TempDirectory();
 afterAll(() => {
   here.remove();
 });
@@ -24,7 +24,7 @@ describe.each([
   [['completion'], ['bash', 'zsh']],
 ])('the help of %j', (command, flags) => {
   test('fits 80 columns and has at least two examples', async () => {
-    const { stdout, stderr, code, lines } = await ask(here, ...command, '--help');
+    const { stdout, stderr, code, lines } = await runCli(here, ...command, '--help');
     expect(code).toBe(0);
     expect(stderr).toBe('');
     const [, examples = ''] = stdout.split('\nExamples:\n');
@@ -36,14 +36,14 @@ describe.each([
 });
 
 test('the top-level help lists the commands and the flags of run', async () => {
-  const { stdout } = await ask(here, '--help');
+  const { stdout } = await runCli(here, '--help');
   const commands = ['run', 'grade', 'locate', 'ring', 'log', 'completion'];
   const flags = ['--seed ', '--seeds', '--out', '--quiet', '--version'];
   for (const word of [...commands, ...flags]) expect(stdout).toContain(word);
 });
 
 test('the top-level help lists the commands in groups', async () => {
-  const { stdout } = await ask(here, '--help');
+  const { stdout } = await runCli(here, '--help');
   expect(stdout).toContain('\nRun and grade:\n  ./Application run [files..]  ');
   expect(stdout).toContain('\nReal cluster:\n  ./Application serve  ');
 });
@@ -52,43 +52,45 @@ test.each([
   [200, 80],
   [50, 50],
 ])('on a terminal of %i columns, the help wraps between words at %i', async (columns, width) => {
-  const { stdout, lines } = await askOnTerminal(columns, here, 'compare', '--help');
+  const { stdout, lines } = await runCliOnTerminal(columns, here, 'compare', '--help');
   expect(lines.filter((line) => line.length > width)).toEqual([]);
   expect(stdout.replace(/\s+/g, ' ')).toContain('or a range such as 1..50 (default: 20)');
 });
 
 test('the help marks required flags', async () => {
-  expect((await ask(here, 'salvage', '--help')).stdout).toContain('(required)');
+  expect((await runCli(here, 'salvage', '--help')).stdout).toContain('(required)');
 });
 
 test.each([['help search'], ['search help']])('%s is the same as search --help', async (args) => {
-  const { stdout } = await ask(here, 'search', '--help');
-  expect((await ask(here, ...args.split(' '))).stdout).toBe(stdout);
+  const { stdout } = await runCli(here, 'search', '--help');
+  expect((await runCli(here, ...args.split(' '))).stdout).toBe(stdout);
 });
 
 test('--help after -- is a positional argument', async () => {
-  expect((await ask(here, 'locate', '--', '--help')).stdout).toContain('primary');
+  expect((await runCli(here, 'locate', '--', '--help')).stdout).toContain('primary');
 });
 
 describe('a flag alias', () => {
   test('is listed in the help', async () => {
-    expect((await ask(here, 'run', '--help')).stdout).toMatch(/--html <value> +Alias of --page\n/);
+    expect((await runCli(here, 'run', '--help')).stdout).toMatch(
+      /--html <value> +Alias of --page\n/,
+    );
   });
 
   test.each([
     ['bash', "run:--html) files='*.html'"],
     ['zsh', '--html=['],
   ])('is completed by %s', async (shell, text) => {
-    expect((await ask(here, 'completion', shell)).stdout).toContain(text);
+    expect((await runCli(here, 'completion', shell)).stdout).toContain(text);
   });
 
   test('counts as a repetition of its flag', async () => {
-    const { stderr } = await ask(here, 'run', 'x.conf', '--html', 'a', '--page', 'b');
+    const { stderr } = await runCli(here, 'run', 'x.conf', '--html', 'a', '--page', 'b');
     expect(stderr).toBe('--page: given more than once\n');
   });
 
   test('is suggested for a misspelled flag', async () => {
-    const { stderr } = await ask(here, 'run', 'x.conf', '--max-event', '5');
+    const { stderr } = await runCli(here, 'run', 'x.conf', '--max-event', '5');
     expect(stderr).toContain('did you mean --max-events?');
   });
 });

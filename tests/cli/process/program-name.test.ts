@@ -1,9 +1,9 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { programName } from '../../../src/cli/process/program-name';
-import { APPLICATION, folderPerTest } from '../../support/cli-program';
+import { APPLICATION, tempDirectoryPerTest } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test.each([
   ['/home/me/ringsim/Application', '/home/me/ringsim', './Application'],

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { folderPerTest, QUICK, SHORT } from '../../support/cli-program';
+import { tempDirectoryPerTest, QUICK, SHORT } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const ESCAPE = '\u001b';
 

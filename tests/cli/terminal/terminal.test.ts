@@ -1,10 +1,10 @@
 import { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { Progress, printLine, warn } from '../../../src/cli/terminal/terminal';
-import { ask, askOnTerminal } from '../../support/ask-program';
-import { folderPerTest, QUICK, SHORT } from '../../support/cli-program';
+import { runCli, runCliOnTerminal } from '../../support/ask-program';
+import { tempDirectoryPerTest, QUICK, SHORT } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('--version prints the version of the package', () => {
   const { version } = jest.requireActual<{ version: string }>('../../../package.json');
@@ -27,7 +27,7 @@ describe.each([80, 60])('output fits a terminal of %i columns', (columns) => {
     'compare --help',
   ])('%s', async (command) => {
     a.here.write('short.conf', SHORT);
-    const { lines } = await askOnTerminal(columns, a.here, ...command.split(' '));
+    const { lines } = await runCliOnTerminal(columns, a.here, ...command.split(' '));
     const shown = lines.map(stripVTControlCharacters);
     expect(shown.length).toBeGreaterThan(1);
     expect(shown.filter((line) => line.length > columns)).toEqual([]);
@@ -39,7 +39,7 @@ test('the logs are complete even if stdout is closed', async () => {
   const { stderr } = here.shell('./Application testcases/read.conf | true');
   expect(stderr).toBe('');
   const cut = here.read('dbg.log');
-  await ask(here, 'testcases/read.conf', '--out', 'whole');
+  await runCli(here, 'testcases/read.conf', '--out', 'whole');
   expect(cut).toBe(here.read('whole', 'dbg.log'));
 });
 
@@ -158,7 +158,14 @@ test.each([
     here.write('late.js', LATE);
     here.write('x.yaml', 'duration: 10s\ncluster: { nodes: 2, membership: late }\n');
     const stop = jest.spyOn(Progress.prototype, 'stop');
-    const { code, stderr } = await ask(here, name, 'x.yaml', ...flags, '--protocol', './late.js');
+    const { code, stderr } = await runCli(
+      here,
+      name,
+      'x.yaml',
+      ...flags,
+      '--protocol',
+      './late.js',
+    );
     expect([code, stderr]).toEqual([2, expect.stringContaining('Error: late')]);
     expect(stop).toHaveBeenCalled();
   },
@@ -167,6 +174,6 @@ test.each([
 test('a completed run stops its progress bar', async () => {
   a.here.write('x.conf', QUICK);
   const stop = jest.spyOn(Progress.prototype, 'stop');
-  await ask(a.here, 'x.conf');
+  await runCli(a.here, 'x.conf');
   expect(stop).toHaveBeenCalledTimes(1);
 });

@@ -5,7 +5,7 @@ import {
   type DetectedScenario,
 } from '../../../src/course/grade/detect-scenario';
 import { entry } from '../../support/course-logs';
-import { WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
+import { REFERENCE_LOGS, REFERENCE_NAMES } from './written-logs';
 
 function detect(texts: readonly string[], named?: CourseName): DetectedScenario | undefined {
   const detector = new ScenarioDetector();
@@ -19,9 +19,9 @@ function detect(texts: readonly string[], named?: CourseName): DetectedScenario 
 const FAILURE = 'Node failed at time=100';
 const OTHER_FAILURE = 'Node failed at time = 100';
 
-test.each(WRITTEN_NAMES)('detects %s from the content of its log', (name) => {
+test.each(REFERENCE_NAMES)('detects %s from the content of its log', (name) => {
   const detector = new ScenarioDetector();
-  for (const { text } of WRITTEN_LOGS[name].lines) {
+  for (const { text } of REFERENCE_LOGS[name].lines) {
     const [, address = '', , ...words] = text.split(' ');
     detector.add({ address, time: 0, text: words.join(' ') });
   }

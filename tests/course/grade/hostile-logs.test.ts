@@ -8,8 +8,8 @@ import {
 } from '../../../src/course/grade/detect-scenario';
 import { DbgLogReader } from '../../../src/course/dbg-log-reader';
 import { addressOf, entry } from '../../support/course-logs';
-import { tries } from '../../support/trials';
-import { BARE_LOGS, fileOf, WRITTEN_LOGS, WRITTEN_NAMES } from './written-logs';
+import { scaledTrials } from '../../support/trials';
+import { MINIMAL_LOGS, fileOf, REFERENCE_LOGS, REFERENCE_NAMES } from './written-logs';
 
 function graderOf(name: CourseName): Grader {
   return new Grader({ rubric: COURSE_RUBRICS[name], cluster: { nodes: COURSE_NODES } });
@@ -28,8 +28,8 @@ function gradeOf(name: CourseName, bytes: Uint8Array): Grade {
   return grader.grade();
 }
 
-const FILES = WRITTEN_NAMES.map((name) => {
-  const texts = WRITTEN_LOGS[name].lines.map(({ text }) => text);
+const FILES = REFERENCE_NAMES.map((name) => {
+  const texts = REFERENCE_LOGS[name].lines.map(({ text }) => text);
   return { name, file: Buffer.from(fileOf(texts)) };
 });
 
@@ -88,7 +88,7 @@ const FLOODS: [CourseName, string, (i: number) => string][] = [
 const PADDING = ` ${'x'.repeat(900)}`;
 
 // The first two cover the membership and store graders; hostile-logs.integration.ts runs them all.
-test.each(FLOODS.slice(0, Math.max(2, tries(FLOODS.length))))(
+test.each(FLOODS.slice(0, Math.max(2, scaledTrials(FLOODS.length))))(
   'a log of %s that exceeds the memory budget reports the discarded lines and fails %s',
   (name, flooded, lineOf) => {
     const grader = graderOf(name);
@@ -125,7 +125,7 @@ test('a log with more than 1,000 operations fails even if they are correct', () 
 });
 
 test('an empty key or value does not match every line', () => {
-  for (const log of [WRITTEN_LOGS.read, BARE_LOGS.read]) {
+  for (const log of [REFERENCE_LOGS.read, MINIMAL_LOGS.read]) {
     const texts = log.lines.map(({ text }) =>
       text.includes('OPERATION KEY: ZqAAx') ? text.replace(/KEY: .* at/, 'KEY:  VALUE:  at') : text,
     );
@@ -150,7 +150,7 @@ test('a correct number of removals fails if further removals were discarded', ()
 });
 
 test('a malformed self-join does not count as a join of another node', () => {
-  const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
+  const texts = REFERENCE_LOGS.singlefailure.lines.map(({ text }) => text);
   const spoiled = texts
     .filter((text) => !text.includes(' 2.0.0.0:0 [6] Node 2.'))
     .map((text) => text.replace(' 1.0.0.0:0 [6] Node 1.', ' 1.0.0.0:0  [6] Node 1.'));
@@ -159,7 +159,7 @@ test('a malformed self-join does not count as a join of another node', () => {
 
 test('two failures in a single-failure scenario earn no removal points', () => {
   const texts = [
-    ...WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text),
+    ...REFERENCE_LOGS.singlefailure.lines.map(({ text }) => text),
     ' 9.0.0.0:0 [100] Node failed at time=100',
     ' 1.0.0.0:0 [130] Node 9.0.0.0:0 removed at time 130',
   ];

@@ -1,14 +1,14 @@
 /** Grades 1 GB logs, which takes minutes. */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { folderPerTest } from '../../support/cli-program';
-import { fileOf, WRITTEN_LOGS } from './written-logs';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { fileOf, REFERENCE_LOGS } from './written-logs';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const TIMEOUT_MS = 10 * 60_000;
 const GIGABYTE = 2 ** 30;
 const KILOBYTES_MAX = 400_000;
-const FULL = WRITTEN_LOGS.read.lines.map(({ text }) => text);
+const FULL = REFERENCE_LOGS.read.lines.map(({ text }) => text);
 
 /** Kinds of filler: description, expected result and line generator. */
 const FILLINGS: [string, string, (i: number) => string][] = [

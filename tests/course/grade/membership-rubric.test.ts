@@ -13,7 +13,7 @@ import {
   range,
   removedLine,
   singleFailureLog,
-  type SpoiledLog,
+  type LogMutation,
   twice,
   without,
 } from '../../support/course-logs';
@@ -32,7 +32,7 @@ function pointsOf(rubric: MembershipRubric, log: readonly LogEntry[]): Record<st
 const ANY_JOIN = /Node 7.* joined/;
 const ANY_REMOVAL = /removed/;
 const ALIEN = added(joinedLine(3, 11));
-const secondOfFirst: SpoiledLog = (log) => {
+const secondOfFirst: LogMutation = (log) => {
   const first = log.findIndex(({ text }) => text.includes('removed'));
   return log.with(first + 1, log[first]!);
 };
@@ -40,7 +40,7 @@ const secondOfFirst: SpoiledLog = (log) => {
 describe('single failure', () => {
   const full = { join: 10, completeness: 10, accuracy: 10 };
 
-  test.each<[string, SpoiledLog, Record<string, number>]>([
+  test.each<[string, LogMutation, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
     ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a join renamed', changed(/Node 7(.*) joined/, 'Node 8$1 joined'), { ...full, join: 0 }],
@@ -52,7 +52,7 @@ describe('single failure', () => {
     expect(pointsOf(SINGLE, spoil(singleFailureLog()))).toEqual(points);
   });
 
-  test.each<[string, SpoiledLog]>([
+  test.each<[string, LogMutation]>([
     ['a join twice', twice(ANY_JOIN)],
     ['a removal twice', twice(ANY_REMOVAL)],
     ['a repeated removal at another time', added(removedLine(1, 4, 300))],
@@ -75,7 +75,7 @@ describe('single failure', () => {
 describe('multiple failures', () => {
   const full = { join: 10, completeness: 10, accuracy: 10 };
 
-  test.each<[string, SpoiledLog, Record<string, number>]>([
+  test.each<[string, LogMutation, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
     ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a false removal', added(removedLine(1, 9)), { ...full, accuracy: 0 }],
@@ -111,7 +111,7 @@ describe('multiple failures', () => {
 describe('single failure with drops', () => {
   const full = { join: 15, completeness: 15 };
 
-  test.each<[string, SpoiledLog, Record<string, number>]>([
+  test.each<[string, LogMutation, Record<string, number>]>([
     ['a join missing', without(ANY_JOIN), { ...full, join: 0 }],
     ['a join of an unknown node', ALIEN, { ...full, join: 0 }],
     ['a removal missing', without(ANY_REMOVAL), { ...full, completeness: 0 }],

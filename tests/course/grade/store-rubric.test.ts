@@ -10,7 +10,7 @@ import {
   failureTestsLog,
   keyNumber,
   type Servers,
-  type SpoiledLog,
+  type LogMutation,
   twice,
   without,
 } from '../../support/course-logs';
@@ -22,7 +22,7 @@ function pointsOf(test: CourseTest, log: readonly LogEntry[]): Record<string, nu
 }
 
 describe('create', () => {
-  test.each<[string, SpoiledLog]>([
+  test.each<[string, LogMutation]>([
     ["a server's success missing", without(/server: create success/)],
     ["a coordinator's success missing", without(/coordinator: create success/)],
     ['a success twice', twice(/create success/)],
@@ -43,7 +43,7 @@ describe('create', () => {
 describe('delete', () => {
   const full = { delete: 3, 'delete invalid': 4 };
 
-  test.each<[string, SpoiledLog, Record<string, number>]>([
+  test.each<[string, LogMutation, Record<string, number>]>([
     ['a success missing', without(/delete success/), { ...full, delete: 0 }],
     ['a success twice', twice(/delete success/), { ...full, delete: 0 }],
     ['a success for a different key', changed(/key=Keyad$/, 'key=Keyae'), { ...full, delete: 0 }],
@@ -81,7 +81,7 @@ describe.each([
   const success = new RegExp(`${operation} success`);
   const fail = new RegExp(`${operation} fail`);
   const invalidFail = new RegExp(`${operation} fail.*invalidKey`);
-  const spoiled = (spoil: SpoiledLog, servers: Servers = 3) =>
+  const spoiled = (spoil: LogMutation, servers: Servers = 3) =>
     pointsOf(tested, spoil(failureTestsLog(operation, servers)));
 
   test('where 3 or 4 lines are allowed, 3 earn the points as well as 4', () => {

@@ -9,26 +9,26 @@ import {
 import type { RubricRow } from '../../../src/course/grade/rubric-row';
 import type { LogEntry } from '../../../src/course/dbg-log';
 import { DbgLogReader } from '../../../src/course/dbg-log-reader';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 import {
-  BARE_LOGS,
+  MINIMAL_LOGS,
   type Costs,
   fileOf,
   FIRST_LINE,
-  WRITTEN_LOGS,
-  WRITTEN_NAMES,
-  type WrittenLine,
-  type WrittenLog,
+  REFERENCE_LOGS,
+  REFERENCE_NAMES,
+  type ReferenceLine,
+  type ReferenceLog,
 } from './written-logs';
 
-const LOGS: [string, CourseName, WrittenLog][] = [
-  ...WRITTEN_NAMES.map((name): [string, CourseName, WrittenLog] => [
+const LOGS: [string, CourseName, ReferenceLog][] = [
+  ...REFERENCE_NAMES.map((name): [string, CourseName, ReferenceLog] => [
     name,
     name,
-    WRITTEN_LOGS[name],
+    REFERENCE_LOGS[name],
   ]),
-  ['read with 3 lines where 3 or 4 will do', 'read', BARE_LOGS.read],
-  ['update with 3 lines where 3 or 4 will do', 'update', BARE_LOGS.update],
+  ['read with 3 lines where 3 or 4 will do', 'read', MINIMAL_LOGS.read],
+  ['update with 3 lines where 3 or 4 will do', 'update', MINIMAL_LOGS.update],
 ];
 
 function entriesOf(text: string): LogEntry[] {
@@ -55,7 +55,7 @@ function lossOf({ rows }: Grade): Costs {
   return Object.fromEntries(lost.map(({ test, points, of }) => [test, of - points]));
 }
 
-function withoutWord({ text, word }: WrittenLine): string {
+function withoutWord({ text, word }: ReferenceLine): string {
   const at = text.lastIndexOf(word);
   return `${text.slice(0, at)}x${text.slice(at + 1)}`;
 }
@@ -64,13 +64,15 @@ function withoutWord({ text, word }: WrittenLine): string {
  * The indexes of the lines to mutate. Each mutation regrades the whole log, so large groups of similar
  * lines are sampled; written-logs.integration.ts mutates every line.
  */
-function sampleIndexes(lines: readonly WrittenLine[]): number[] {
+function sampleIndexes(lines: readonly ReferenceLine[]): number[] {
   const groups = new Map<string, number[]>();
   for (const [i, { text, word }] of lines.entries()) {
     const tickAndWord = `${text.split(' ')[2]} ${word}`;
     groups.set(tickAndWord, [...(groups.get(tickAndWord) ?? []), i]);
   }
-  return [...groups.values()].flatMap((group) => group.slice(0, Math.max(12, tries(group.length))));
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, Math.max(12, scaledTrials(group.length))),
+  );
 }
 
 describe.each(LOGS)('%s', (_, name, { of, lines }) => {
@@ -154,14 +156,14 @@ function isLike(pattern: string, text: string): boolean {
 }
 
 /** Changes the first line that contains `part`. */
-function spoiled(log: WrittenLog, part: string, change: (text: string) => string): string[] {
+function spoiled(log: ReferenceLog, part: string, change: (text: string) => string): string[] {
   const index = log.lines.findIndex(({ text }) => text.includes(part));
   if (index < 0) throw new Error(`no line with ${part}`);
   return log.lines.map(({ text }, i) => (i === index ? change(text) : text));
 }
 
 function lossFor(name: CourseName, part: string, change: (text: string) => string): Costs {
-  return lossOf(gradeText(name, spoiled(WRITTEN_LOGS[name], part, change)));
+  return lossOf(gradeText(name, spoiled(REFERENCE_LOGS[name], part, change)));
 }
 
 describe('changing one field costs the specified points', () => {
@@ -381,7 +383,7 @@ describe('an extra line costs the specified points and is reported with its line
       { T4: 6 },
     ],
   ])('%s:%s', (name, extra, costs) => {
-    const texts = WRITTEN_LOGS[name].lines.map(({ text }) => text);
+    const texts = REFERENCE_LOGS[name].lines.map(({ text }) => text);
     const grade = gradeText(name, [...texts, extra]);
     expect(lossOf(grade)).toEqual(costs);
     for (const { points, of, instead } of grade.rows) {
@@ -410,13 +412,13 @@ describe('the list of unexpected lines', () => {
       ['update', 'update success at time 176', ['newValue', 'oldValue']],
     ];
     for (const [name, part, [from, to]] of cases) {
-      const texts = spoiled(WRITTEN_LOGS[name], part, (text) => text.replace(from, to));
+      const texts = spoiled(REFERENCE_LOGS[name], part, (text) => text.replace(from, to));
       // The changed join costs nothing by itself, so delete another join too.
       const index = texts.findIndex((text) => text.includes('5.0.0.0:0 [6] Node 6'));
       const lines =
         name === 'singlefailure' && part !== 'removed' ? texts.toSpliced(index, 1) : texts;
       const changed = lines.findIndex(
-        (text) => !WRITTEN_LOGS[name].lines.some((line) => line.text === text),
+        (text) => !REFERENCE_LOGS[name].lines.some((line) => line.text === text),
       );
       const { rows } = gradeText(name, lines);
       const wrong = { text: lines[changed], line: FIRST_LINE + changed };
@@ -427,18 +429,18 @@ describe('the list of unexpected lines', () => {
   });
 
   test('omits lines that are allowed', () => {
-    const insteadOf = (log: WrittenLog, part: string, row: string) => {
+    const insteadOf = (log: ReferenceLog, part: string, row: string) => {
       const texts = log.lines.map(({ text }) => text).filter((text) => !text.includes(part));
       return gradeText('read', texts).rows.find(({ test: name }) => name === row)?.instead.count;
     };
     // The one live replica may respond to a read that must fail. T4 and T5 share a time window.
-    expect(insteadOf(BARE_LOGS.read, 'coordinator: read fail at time 235', 'T3 part 1')).toBe(0);
-    expect(insteadOf(BARE_LOGS.read, 'success at time 287', 'T4')).toBe(0);
-    expect(insteadOf(BARE_LOGS.read, 'fail at time 287', 'T5')).toBe(0);
+    expect(insteadOf(MINIMAL_LOGS.read, 'coordinator: read fail at time 235', 'T3 part 1')).toBe(0);
+    expect(insteadOf(MINIMAL_LOGS.read, 'success at time 287', 'T4')).toBe(0);
+    expect(insteadOf(MINIMAL_LOGS.read, 'fail at time 287', 'T5')).toBe(0);
   });
 
   test('shows a repeated line once', () => {
-    const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
+    const texts = REFERENCE_LOGS.singlefailure.lines.map(({ text }) => text);
     const extra = ' 1.0.0.0:0 [6] Node 11.0.0.0:0 joined at time 6';
     expect(gradeText('singlefailure', [...texts, extra, extra]).rows[0]?.instead.count).toBe(1);
   });
@@ -454,7 +456,7 @@ describe('the list of unexpected lines', () => {
   });
 
   test('is limited to three lines and a count', () => {
-    const texts = WRITTEN_LOGS.singlefailure.lines.map(({ text }) => text);
+    const texts = REFERENCE_LOGS.singlefailure.lines.map(({ text }) => text);
     const { rows } = gradeText(
       'singlefailure',
       texts.map((text) => text.replace(/Node 4(.*) removed/, 'Node 7$1 removed')),

@@ -6,7 +6,7 @@
 /** Points lost, by rubric row. */
 export type Costs = Readonly<Record<string, number>>;
 
-export interface WrittenLine {
+export interface ReferenceLine {
   readonly text: string;
   /** The keyword that the course's graders match. */
   readonly word: string;
@@ -14,9 +14,9 @@ export interface WrittenLine {
   readonly costs: Costs;
 }
 
-export interface WrittenLog {
+export interface ReferenceLog {
   readonly of: number;
-  readonly lines: readonly WrittenLine[];
+  readonly lines: readonly ReferenceLine[];
 }
 
 const FREE: Costs = {};
@@ -30,11 +30,11 @@ export function fileOf(lines: readonly string[]): string {
 /** Line number of the first entry. */
 export const FIRST_LINE = 3;
 
-function line(node: number, tick: number, text: string, word: string, costs: Costs): WrittenLine {
+function line(node: number, tick: number, text: string, word: string, costs: Costs): ReferenceLine {
   return { text: ` ${node}.0.0.0:0 [${tick}] ${text}`, word, costs };
 }
 
-function starts(part: 'MP1' | 'MP2'): WrittenLine[] {
+function starts(part: 'MP1' | 'MP2'): ReferenceLine[] {
   return [
     ...NODES.map((node) => line(node, 0, 'APP', 'APP', FREE)),
     ...(part === 'MP2' ? NODES.map((node) => line(node, 0, 'APP MP2', 'MP2', FREE)) : []),
@@ -47,7 +47,7 @@ function starts(part: 'MP1' | 'MP2'): WrittenLine[] {
  * 100 pairs of observer and member. Losing a self-join costs nothing, because ten nodes still log
  * exactly nine others each.
  */
-function joins(costs: Costs): WrittenLine[] {
+function joins(costs: Costs): ReferenceLine[] {
   return NODES.flatMap((node) =>
     NODES.map((other) =>
       line(
@@ -61,7 +61,7 @@ function joins(costs: Costs): WrittenLine[] {
   );
 }
 
-function removed(node: number, failed: number, costs: Costs): WrittenLine {
+function removed(node: number, failed: number, costs: Costs): ReferenceLine {
   const tick = 121 + ((node + failed) % 3);
   return line(node, tick, `Node ${failed}.0.0.0:0 removed at time ${tick}`, 'removed', costs);
 }
@@ -69,7 +69,7 @@ function removed(node: number, failed: number, costs: Costs): WrittenLine {
 const clock = line(1, 500, '@@time=500', '@@time', FREE);
 
 /** All nine survivors must log the removal. Only the failure line identifies the failed node. */
-function single(join: Costs, removal: Costs, failure: Costs): WrittenLine[] {
+function single(join: Costs, removal: Costs, failure: Costs): ReferenceLine[] {
   return [
     ...starts('MP1'),
     ...joins(join),
@@ -84,7 +84,7 @@ function single(join: Costs, removal: Costs, failure: Costs): WrittenLine[] {
  * It also costs 4 x 2 accuracy points, because for each other failed node only 19 removals, not 20,
  * name a different node. Losing a failure line costs 2 points in each row.
  */
-function multi(): WrittenLine[] {
+function multi(): ReferenceLine[] {
   const failed = [3, 4, 5, 6, 7];
   return [
     ...starts('MP1'),
@@ -99,7 +99,7 @@ function multi(): WrittenLine[] {
   ];
 }
 
-interface Asked {
+interface LoggedOperation {
   readonly op: 'create' | 'read' | 'update' | 'delete';
   readonly tick: number;
   readonly key: string;
@@ -107,7 +107,7 @@ interface Asked {
   readonly id: number;
 }
 
-function operation({ op, tick, key, value }: Asked, costs: Costs): WrittenLine {
+function operation({ op, tick, key, value }: LoggedOperation, costs: Costs): ReferenceLine {
   const part = value === '' ? '' : ` VALUE: ${value}`;
   const text = `${op.toUpperCase()} OPERATION KEY: ${key}${part} at time: ${tick}`;
   return line(9, tick, text, 'OPERATION', costs);
@@ -116,9 +116,9 @@ function operation({ op, tick, key, value }: Asked, costs: Costs): WrittenLine {
 function outcome(
   who: number | 'coordinator',
   result: 'success' | 'fail',
-  { op, tick, key, value, id }: Asked,
+  { op, tick, key, value, id }: LoggedOperation,
   costs: Costs,
-): WrittenLine {
+): ReferenceLine {
   const [role, node, after] = who === 'coordinator' ? [who, 9, 2] : ['server', who, 1];
   const hasNoValue = op === 'delete' || (op === 'read' && result === 'fail');
   const rest = hasNoValue ? `key=${key}` : `key=${key}, value=${value}`;
@@ -130,9 +130,9 @@ function outcome(
 function outcomes(
   servers: readonly number[],
   result: 'success' | 'fail',
-  asked: Asked,
+  asked: LoggedOperation,
   costs: Costs,
-): WrittenLine[] {
+): ReferenceLine[] {
   return [...servers, 'coordinator' as const].map((who) => outcome(who, result, asked, costs));
 }
 
@@ -141,22 +141,34 @@ function keyOf(i: number): string {
 }
 
 /** 100 inserts, each with an operation line and four success lines. */
-function inserts(costs: Costs): WrittenLine[] {
+function inserts(costs: Costs): ReferenceLine[] {
   return Array.from({ length: 100 }, (_, i) => i).flatMap((i) => {
-    const asked: Asked = { op: 'create', tick: 100, key: keyOf(i), value: `value${i}`, id: i + 1 };
+    const asked: LoggedOperation = {
+      op: 'create',
+      tick: 100,
+      key: keyOf(i),
+      value: `value${i}`,
+      id: i + 1,
+    };
     return [operation(asked, costs), ...outcomes([2, 3, 5], 'success', asked, costs)];
   });
 }
 
 /** Deletes of 50 valid keys, with four success lines each, and of one invalid key. */
-function deletes(): WrittenLine[] {
+function deletes(): ReferenceLine[] {
   const valid = Array.from({ length: 50 }, (_, i) => i).flatMap((i) => {
     const key = keyOf(i + 1);
-    const asked: Asked = { op: 'delete', tick: 150, key, value: `value${i + 1}`, id: 101 + i };
+    const asked: LoggedOperation = {
+      op: 'delete',
+      tick: 150,
+      key,
+      value: `value${i + 1}`,
+      id: 101 + i,
+    };
     const costs = { delete: 3 };
     return [operation(asked, costs), ...outcomes([2, 3, 5], 'success', asked, costs)];
   });
-  const asked: Asked = { op: 'delete', tick: 150, key: 'invalidKey', value: '', id: 151 };
+  const asked: LoggedOperation = { op: 'delete', tick: 150, key: 'invalidKey', value: '', id: 151 };
   return [
     ...valid,
     operation(asked, { delete: 3 }),
@@ -171,9 +183,15 @@ function deletes(): WrittenLine[] {
  * @param servers number of servers that respond in tests that allow 3 or 4 lines; with 3, any one
  * line is redundant
  */
-function failureTests(op: 'read' | 'update', servers: 2 | 3): WrittenLine[] {
+function failureTests(op: 'read' | 'update', servers: 2 | 3): ReferenceLine[] {
   const value = op === 'read' ? 'value0' : 'newValue';
-  const asked = (tick: number, id: number): Asked => ({ op, tick, key: keyOf(0), value, id });
+  const asked = (tick: number, id: number): LoggedOperation => ({
+    op,
+    tick,
+    key: keyOf(0),
+    value,
+    id,
+  });
   const invalidValue = op === 'read' ? '' : 'invalidValue';
   const invalid = { ...asked(285, 106), key: 'invalidKey', value: invalidValue };
   const some = [1, 2, 5].slice(0, servers);
@@ -200,11 +218,11 @@ function failureTests(op: 'read' | 'update', servers: 2 | 3): WrittenLine[] {
   ];
 }
 
-function store(of: number, test: readonly WrittenLine[], insert: Costs = FREE): WrittenLog {
+function store(of: number, test: readonly ReferenceLine[], insert: Costs = FREE): ReferenceLog {
   return { of, lines: [...starts('MP2'), ...joins(FREE), ...inserts(insert), ...test] };
 }
 
-export const WRITTEN_LOGS = {
+export const REFERENCE_LOGS = {
   singlefailure: {
     of: 30,
     lines: single({ join: 10 }, { completeness: 10 }, { completeness: 10, accuracy: 10 }),
@@ -218,12 +236,12 @@ export const WRITTEN_LOGS = {
   delete: store(7, deletes()),
   read: store(40, failureTests('read', 3)),
   update: store(40, failureTests('update', 3)),
-} as const satisfies Readonly<Record<string, WrittenLog>>;
-export type WrittenName = keyof typeof WRITTEN_LOGS;
-export const WRITTEN_NAMES = Object.keys(WRITTEN_LOGS) as WrittenName[];
+} as const satisfies Readonly<Record<string, ReferenceLog>>;
+export type ReferenceName = keyof typeof REFERENCE_LOGS;
+export const REFERENCE_NAMES = Object.keys(REFERENCE_LOGS) as ReferenceName[];
 
 /** Logs with only 3 lines in the tests that allow 3 or 4. */
-export const BARE_LOGS = {
+export const MINIMAL_LOGS = {
   read: store(40, failureTests('read', 2)),
   update: store(40, failureTests('update', 2)),
-} as const satisfies Readonly<Record<string, WrittenLog>>;
+} as const satisfies Readonly<Record<string, ReferenceLog>>;

@@ -2,7 +2,7 @@ import { CASES } from '../../../src/experiment/conformance/cases';
 import { fields } from '../../../src/node/field-types';
 import { protocolsWith } from '../../../src/scenario/builder/custom-protocol';
 import { caseResult } from '../../support/conformance-runs';
-import { bent } from '../../support/users-protocols';
+import { patchedProtocol } from '../../support/users-protocols';
 
 /** Evaluates a protocol module's source and returns the built-in protocols plus that one. */
 function withModule(text: string) {
@@ -75,9 +75,9 @@ const DEFECTS: readonly (readonly [string, string, string, string, string])[] = 
 
 test.each(DEFECTS)('the conformance suite detects that %s', (_, part, instead, name, check) => {
   const found = CASES.find((each) => each.name === name)!;
-  const module = bent(part, instead);
+  const module = patchedProtocol(part, instead);
   const rash = part.startsWith('silence')
-    ? bent('silence >= this.options.removeTicks', 'true', module)
+    ? patchedProtocol('silence >= this.options.removeTicks', 'true', module)
     : module;
   const { result, unmet } = caseResult(found, 'beats', '1', withModule(rash));
   expect([result, unmet.map((verdict) => verdict.check)]).toEqual([

@@ -1,4 +1,4 @@
-import { PROTOCOL_NAMES, unstood } from '../../support/conformance-runs';
+import { PROTOCOL_NAMES, failedCases } from '../../support/conformance-runs';
 
 const SEEDS = 200;
 const TIMEOUT_MS = 900_000;
@@ -6,7 +6,7 @@ const TIMEOUT_MS = 900_000;
 test.each(PROTOCOL_NAMES)(
   '%s passes every case with every seed',
   (protocol) => {
-    expect(unstood(protocol, SEEDS)).toEqual([]);
+    expect(failedCases(protocol, SEEDS)).toEqual([]);
   },
   TIMEOUT_MS,
 );

@@ -1,13 +1,13 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
 import { scenarioOfCase } from '../../../src/experiment/conformance/conformance';
 import { PROTOCOLS } from '../../../src/node/membership/protocols';
-import { PROTOCOL_NAMES, unstood } from '../../support/conformance-runs';
+import { PROTOCOL_NAMES, failedCases } from '../../support/conformance-runs';
 
 /** protocols.slow.ts runs 200 seeds. */
 const SEEDS = 1;
 
 test.each(PROTOCOL_NAMES)('%s passes every case', (protocol) => {
-  expect(unstood(protocol, SEEDS)).toEqual([]);
+  expect(failedCases(protocol, SEEDS)).toEqual([]);
 });
 
 test('every case has a unique name and a description', () => {

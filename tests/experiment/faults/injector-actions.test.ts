@@ -1,11 +1,11 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { range } from '../../support/course-logs';
-import { faultRun, TRUSTING } from '../../support/fault-runs';
+import { faultRun, NEVER_SUSPECT } from '../../support/fault-runs';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const LAST = 79;
 /** Two nodes that gossip to each other in every tick and never suspect each other. */
-const PAIR = { nodes: 2, membership: TRUSTING, network: { maxInFlight: 1000 } };
+const PAIR = { nodes: 2, membership: NEVER_SUSPECT, network: { maxInFlight: 1000 } };
 const GOSSIP_FROM = 5;
 
 /** Returns the ticks, from 5 on, in which no message sent from `from` to `to` was delivered. */
@@ -44,7 +44,7 @@ describe('crash, start and leave', () => {
   test('restartAfter schedules the restart as a separate step', () => {
     const run = faultRun([{ id: 'c', at: 20, crash: { nodes: [3, 4] }, restartAfter: 7 }]);
     const lives = ['crashed n3 at 20', 'crashed n4 at 20', 'started n3 at 27', 'started n4 at 27'];
-    expect(run.lives).toEqual(lives);
+    expect(run.lifecycle).toEqual(lives);
     expect(run.resolved).toEqual([
       {
         id: 'c',
@@ -67,7 +67,7 @@ describe('crash, start and leave', () => {
       { id: 'b', at: 25, crash: { nodes: [3, 4] }, restartAfter: 10 },
       { id: 'c', at: 30, start: { nodes: [4, 5] } },
     ]);
-    expect(run.lives).toEqual(['crashed n3 at 20', 'crashed n4 at 25', 'started n4 at 30']);
+    expect(run.lifecycle).toEqual(['crashed n3 at 20', 'crashed n4 at 25', 'started n4 at 30']);
     expect(run.resolved.at(-1)).toMatchObject({ id: 'b restart', start: { nodes: [] } });
   });
 
@@ -103,7 +103,7 @@ describe('crash, start and leave', () => {
 
   test('all other nodes see a graceful leave in the next tick, and none suspects the node', () => {
     const run = faultRun([{ id: 'l', at: 30, leave: { nodes: [3] }, announce: ['bye'] }]);
-    expect(run.lives).toEqual(['stopped n3 at 30']);
+    expect(run.lifecycle).toEqual(['stopped n3 at 30']);
     const left = run.of('left');
     expect(left.map(({ node }) => node).sort()).toEqual([1, 2, 4, 5]);
     expect(left.every(({ time }) => time === 31)).toBe(true);
@@ -129,7 +129,7 @@ describe('pause and resume', () => {
   test('a timed pause stops timers until the node resumes', () => {
     const run = faultRun([{ id: 'p', at: 20, pause: { nodes: [2, 3] }, for: 4 }]);
     const lives = ['paused n2 at 20', 'paused n3 at 20', 'resumed n2 at 24', 'resumed n3 at 24'];
-    expect(run.lives).toEqual(lives);
+    expect(run.lifecycle).toEqual(lives);
     const theirs = run.events.filter(({ node, kind }) => node === 3 && kind === 'timer');
     expect(theirs.filter(({ time }) => time > 20 && time < 24)).toEqual([]);
     expect(run.resolved.map(({ id }) => id)).toEqual(['p', 'p resume']);
@@ -143,7 +143,7 @@ describe('pause and resume', () => {
       { id: 'd', at: 23, resume: { nodes: [1, 2, 3, 4] } },
       { id: 'e', at: 24, resume: { nodes: [2] } },
     ]);
-    expect(run.lives).toEqual([
+    expect(run.lifecycle).toEqual([
       'crashed n1 at 20',
       'paused n2 at 21',
       'paused n3 at 22',
@@ -159,7 +159,7 @@ describe('pause and resume', () => {
       { id: 'p', at: 20, pause: { nodes: [2] }, for: 20 },
       { id: 'c', at: 25, crash: { nodes: [2] }, restartAfter: 5 },
     ]);
-    expect(run.lives).toEqual(['paused n2 at 20', 'crashed n2 at 25', 'started n2 at 30']);
+    expect(run.lifecycle).toEqual(['paused n2 at 20', 'crashed n2 at 25', 'started n2 at 30']);
     expect(run.resolved.at(-1)).toMatchObject({ id: 'p resume', at: 40, resume: { nodes: [] } });
   });
 });
@@ -167,7 +167,7 @@ describe('pause and resume', () => {
 describe('partitions', () => {
   const GROUPS = [{ nodes: [1, 2] }, { nodes: [3, 4] }];
   const cutLinks = (faults: FaultStep[]) => {
-    const run = faultRun(faults, { membership: TRUSTING });
+    const run = faultRun(faults, { membership: NEVER_SUSPECT });
     const cut = new Set<string>();
     for (const from of range(1, 5)) {
       for (const to of range(1, 5))
@@ -400,7 +400,7 @@ describe('`lose`', () => {
 
 describe('clocks', () => {
   const periods = (faults: FaultStep[], node: number) => {
-    const membership = { ...TRUSTING, periodTicks: 10 };
+    const membership = { ...NEVER_SUSPECT, periodTicks: 10 };
     const run = faultRun(faults, { membership, durationTicks: 400, nodes: 3 });
     const timers = run.of('timer').filter((event) => event.node === node);
     return timers.filter(({ data, time }) => data === 'period' && time >= 200).length;

@@ -5,7 +5,7 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { asPlan, FaultRun, faultRun } from '../../support/fault-runs';
 import { plan, PLAN_KEYS, PLAN_NODES, PLAN_TICKS, quietPlan } from '../../support/plan-arbitraries';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const NAMES = ['create', 'update', 'read', 'delete'] as const;
 const OPERATIONS = Array.from({ length: 12 }, (_, i): OperationStep => {
@@ -44,7 +44,7 @@ test('a plan is deterministic, and replaying its resolved steps gives the same r
     expect(read).toEqual(first.resolved);
     actions += first.resolved.length;
   });
-  const numRuns = tries(200);
+  const numRuns = scaledTrials(200);
   fc.assert(property, { seed: 11, numRuns });
   expect(actions).toBeGreaterThan(5 * numRuns);
 });
@@ -55,7 +55,7 @@ test('resolved step ids are unique', () => {
     const ids = resolved.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
   });
-  fc.assert(property, { seed: 12, numRuns: tries(100) });
+  fc.assert(property, { seed: 12, numRuns: scaledTrials(100) });
 });
 
 test('removing a step does not change the random choices of the others', () => {
@@ -65,7 +65,7 @@ test('removing a step does not change the random choices of the others', () => {
     const fewer = new FaultRun(scenarioOf(faults.filter((step) => step.id !== id)), `${seed}`);
     expect(fewer.resolved).toEqual(others(all.resolved, id));
   });
-  fc.assert(property, { seed: 13, numRuns: tries(150) });
+  fc.assert(property, { seed: 13, numRuns: scaledTrials(150) });
 });
 
 test('random choices do not depend on the order of steps', () => {
@@ -76,7 +76,7 @@ test('random choices do not depend on the order of steps', () => {
     const back = new FaultRun(scenarioOf([...faults].reverse()), `${seed}`);
     expect(byId(back)).toEqual(byId(there));
   });
-  fc.assert(property, { seed: 14, numRuns: tries(100) });
+  fc.assert(property, { seed: 14, numRuns: scaledTrials(100) });
 });
 
 const partition = [{ nodes: [1] }, { nodes: [2] }];

@@ -152,7 +152,7 @@ describe('when', () => {
       { id: 'f #1', at: 21, crash: { nodes: [2] } },
       { id: 'f #2', at: 41, crash: { nodes: [3] } },
     ]);
-    expect(run.lives).toEqual(['crashed n2 at 21', 'crashed n3 at 41']);
+    expect(run.lifecycle).toEqual(['crashed n2 at 21', 'crashed n3 at 41']);
   });
 
   test('a step can trigger another step, or itself up to `times` times', () => {
@@ -161,7 +161,7 @@ describe('when', () => {
       { id: 'b', when: { kind: 'crashed', node: 3 }, after: 5, times: 1, crash: { nodes: [4] } },
       { id: 'c', when: { kind: 'crashed', node: 4 }, after: 5, times: 1, start: { nodes: [3] } },
     ];
-    expect(faultRun(chain).lives).toEqual([
+    expect(faultRun(chain).lifecycle).toEqual([
       'crashed n3 at 20',
       'crashed n4 at 25',
       'started n3 at 30',
@@ -182,7 +182,7 @@ test('a follow-up step runs after planned steps in the same tick', () => {
     { id: 'c', at: 20, crash: { nodes: [3] }, restartAfter: 5 },
     { id: 'd', at: 25, crash: { nodes: [4] } },
   ];
-  expect(faultRun(plan).lives).toEqual([
+  expect(faultRun(plan).lifecycle).toEqual([
     'crashed n3 at 20',
     'crashed n4 at 25',
     'started n3 at 25',

@@ -4,7 +4,7 @@ import { asPlan, faultRun } from '../../support/fault-runs';
 const pause = { nodes: [2] };
 
 function lives(faults: readonly FaultStep[]): string[] {
-  return faultRun(faults).lives;
+  return faultRun(faults).lifecycle;
 }
 
 test.each<[string, FaultStep[], string[]]>([
@@ -81,7 +81,7 @@ test.each<[string, FaultStep[], string[]]>([
   ],
 ])('%s, also when replayed', (_, faults, expected) => {
   const run = faultRun(faults);
-  expect(run.lives).toEqual(expected);
+  expect(run.lifecycle).toEqual(expected);
   const again = faultRun(asPlan(run.resolved));
   expect(again.fingerprint).toBe(run.fingerprint);
   expect(asPlan(again.resolved)).toEqual(asPlan(run.resolved));

@@ -9,7 +9,7 @@ import {
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { range } from '../../support/course-logs';
 import { courseRing } from '../../support/course-plan';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const ROOT = new RandomRoot('targets');
 const key = fc.string({ minLength: 1, maxLength: 8 });
@@ -74,7 +74,7 @@ test('each replica of a key is the next live node clockwise', () => {
     const others = up.filter((node) => !expected.includes(node));
     expect(nodesOf({ noReplicaOf: of }, given(up))).toEqual(others.slice(0, 1));
   });
-  fc.assert(property, { seed: 1, numRuns: tries(200) });
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
 });
 
 test("`replicas` selects a random subset of the key's replicas", () => {
@@ -84,7 +84,7 @@ test("`replicas` selects a random subset of the key's replicas", () => {
     expect(new Set(drawn).size).toBe(Math.min(count, replicas.length));
     expect(replicas).toEqual(expect.arrayContaining(drawn));
   });
-  fc.assert(property, { seed: 2, numRuns: tries(200) });
+  fc.assert(property, { seed: 2, numRuns: scaledTrials(200) });
   const seen = new Set<number>();
   const circumstances = given(range(1, 12));
   for (let i = 0; i < 50; i++) seen.add(nodesOf({ replicas: 1, of: 'k' }, circumstances)[0]!);
@@ -98,7 +98,7 @@ test('`slots` selects an inclusive clockwise range', () => {
     const expected = rising(clockwiseFrom(from, up, count));
     expect(nodesOf({ slots: [from, to] }, given(up))).toEqual(expected);
   });
-  fc.assert(property, { seed: 3, numRuns: tries(300) });
+  fc.assert(property, { seed: 3, numRuns: scaledTrials(300) });
   const at = positionOfNode(4);
   const one = (from: number, to: number) => nodesOf({ slots: [from, to] }, given([4]));
   expect([one(at, at), one(at - 1, at), one(at, at + 1)]).toEqual([[4], [4], [4]]);

@@ -7,7 +7,7 @@ import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { FakeHost } from '../../support/protocol-host';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 type Change = readonly [member: number, incarnation: number | undefined];
 
@@ -112,7 +112,7 @@ describe('a ring that follows the membership view', () => {
           expect(follower.ring.current.owners).toEqual(expected);
         }
       }),
-      { seed: 1, numRuns: tries(500) },
+      { seed: 1, numRuns: scaledTrials(500) },
     );
   });
 

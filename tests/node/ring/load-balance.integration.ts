@@ -17,7 +17,7 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { changedRanges, type TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { range } from '../../support/course-logs';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const NODES = [3, 5, 10, 32, 100];
 const TOKENS = [1, 10, 150];
@@ -28,8 +28,8 @@ const PLACED = 400_000;
 
 function ringsOf(nodes: number, tokens: number): TokenRing[] {
   const space = createTokenSpace({ hash: 'murmur3', tokens, ties: 'address' });
-  const rings = Math.max(10, Math.round(tries(PLACED) / (nodes * tokens)));
-  return range(0, Math.min(rings, tries(5000)) - 1).map((ring) => {
+  const rings = Math.max(10, Math.round(scaledTrials(PLACED) / (nodes * tokens)));
+  return range(0, Math.min(rings, scaledTrials(5000)) - 1).map((ring) => {
     return ringOf(space, range(1 + ring * 1000, nodes + ring * 1000));
   });
 }
@@ -132,7 +132,7 @@ test.each([
 );
 
 describe.each(KINDS)('when a node joins a ring of %i nodes with %i tokens', (nodes, tokens) => {
-  const rings = ringsOf(nodes, tokens).slice(0, tries(1000));
+  const rings = ringsOf(nodes, tokens).slice(0, scaledTrials(1000));
   const joins = rings.map((before) => {
     const joiner = before.owners.at(-1)!.address + 1;
     return {

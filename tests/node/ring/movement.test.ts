@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { gainersOf } from '../../../src/node/ring/placement/token-ring';
 import { RingWorld } from '../../support/ring-world';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const FOUR = '1: 1 2 3 4';
 
@@ -326,6 +326,6 @@ test('under loss, partitions and crashes, epochs never decrease and all nodes co
         decided.set(epoch, checksum);
       }
     }),
-    { seed: 1, numRuns: tries(300) },
+    { seed: 1, numRuns: scaledTrials(300) },
   );
 });

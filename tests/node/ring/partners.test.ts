@@ -10,7 +10,7 @@ import {
 } from '../../../src/node/ring/placement/token-range';
 import type { TokenSpace } from '../../../src/node/ring/placement/token-space';
 import { splitRanges, TokenRing } from '../../../src/node/ring/placement/token-ring';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const SIZE = 40;
 const POSITIONS = Array.from({ length: SIZE }, (_, i) => i);
@@ -45,7 +45,7 @@ test('partnersOf() returns the owners that share a preference list with a node',
         expect(ring.partnersOf(address, count).map((owner) => owner.address)).toEqual(expected);
       }
     }),
-    { seed: 1, numRuns: tries(500) },
+    { seed: 1, numRuns: scaledTrials(500) },
   );
 });
 
@@ -71,7 +71,7 @@ test('intersectRanges() returns the common positions as sorted, disjoint ranges'
       const counted = common.reduce((sum, { first, last }) => sum + last - first + 1, 0);
       expect(counted).toBe(inBoth.length);
     }),
-    { seed: 2, numRuns: tries(500) },
+    { seed: 2, numRuns: scaledTrials(500) },
   );
 });
 
@@ -89,7 +89,7 @@ test('subtractRange() returns the remaining positions as disjoint ranges', () =>
       expect(POSITIONS.filter((at) => rangesContain(left, at))).toEqual(expected);
       expect(countPositions(left)).toBe(expected.length);
     }),
-    { seed: 4, numRuns: tries(500) },
+    { seed: 4, numRuns: scaledTrials(500) },
   );
 });
 
@@ -114,6 +114,6 @@ test('splitRanges() returns non-empty ranges with constant owners on both rings'
         }
       }
     }),
-    { seed: 1, numRuns: tries(500) },
+    { seed: 1, numRuns: scaledTrials(500) },
   );
 });

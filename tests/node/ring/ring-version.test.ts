@@ -6,7 +6,7 @@ import { NO_RING, type Owner, RingVersion } from '../../../src/node/ring/ring-ve
 import type { TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { range } from '../../support/course-logs';
 import { type PlacedOwner, placedRing, placedVersion } from '../../support/placed-ring';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 /** Owners that often share a slot. */
 const anyOwners = fc.uniqueArray(
@@ -41,7 +41,7 @@ describe('a preference list', () => {
         const list = placedVersion(1, owners).preferenceList(key, count);
         expect(list).toEqual(walk(owners, key, count));
       }),
-      { seed: 1, numRuns: tries(2000) },
+      { seed: 1, numRuns: scaledTrials(2000) },
     );
   });
 

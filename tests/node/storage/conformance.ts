@@ -7,7 +7,7 @@
 import type { StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/store/record';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 import { recordOf, type Records, StorageMachine, withRandomStreams } from './machine';
 
 /** A put or removal, and the number of disk operations to run before the next step. */
@@ -167,7 +167,7 @@ export function describeConformance(options: StorageOptions, survivesPower: bool
   test('a torn write at any point leaves a prefix of the submitted writes', () => {
     const problems = atEveryPoint((run) => {
       const found: string[] = [];
-      withRandomStreams(tries(400), (draws) => {
+      withRandomStreams(scaledTrials(400), (draws) => {
         if (found.length > 0) return;
         const crashed = run();
         crashed.machine.crash('torn', draws).settle();

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 import { crc32 } from '../../../src/node/storage/crc32';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const ascii = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0));
 
@@ -31,6 +31,6 @@ test('the checksum of a byte range of any length matches the reference implement
       const all = Uint8Array.from([...before, ...part, ...after]);
       expect(crc32(all, before.length, before.length + part.length)).toBe(bitwiseCrc32(part));
     }),
-    { seed: 1, numRuns: tries(1000) },
+    { seed: 1, numRuns: scaledTrials(1000) },
   );
 });

@@ -4,7 +4,7 @@ import { HEADER_BYTES, versionOf } from '../../../src/node/storage/file-header';
 import type { WalEntry } from '../../../src/node/storage/wal-format';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/store/record';
 import { anyText, anyVersion, recordOf } from '../../support/protocol-arbitraries';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 import { recordOf as numbered } from './machine';
 import { logBytes, readLog, readSnapshot, snapshotBytes } from './whole-files';
 
@@ -12,7 +12,7 @@ const record = fc.option(recordOf(anyVersion), { nil: undefined });
 const entries = fc
   .array(fc.record({ key: anyText, record }), { maxLength: 6 })
   .map((changes) => changes.map((change, i): WalEntry => ({ number: i + 5, ...change })));
-const RUNS = { seed: 1, numRuns: tries(1000) };
+const RUNS = { seed: 1, numRuns: scaledTrials(1000) };
 
 function entry(number: number, key = 'k'): WalEntry {
   return { number, key, record: numbered(number) };

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/store/record';
 import { VersionClock } from '../../../src/node/store/hybrid-clock';
 import { FakeHost } from '../../support/protocol-host';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const set = fc.record({ kind: fc.constant('set' as const), to: fc.nat(50) });
 const observe = fc.record({ kind: fc.constant('observe' as const), to: fc.nat(50) });
@@ -94,7 +94,7 @@ describe('a version clock', () => {
           }
           expect(stamped.size).toBe(all.length);
         }),
-        { seed: 1, numRuns: tries(300) },
+        { seed: 1, numRuns: scaledTrials(300) },
       );
     },
   );

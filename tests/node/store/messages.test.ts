@@ -5,12 +5,12 @@ import type { Message } from '../../../src/node/message';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX, type Version } from '../../../src/node/store/record';
 import type { RangeDigest } from '../../../src/node/store/index/range-digests';
 import {
-  ARC_HEADER_BYTES,
+  RANGE_HEADER_BYTES,
   DIGEST_BYTES,
   LIST_HEADER_BYTES,
   type StoreMessage,
   storeMessages,
-  STREAM_ARC_BYTES,
+  STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
   STREAM_LIST_BYTES,
 } from '../../../src/node/store/messages';
@@ -111,7 +111,7 @@ describe('store messages', () => {
         const name = { epoch: 1, stream: 2 };
         const arcs = keys.map(() => arc);
         const streamRequest = { kind: 'streamRequest', ...name, partial: true, arcs };
-        const ofArcs = arcs.length * STREAM_ARC_BYTES;
+        const ofArcs = arcs.length * STREAM_RANGE_BYTES;
         expect(storeMessages.size(streamRequest)).toBe(STREAM_HEADER_BYTES + ofArcs);
         const lists = [{ ...arc, sum: 3, entries: offer.entries }];
         const streamKeys = { kind: 'streamKeys', ...name, whole: true, lists };
@@ -120,9 +120,9 @@ describe('store messages', () => {
         const parts = Array<RangeDigest>(keys.length % 16).fill({ count: 1, low: 2, high: 3 });
         const syncDigests = { kind: 'syncDigests', ranges: [{ ...arc, parts }] };
         const syncKeys = { kind: 'syncKeys', lists: [{ ...arc, entries: offer.entries }] };
-        const beforeParts = LIST_HEADER_BYTES + ARC_HEADER_BYTES;
+        const beforeParts = LIST_HEADER_BYTES + RANGE_HEADER_BYTES;
         expect(storeMessages.size(syncDigests)).toBe(beforeParts + parts.length * DIGEST_BYTES);
-        expect(storeMessages.size(syncKeys)).toBe(storeMessages.size(offer) + ARC_HEADER_BYTES);
+        expect(storeMessages.size(syncKeys)).toBe(storeMessages.size(offer) + RANGE_HEADER_BYTES);
       }),
       { seed: 3 },
     );

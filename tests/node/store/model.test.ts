@@ -11,7 +11,7 @@ import {
   OPERATIONS,
 } from '../../../src/node/store/messages';
 import { StoreClients, type StoreSetting } from '../../support/store-clients';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 /** Covers the two ticks of an operation and its follow-up work, including a WAL batch. */
 const SETTLE_TICKS = 6;
@@ -137,7 +137,7 @@ class Ask implements fc.Command<Model, Real> {
         : {}),
     };
     const at = 1 + (node % nodes);
-    const end = real.clients.does(operation, key, value, { at, request, options });
+    const end = real.clients.execute(operation, key, value, { at, request, options });
     real.clients.run(SETTLE_TICKS);
     return end;
   }
@@ -243,13 +243,17 @@ test('without faults, a store with any settings behaves like a map', () => {
     fc.property(drawn, commands, (setting, all) => {
       fc.modelRun(() => ({ model: { values: new Map() }, real: new Real(setting) }), all);
     }),
-    { seed: 6, numRuns: tries(500) },
+    { seed: 6, numRuns: scaledTrials(500) },
   );
 });
 
 test('with hybrid clocks, new keys are accepted only if the tombstone grace exceeds the request latency', () => {
   const createWith = (graceTicks: number) =>
-    new StoreClients({ nodes: 3, store: { clock: 'hybrid', graceTicks } }).does('create', 'k', 'v');
+    new StoreClients({ nodes: 3, store: { clock: 'hybrid', graceTicks } }).execute(
+      'create',
+      'k',
+      'v',
+    );
   expect(createWith(1)).toMatchObject({ outcome: 'fail', reason: 'stale' });
   expect(createWith(2)).toMatchObject({ outcome: 'ok' });
 });

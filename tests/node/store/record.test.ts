@@ -11,7 +11,7 @@ import {
   type StoredRecord,
 } from '../../../src/node/store/record';
 import { anyVersion, closeVersion, recordOf } from '../../support/protocol-arbitraries';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const version = fc.oneof(closeVersion, anyVersion);
 /** Records whose content is determined by their version, as it is for real writes. */
@@ -33,7 +33,7 @@ describe('the order of versions', () => {
           expect(compareVersions(a, c)).toBeLessThanOrEqual(0);
         }
       }),
-      { seed: 1, numRuns: tries(1000) },
+      { seed: 1, numRuns: scaledTrials(1000) },
     );
   });
 
@@ -43,7 +43,7 @@ describe('the order of versions', () => {
         const same = JSON.stringify(a) === JSON.stringify(b);
         expect(compareVersions(a, b) === 0).toBe(same);
       }),
-      { seed: 2, numRuns: tries(1000) },
+      { seed: 2, numRuns: scaledTrials(1000) },
     );
   });
 
@@ -72,7 +72,7 @@ describe('newest()', () => {
         expect(newest(a, a)).toEqual(a);
         expect(newest(newest(a, b), b)).toEqual(newest(a, b));
       }),
-      { seed: 3, numRuns: tries(1000) },
+      { seed: 3, numRuns: scaledTrials(1000) },
     );
   });
 
@@ -86,7 +86,7 @@ describe('newest()', () => {
           expect(compareVersions(winner.version, record.version)).toBeGreaterThanOrEqual(0);
         }
       }),
-      { seed: 4, numRuns: tries(500) },
+      { seed: 4, numRuns: scaledTrials(500) },
     );
   });
 });

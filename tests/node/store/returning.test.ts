@@ -12,9 +12,9 @@ function returned() {
     store: { antiEntropy: { kind: 'merkle', everyTicks: 10_000 } },
     rules: { policy: 'operator' },
   });
-  for (const key of KEYS) clients.does('put', key, 'old');
+  for (const key of KEYS) clients.execute('put', key, 'old');
   clients.run(30).crash(3);
-  for (const key of MISSED) clients.does('put', key, 'new');
+  for (const key of MISSED) clients.execute('put', key, 'new');
   clients.run(30);
   const before = clients.world.history.length;
   clients.restart(3);

@@ -80,7 +80,7 @@ describe('a store of one node', () => {
 
 describe('on an operator-managed ring, a node', () => {
   const operators = { nodes: 3, rules: { policy: 'operator' } } as const;
-  const read = (clients: StoreClients, at: number) => clients.does('read', 'k', '', { at });
+  const read = (clients: StoreClients, at: number) => clients.execute('read', 'k', '', { at });
 
   test('serves no requests until its identity record is stored', () => {
     const clients = new StoreClients(operators);
@@ -142,7 +142,7 @@ describe('requests for a different ring version', () => {
     ] as const) {
       const clients = new StoreClients(setting);
       clients.otherRings.set(5, StoreClients.ringOf(1, 2, 3, 4));
-      expect(clients.does('put', 'k', 'v', { at: 5 }).reason).toBe(reason);
+      expect(clients.execute('put', 'k', 'v', { at: 5 }).reason).toBe(reason);
       expect(clients.stored('k').size).toBe(reason === '' ? 3 : 0);
     }
   });
@@ -150,9 +150,9 @@ describe('requests for a different ring version', () => {
   test('succeed when the client retries through an up-to-date coordinator', () => {
     const clients = new StoreClients(epochCheck);
     clients.otherRings.set(5, StoreClients.ringOf(1, 2, 3, 4));
-    const { request } = clients.does('put', 'k', 'v', { at: 5 });
-    expect(clients.does('put', 'k', 'v', { at: 2, request })).toMatchObject({ outcome: 'ok' });
-    expect(clients.does('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
+    const { request } = clients.execute('put', 'k', 'v', { at: 5 });
+    expect(clients.execute('put', 'k', 'v', { at: 2, request })).toMatchObject({ outcome: 'ok' });
+    expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
   });
 });
 
@@ -184,12 +184,12 @@ describe('during an operator-managed movement', () => {
 describe('a put', () => {
   test('that is retried through another coordinator is applied once, with the same response', () => {
     const clients = new StoreClients({ nodes: 5 });
-    clients.does('create', 'k', 'a');
-    const first = clients.does('put', 'k', 'b');
+    clients.execute('create', 'k', 'a');
+    const first = clients.execute('put', 'k', 'b');
     expect(first).toMatchObject({ outcome: 'ok', replaced: ['a'] });
     clients.run(3);
     const stored = clients.stored('k');
-    const again = clients.does('put', 'k', 'b', { at: 3, request: first.request });
+    const again = clients.execute('put', 'k', 'b', { at: 3, request: first.request });
     expect(again).toEqual(first);
     expect(clients.stored('k')).toEqual(stored);
   });
@@ -197,10 +197,10 @@ describe('a put', () => {
   test('that is retried without dedupe overwrites a later write (S15)', () => {
     for (const dedupe of [true, false]) {
       const clients = new StoreClients({ nodes: 5, store: { dedupe } });
-      const { request } = clients.does('put', 'k', 'first');
-      clients.does('put', 'k', 'second');
-      clients.does('put', 'k', 'first', { at: 3, request });
-      expect(clients.does('read', 'k').value).toBe(dedupe ? 'second' : 'first');
+      const { request } = clients.execute('put', 'k', 'first');
+      clients.execute('put', 'k', 'second');
+      clients.execute('put', 'k', 'first', { at: 3, request });
+      expect(clients.execute('read', 'k').value).toBe(dedupe ? 'second' : 'first');
     }
   });
 
@@ -209,7 +209,7 @@ describe('a put', () => {
     const clients = new StoreClients({ nodes: 5, store: { dedupe: false } });
     const options = { version };
     for (const at of [1, 2, 3]) {
-      const end = clients.does('put', 'k', 'v', { at, request: 9, options });
+      const end = clients.execute('put', 'k', 'v', { at, request: 9, options });
       expect(end.version).toEqual(version);
     }
     clients.run(3);
@@ -226,12 +226,12 @@ describe('hints', () => {
     const clients = new StoreClients({ nodes: 5, store: { hints } });
     const [, second] = clients.homes('k') as [number, number, number];
     const at = clients.homes('k')[0]!;
-    clients.does('put', 'l', 'old', { at });
+    clients.execute('put', 'l', 'old', { at });
     clients.crash(second);
-    clients.does('put', 'k', 'a', { at });
-    clients.does('put', 'k', 'b', { at });
-    clients.does('put', 'l', 'new', { at });
-    clients.does('delete', 'l', '', { at });
+    clients.execute('put', 'k', 'a', { at });
+    clients.execute('put', 'k', 'b', { at });
+    clients.execute('put', 'l', 'new', { at });
+    clients.execute('delete', 'l', '', { at });
     clients.run(30);
     expect(clients.recorded('hinted')).not.toEqual([]);
     clients.restart(second).run(5);
@@ -250,10 +250,10 @@ describe('hints', () => {
       const clients = new StoreClients({ nodes: 5, store });
       const [at, second, third] = clients.homes('k') as [number, number, number];
       clients.crash(second, third);
-      const { outcome } = clients.does('put', 'k', 'a', { at });
+      const { outcome } = clients.execute('put', 'k', 'a', { at });
       expect(outcome).toBe(countTowardW ? 'ok' : 'unknown');
       // Reads also go to stand-ins.
-      expect(clients.does('read', 'k', '', { at })).toMatchObject({ outcome: 'ok', value: 'a' });
+      expect(clients.execute('read', 'k', '', { at })).toMatchObject({ outcome: 'ok', value: 'a' });
       expect([...clients.stored('k').keys()]).toEqual([at]);
       clients.restart(second, third).run(10);
       expect([...clients.stored('k').keys()].sort()).toEqual([at, second, third].sort());
@@ -264,7 +264,7 @@ describe('hints', () => {
     const clients = new StoreClients({ nodes: 5, store: { hints } });
     const [at, second] = clients.homes('k') as [number, number];
     clients.crash(second);
-    clients.does('put', 'k', 'a', { at });
+    clients.execute('put', 'k', 'a', { at });
     clients.run(30);
     clients.crash(at).run(10);
     clients.restart(second).run(10);
@@ -277,7 +277,7 @@ describe('hints', () => {
     const clients = new StoreClients({ nodes: 5 });
     const [at, second] = clients.homes('k') as [number, number];
     clients.crash(second);
-    clients.does('put', 'k', 'a', { at });
+    clients.execute('put', 'k', 'a', { at });
     clients.run(60);
     expect(clients.recorded('hinted')).toEqual([]);
     expect(clients.world.host(at).timers).toEqual([]);
@@ -288,13 +288,13 @@ describe('read repair', () => {
   test.each(['none', 'async', 'blocking'] as const)('%s', (readRepair) => {
     const clients = new StoreClients({ nodes: 5, store: { readRepair } });
     const [at, second, third] = clients.homes('k') as [number, number, number];
-    clients.does('put', 'k', 'a', { at });
+    clients.execute('put', 'k', 'a', { at });
     clients.run(3);
     clients.world.fate = ({ to }) => (to === third ? 0 : 1);
-    clients.does('put', 'k', 'b', { at });
+    clients.execute('put', 'k', 'b', { at });
     clients.world.fate = ({ to }) => (to === second ? 0 : 1);
     // The first and third replicas reply. Only async repair waits for the second.
-    const { outcome, value } = clients.does('read', 'k', '', { at });
+    const { outcome, value } = clients.execute('read', 'k', '', { at });
     expect([outcome, value]).toEqual(['ok', 'b']);
     expect(clients.stored('k').get(third)?.value).toBe(readRepair === 'blocking' ? 'b' : 'a');
     clients.run(30);
@@ -305,11 +305,11 @@ describe('read repair', () => {
 describe('a value with a TTL', () => {
   test('is readable until it expires, and its tombstone is purged after the grace period', () => {
     const clients = new StoreClients({ nodes: 5, store: { graceTicks: 70 } });
-    const { version } = clients.does('put', 'k', 'v', { options: { ttlTicks: 30 } });
-    expect(clients.does('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
+    const { version } = clients.execute('put', 'k', 'v', { options: { ttlTicks: 30 } });
+    expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
     clients.run(version.timestamp + 30 - clients.world.now);
-    expect(clients.does('read', 'k')).toMatchObject({ outcome: 'fail', reason: 'no such key' });
-    expect(clients.does('update', 'k', 'w')).toMatchObject({ outcome: 'fail' });
+    expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'fail', reason: 'no such key' });
+    expect(clients.execute('update', 'k', 'w')).toMatchObject({ outcome: 'fail' });
     expect([...clients.stored('k').values()].map(({ deleted }) => deleted)).toEqual(
       Array(3).fill(true),
     );
@@ -320,10 +320,10 @@ describe('a value with a TTL', () => {
 
   test('becomes permanent when it is overwritten without a TTL', () => {
     const clients = new StoreClients({ nodes: 5 });
-    clients.does('put', 'k', 'v', { options: { ttlTicks: 30 } });
-    clients.does('update', 'k', 'w');
+    clients.execute('put', 'k', 'v', { options: { ttlTicks: 30 } });
+    clients.execute('update', 'k', 'w');
     clients.run(60);
-    expect(clients.does('read', 'k')).toMatchObject({ outcome: 'ok', value: 'w' });
+    expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'ok', value: 'w' });
   });
 });
 
@@ -332,10 +332,10 @@ describe('with a hybrid clock', () => {
     for (const clock of ['wall', 'hybrid'] as const) {
       const clients = new StoreClients({ nodes: 5, store: { clock } });
       clients.world.host(1).wallAhead = 5000;
-      const first = clients.does('put', 'k', 'first', { at: 1 });
+      const first = clients.execute('put', 'k', 'first', { at: 1 });
       const options = { seen: first.version.timestamp };
-      clients.does('put', 'k', 'second', { at: 2, options });
-      const { value } = clients.does('read', 'k', '', { at: 3 });
+      clients.execute('put', 'k', 'second', { at: 2, options });
+      const { value } = clients.execute('read', 'k', '', { at: 3 });
       expect(value).toBe(clock === 'wall' ? 'first' : 'second');
     }
   });
@@ -345,12 +345,12 @@ describe('with a hybrid clock', () => {
     const at = [1, 2, 3, 4, 5].find((node) => !clients.homes('k').includes(node))!;
     const [first] = clients.homes('k');
     clients.world.host(first!).wallAhead = 5000;
-    clients.does('put', 'k', 'first', { at: first! });
-    const refused = clients.does('put', 'k', 'second', { at });
+    clients.execute('put', 'k', 'first', { at: first! });
+    const refused = clients.execute('put', 'k', 'second', { at });
     expect(refused).toMatchObject({ outcome: 'fail', reason: 'stale' });
-    const again = clients.does('put', 'k', 'second', { at, request: refused.request });
+    const again = clients.execute('put', 'k', 'second', { at, request: refused.request });
     expect(again).toMatchObject({ outcome: 'ok', replaced: ['first'] });
-    expect(clients.does('read', 'k').value).toBe('second');
+    expect(clients.execute('read', 'k').value).toBe('second');
   });
 });
 
@@ -365,8 +365,8 @@ test('replicas diverge on equal timestamps if ties are broken by arrival (S05)',
         ...mail.filter(({ to }) => isMixed(to)).reverse(),
       ];
     };
-    clients.ask('put', 'k', 'a', { at: 1 });
-    clients.ask('put', 'k', 'b', { at: 2 });
+    clients.submit('put', 'k', 'a', { at: 1 });
+    clients.submit('put', 'k', 'b', { at: 2 });
     clients.run(10);
     const values = new Set([...clients.stored('k').values()].map(({ value }) => value));
     expect(values.size).toBe(ties === 'actor' ? 1 : 2);

@@ -7,7 +7,7 @@ import {
   parseTime,
   formatDurationLiteral,
 } from '../../../src/scenario/parts/quantities';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 test.each([
   ['15s', { micros: 15_000_000 }],
@@ -92,7 +92,7 @@ test('every percentage round-trips exactly', () => {
     fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (share) => {
       expect(parsePercentage(formatPercentage(share))).toBe(share);
     }),
-    { numRuns: tries(2000), examples: [[0.1 + 0.2], [1 / 3], [5e-324], [1 - 2 ** -53]] },
+    { numRuns: scaledTrials(2000), examples: [[0.1 + 0.2], [1 / 3], [5e-324], [1 - 2 ** -53]] },
   );
 });
 
@@ -121,6 +121,6 @@ test('every whole number of ticks round-trips', () => {
         expect('ticks' in time ? time.ticks : time.micros / micros).toBe(ticks);
       },
     ),
-    { numRuns: tries(2000) },
+    { numRuns: scaledTrials(2000) },
   );
 });

@@ -2,7 +2,7 @@ import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { InputError } from '../../../src/common/input-error';
 import { requireStepReferences } from '../../../src/scenario/validate/faults';
-import { watched } from '../../support/looks';
+import { countAccesses } from '../../support/looks';
 
 const ID = { id: 'f' };
 const AT = { ...ID, at: 5 };
@@ -244,7 +244,7 @@ test('validating step references takes linear time', () => {
     { id: `p${i}`, at: 1, partition: GROUPS, for: 5 },
     { id: `h${i}`, at: 2, heal: `p${i}` },
   ]);
-  const { things, looks } = watched(faults.flat());
+  const { things, accesses } = countAccesses(faults.flat());
   requireStepReferences(things);
-  expect(looks() / things.length).toBeLessThan(10);
+  expect(accesses() / things.length).toBeLessThan(10);
 });

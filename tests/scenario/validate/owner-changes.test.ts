@@ -3,7 +3,7 @@ import { cluster } from '../../../src/scenario/builder/cluster';
 import { findRejectedOwnerChanges } from '../../../src/scenario/validate/owner-changes';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { FaultRun } from '../../support/fault-runs';
-import { watched } from '../../support/looks';
+import { countAccesses } from '../../support/looks';
 
 const WHEN = { when: { kind: 'crashed' }, after: 1, times: 1 };
 const EVERY = { every: 10, first: 20, last: 40 };
@@ -123,7 +123,7 @@ test('validating owner changes takes linear time', () => {
     { at: 40, removeOwner: 4 },
   ]);
   const scenario = cluster({ ...RING, faults: planned(...again.flat()) });
-  const { things, looks } = watched(scenario.faults);
+  const { things, accesses } = countAccesses(scenario.faults);
   expect(findRejectedOwnerChanges({ ...scenario, faults: things })).toEqual([]);
-  expect(looks() / things.length).toBeLessThan(20);
+  expect(accesses() / things.length).toBeLessThan(20);
 });

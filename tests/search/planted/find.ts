@@ -17,7 +17,7 @@ const SEARCHES = 10;
 const SEEDS_MAX = 1_000;
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */
-export interface Searched {
+export interface SearchResult {
   readonly isFound: boolean;
   readonly seeds: number;
   readonly cpuSeconds: number;
@@ -72,7 +72,7 @@ function matters({ failure, seeds, cpuSeconds }: Search): boolean {
 while (searches.some(matters)) searches.filter(matters).forEach(tryNextSeed);
 
 const checks = searches.flatMap(({ failure }) => failure?.check ?? []);
-const searched: Searched = {
+const searched: SearchResult = {
   isFound: checks.length > SEARCHES / 2,
   seeds: median('seeds'),
   cpuSeconds: median('cpuSeconds'),

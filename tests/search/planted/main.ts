@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { PLANTED_BUGS } from './bugs';
-import type { Searched } from './find';
+import type { SearchResult } from './find';
 import type { PlantedBug } from './planted-bug';
 
 const HERE = 'tests/search/planted';
@@ -28,7 +28,7 @@ function planted({ name, file, right, wrong }: PlantedBug): Plugin {
   };
 }
 
-async function searchesFor(bug: PlantedBug): Promise<Searched> {
+async function searchesFor(bug: PlantedBug): Promise<SearchResult> {
   await build({
     entryPoints: [join(HERE, 'find.ts')],
     bundle: true,
@@ -42,7 +42,7 @@ async function searchesFor(bug: PlantedBug): Promise<Searched> {
   const args = [PROGRAM, bug.scenario ?? join(HERE, 'store.yaml')];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
-  return JSON.parse(stdout) as Searched;
+  return JSON.parse(stdout) as SearchResult;
 }
 
 function printRow(name: string, seeds: string, cpu: string, checks: readonly string[]): void {

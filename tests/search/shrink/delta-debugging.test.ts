@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { minimize, bisect } from '../../../src/search/shrink/delta-debugging';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 /** Drives a search with a predicate and returns its result and the number of trials. */
 function answered<T, R>(search: Generator<T, R, boolean>, does: (found: T) => boolean) {
@@ -20,7 +20,7 @@ test('minimize keeps exactly the required items, in order', () => {
       );
       expect(found).toEqual(needed);
     }),
-    { numRuns: tries(1000) },
+    { numRuns: scaledTrials(1000) },
   );
 });
 

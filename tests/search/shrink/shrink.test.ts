@@ -1,6 +1,10 @@
 import { cluster, membershipProtocol } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
-import { smallestOf, superfluous, withDrawnFaults } from '../../support/smallest-failures';
+import {
+  shrinkFailure,
+  removableParts,
+  withGeneratedFaults,
+} from '../../support/smallest-failures';
 import { scenarioOf } from '../../support/yaml-files';
 import { trialSeeds } from '../../support/trials';
 import { unmet } from '../../support/shipped-runs';
@@ -11,9 +15,9 @@ const STALE_READ = ANOMALIES.find(({ name }) => name.startsWith('S01'))!.fault;
 test.each(trialSeeds(2))(
   'shrinks a scenario with generated faults to a minimal one (seed %s)',
   (seed) => {
-    const scenario = withDrawnFaults(scenarioOf(STALE_READ, seed), seed);
-    const { smallest, failure } = smallestOf(scenario, seed);
-    expect(superfluous(smallest, seed, failure)).toEqual([]);
+    const scenario = withGeneratedFaults(scenarioOf(STALE_READ, seed), seed);
+    const { smallest, failure } = shrinkFailure(scenario, seed);
+    expect(removableParts(smallest, seed, failure)).toEqual([]);
     // The written YAML must reproduce the failure on its own.
     expect(unmet(minimalYaml(smallest), seed)).toEqual([]);
   },
@@ -46,7 +50,7 @@ test('shrinks a run in which a node throws', () => {
     },
     { protocols: [fragile] },
   );
-  const { smallest, failure } = smallestOf(scenario, '1');
+  const { smallest, failure } = shrinkFailure(scenario, '1');
   expect(failure).toEqual({ check: 'crash', reason: 'Error: no hello is expected' });
   expect(smallest).toMatchObject({ cluster: { nodes: 3 }, faults: [], durationTicks: 10 });
 });

@@ -3,7 +3,7 @@ import { generateLoad, type LoadOptions } from '../../../src/server/client/load-
 import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { freePort } from '../../support/free-port';
-import { MapKeyValues } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/map-key-values';
 import { withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';
@@ -18,7 +18,7 @@ const OPTIONS: Omit<LoadOptions, 'servers'> = {
 };
 
 /** Records each request and calls a hook with the request count. */
-class RecordingStore extends MapKeyValues {
+class RecordingStore extends InMemoryStore {
   readonly requests: string[] = [];
 
   constructor(private readonly onRequest: (count: number) => void = () => undefined) {
@@ -76,7 +76,7 @@ test('every operation is sent and counted once, and the seed determines the work
 });
 
 test('reads that find no value succeed, and are counted', async () => {
-  await withServer(new MapKeyValues(), async (port) => {
+  await withServer(new InMemoryStore(), async (port) => {
     const options = { ...OPTIONS, servers: [{ host, port }] };
     const before = await generateLoad({ ...options, readRatio: 1 });
     expect(before).toMatchObject({ reads: { count: 1000 }, missing: 1000 });
@@ -117,7 +117,7 @@ test('when no server is left, the remaining operations are reported as skipped',
 });
 
 test('fails if a server is unreachable at the start', async () => {
-  await withServer(new MapKeyValues(), async (port) => {
+  await withServer(new InMemoryStore(), async (port) => {
     const servers = [
       { host, port },
       { host, port: await freePort() },

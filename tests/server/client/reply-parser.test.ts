@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
 import { ReplyParser } from '../../../src/server/client/reply-parser';
 import { ProtocolError } from '../../../src/server/resp/request-parser';
-import { cut, shares } from '../../support/cut-bytes';
-import { tries } from '../../support/trials';
+import { splitBytes, splitPoints } from '../../support/cut-bytes';
+import { scaledTrials } from '../../support/trials';
 
 /** Every reply in the chunks, and the error that ended them, if any. */
 function repliesIn(chunks: readonly Buffer[]): unknown[] {
@@ -37,11 +37,11 @@ test("parses the server's replies however they are split into chunks", () => {
       [error('ERR no'), { error: 'ERR no' }],
     ),
   );
-  const property = fc.property(fc.array(reply, { maxLength: 10 }), shares, (replies, ends) => {
+  const property = fc.property(fc.array(reply, { maxLength: 10 }), splitPoints, (replies, ends) => {
     const bytes = Buffer.from(replies.map(([sent]) => sent).join(''), 'latin1');
-    expect(repliesIn(cut(bytes, ends))).toEqual(replies.map(([, read]) => read));
+    expect(repliesIn(splitBytes(bytes, ends))).toEqual(replies.map(([, read]) => read));
   });
-  fc.assert(property, { seed: 1, numRuns: tries(4000) });
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
 });
 
 test('arbitrary bytes give the same replies and error however they are split', () => {
@@ -63,11 +63,11 @@ test('arbitrary bytes give the same replies and error however they are split', (
       '\xff',
     ],
   );
-  const property = fc.property(fc.array(piece, { maxLength: 40 }), shares, (pieces, ends) => {
+  const property = fc.property(fc.array(piece, { maxLength: 40 }), splitPoints, (pieces, ends) => {
     const bytes = Buffer.from(pieces.join(''), 'latin1');
-    expect(repliesIn(cut(bytes, ends))).toEqual(repliesIn([bytes]));
+    expect(repliesIn(splitBytes(bytes, ends))).toEqual(repliesIn([bytes]));
   });
-  fc.assert(property, { seed: 2, numRuns: tries(8000) });
+  fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
 });
 
 test.each([

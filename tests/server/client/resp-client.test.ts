@@ -1,12 +1,12 @@
 import { RespClient } from '../../../src/server/client/resp-client';
 import { freePort } from '../../support/free-port';
-import { MapKeyValues } from '../../support/map-key-values';
-import { withAnswers, withServer } from '../../support/resp-servers';
+import { InMemoryStore } from '../../support/map-key-values';
+import { withStubServer, withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';
 
 test('receives binary values, null replies and errors', async () => {
-  await withServer(new MapKeyValues(), async (port) => {
+  await withServer(new InMemoryStore(), async (port) => {
     const client = await RespClient.connect({ host, port });
     expect(await client.send('SET', 'k', 'a\r\nb\xff')).toMatchObject({ isError: false });
     expect((await client.send('GET', 'k')).bytes?.toString('latin1')).toBe('a\r\nb\xff');
@@ -18,7 +18,7 @@ test('receives binary values, null replies and errors', async () => {
 });
 
 test('requests fail once the connection is lost', async () => {
-  await withAnswers(['+PONG\r\n'], async (port) => {
+  await withStubServer(['+PONG\r\n'], async (port) => {
     const client = await RespClient.connect({ host, port });
     const lost = `${host}:${port}: connection lost`;
     await expect(client.send('GET', 'k')).rejects.toThrow(lost);
@@ -31,7 +31,7 @@ test.each([
   ['-ERR max number of clients reached\r\n', 'ERR max number of clients reached'],
   ['HTTP/1.1 400 Bad Request\r\n\r\n', 'the server did not send a valid Redis reply'],
 ])('connect fails if the server replies %j', async (answer, problem) => {
-  await withAnswers([answer], async (port) => {
+  await withStubServer([answer], async (port) => {
     await expect(RespClient.connect({ host, port })).rejects.toThrow(problem);
   });
 });

@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { lockDirectory } from '../../../src/server/host/directory-lock';
-import { folderPerTest } from '../../support/cli-program';
+import { tempDirectoryPerTest } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const LONG = 'é'.repeat(55);
 const IN_USE = 'is locked by another process';
 const release = (lock: Server) => once(lock.close(), 'close');

@@ -3,9 +3,9 @@ import type { DiskResult, FileOperation } from '../../../src/node/host';
 import { FileDisk } from '../../../src/server/host/file-disk';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 import { RandomRoot } from '../../../src/simulation/random';
-import { folderPerTest } from '../../support/cli-program';
+import { tempDirectoryPerTest } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 const FILES = ['log', 'snapshot'] as const;
 
 test('FileDisk matches SimulatedDisk on random operations', async () => {

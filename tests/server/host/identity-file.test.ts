@@ -7,9 +7,9 @@ import {
   writeIdentity,
 } from '../../../src/server/host/identity-file';
 import { IdentityWriter } from '../../../src/server/host/identity-writer';
-import { folderPerTest } from '../../support/cli-program';
+import { tempDirectoryPerTest } from '../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 const COMMON = {
   cluster: 'c',

@@ -7,17 +7,17 @@ import { encodeFrame } from '../../../src/server/net/frames';
 import { MAGIC_BYTES } from '../../../src/server/net/handshake';
 import { readSettings } from '../../../src/server/config/settings';
 import { PendingConnections } from '../../../src/server/net/pending-connections';
-import { OF_NODE, OF_STRANGER } from '../../support/certificates';
-import { MapKeyValues } from '../../support/map-key-values';
+import { NODE_TLS, UNTRUSTED_TLS } from '../../support/certificates';
+import { InMemoryStore } from '../../support/map-key-values';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
-import { arrive, untilEnd, withServer } from '../../support/resp-servers';
+import { openConnection, readUntilClose, withServer } from '../../support/resp-servers';
 
 const guarded = new RealNodes();
 const open = new RealNodes();
 const ACCESS = {
   password: 'client password',
   secret: 'a long enough cluster secret',
-  certificates: OF_NODE,
+  certificates: NODE_TLS,
 };
 
 beforeAll(async () => {
@@ -35,7 +35,7 @@ async function ask(port: number, password?: string): Promise<string> {
     port,
     host: LOOPBACK,
     password,
-    tls: { ca: OF_NODE.ca },
+    tls: { ca: NODE_TLS.ca },
     maxRetriesPerRequest: 0,
   });
   client.on('error', () => undefined);
@@ -59,12 +59,12 @@ test.each([
   ['no secret', { ...ACCESS, secret: undefined }, 'node3 has no cluster secret'],
   [
     'a self-signed certificate',
-    { ...ACCESS, certificates: OF_STRANGER },
+    { ...ACCESS, certificates: UNTRUSTED_TLS },
     'node3 did not present a certificate signed by the CA',
   ],
   [
     'a different CA',
-    { ...ACCESS, certificates: { ...OF_STRANGER, ca: OF_STRANGER.cert } },
+    { ...ACCESS, certificates: { ...UNTRUSTED_TLS, ca: UNTRUSTED_TLS.cert } },
     "the peer's certificate was rejected",
   ],
   [
@@ -104,17 +104,17 @@ const greeting = (hello: object) =>
 test('a peer with an invalid proof of the secret receives no cluster information', async () => {
   const nodes = new RealNodes();
   await nodes.start(1, { secret: ACCESS.secret });
-  const socket = await arrive(nodes.ports[0]!);
+  const socket = await openConnection(nodes.ports[0]!);
   const guess = encodeFrame(Buffer.from(JSON.stringify({ proof: '0'.repeat(64) })));
   socket.write(Buffer.concat([greeting({ ...HELLO, nonce: '0'.repeat(32) }), guess]));
-  const reply = await untilEnd(socket);
+  const reply = await readUntilClose(socket);
   expect(reply).toContain('"refused":"the cluster secrets do not match"');
   expect(reply).not.toContain('peers');
   await nodes.end();
 });
 
 test('a legacy handshake is accepted', async () => {
-  const socket = await arrive(open.ports[0]!);
+  const socket = await openConnection(open.ports[0]!);
   socket.write(greeting(HELLO));
   const [answer] = (await once(socket, 'data')) as [Buffer];
   socket.destroy();
@@ -129,19 +129,19 @@ test.each<[string, Buffer]>([
   ['a null handshake', Buffer.concat([MAGIC_BYTES, encodeFrame(Buffer.from('null'))])],
   ['an HTTP request', Buffer.from('POST / HTTP/1.1\r\nHost: localhost\r\n\r\nSET k v\r\n')],
 ])('%s closes the connection', async (_, bytes) => {
-  const socket = await arrive(open.ports[0]!);
+  const socket = await openConnection(open.ports[0]!);
   socket.write(bytes);
-  expect(await untilEnd(socket)).toBe('');
+  expect(await readUntilClose(socket)).toBe('');
 });
 
 test('a client that does not authenticate times out', async () => {
   const options = { password: ACCESS.password, timeoutMs: 50 };
   await withServer(
-    new MapKeyValues(),
+    new InMemoryStore(),
     async (port) => {
-      const socket = await arrive(port);
+      const socket = await openConnection(port);
       socket.write('PING\r\n');
-      expect(await untilEnd(socket)).toBe('-NOAUTH Authentication required.\r\n');
+      expect(await readUntilClose(socket)).toBe('-NOAUTH Authentication required.\r\n');
     },
     options,
   );
@@ -153,7 +153,7 @@ test('pending connections time out, and the oldest is closed at the limit', asyn
   const { port } = server.address() as AddressInfo;
   const accept = async () => {
     const accepted = once(server, 'connection');
-    await arrive(port);
+    await openConnection(port);
     const [socket] = (await accepted) as [Socket];
     return socket;
   };

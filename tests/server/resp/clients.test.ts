@@ -2,7 +2,7 @@
 
 import Redis from 'ioredis';
 import { createClient } from 'redis';
-import { MapKeyValues } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/map-key-values';
 import { withServer } from '../../support/resp-servers';
 
 const HOST = '127.0.0.1';
@@ -10,7 +10,7 @@ const PASSWORD = 'secret';
 
 async function withIoredis(work: (client: Redis) => Promise<void>): Promise<void> {
   await withServer(
-    new MapKeyValues(),
+    new InMemoryStore(),
     async (port) => {
       const client = new Redis({ host: HOST, port, password: PASSWORD, connectionName: 'test' });
       try {
@@ -72,7 +72,7 @@ describe('ioredis', () => {
 describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
   test('reads, writes, scans and inspects the server', async () => {
     await withServer(
-      new MapKeyValues(),
+      new InMemoryStore(),
       async (port) => {
         const client = createClient({
           RESP,

@@ -2,9 +2,15 @@ import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
 import type { StoreResult } from '../../../src/server/key-value-store';
 import { RespServer } from '../../../src/server/resp/resp-server';
-import { MapKeyValues } from '../../support/map-key-values';
-import { arrive, exchange, request, untilEnd, withServer } from '../../support/resp-servers';
-import { HeldKeyValues } from '../../support/scripted-key-values';
+import { InMemoryStore } from '../../support/map-key-values';
+import {
+  openConnection,
+  exchange,
+  request,
+  readUntilClose,
+  withServer,
+} from '../../support/resp-servers';
+import { BlockingStore } from '../../support/scripted-key-values';
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
@@ -15,7 +21,7 @@ const LONG_MS = 60_000;
 
 describe('order', () => {
   test('replies keep the request order when the store finishes out of order', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     await withServer(store, async (port) => {
       const answers = exchange(port, 'GET a\r\nPING\r\nSET b 1\r\nGET c\r\n');
       await store.arrived(3);
@@ -25,7 +31,7 @@ describe('order', () => {
   });
 
   test('a request waits only for earlier requests on the same key', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     await withServer(store, async (port) => {
       const answers = exchange(port, 'SET a 1\r\nGET a\r\nSET a 2\r\nGET b\r\nMGET b a\r\n');
       await store.arrived(2);
@@ -44,7 +50,7 @@ describe('order', () => {
   });
 
   test('serves 10,000 pipelined requests with bounded concurrency', async () => {
-    class CountingKeyValues extends MapKeyValues {
+    class CountingKeyValues extends InMemoryStore {
       inFlight = 0;
       maxInFlight = 0;
       override read(key: string, done: (answer: StoreResult) => void): void {
@@ -72,7 +78,7 @@ describe('order', () => {
 
 describe('limits', () => {
   test('a client that does not read its replies causes bounded work and is disconnected', async () => {
-    class LargeKeyValues extends MapKeyValues {
+    class LargeKeyValues extends InMemoryStore {
       reads = 0;
       override read(key: string, done: (answer: StoreResult) => void): void {
         this.reads++;
@@ -93,7 +99,7 @@ describe('limits', () => {
   });
 
   test('the queue behind a slow request is bounded', async () => {
-    const store = new MapKeyValues();
+    const store = new InMemoryStore();
     const read = jest.spyOn(store, 'read');
     // The first read never completes.
     read.mockImplementationOnce(() => undefined);
@@ -109,7 +115,7 @@ describe('limits', () => {
   });
 
   test('a client that reads late receives every reply', async () => {
-    const server = new RespServer(new MapKeyValues(), { timeoutMs: LONG_MS });
+    const server = new RespServer(new InMemoryStore(), { timeoutMs: LONG_MS });
     const [client, served] = duplexPair();
     server.accept(served);
     client.end(`SET a ${'x'.repeat(10_000)}\r\n${'GET a\r\n'.repeat(1000)}`);
@@ -125,14 +131,14 @@ describe('limits', () => {
   test('a partial request times out, but an idle connection stays open', async () => {
     const options = { timeoutMs: 50 };
     await withServer(
-      new MapKeyValues(),
+      new InMemoryStore(),
       async (port) => {
-        const silent = await arrive(port);
-        const half = await arrive(port);
+        const silent = await openConnection(port);
+        const half = await openConnection(port);
         half.write('PING\r\n*2\r\n$3\r\nGET\r\n$10\r\nabc');
-        expect(await untilEnd(half)).toBe('+PONG\r\n');
+        expect(await readUntilClose(half)).toBe('+PONG\r\n');
         silent.end('PING\r\n');
-        expect(await untilEnd(silent)).toBe('+PONG\r\n');
+        expect(await readUntilClose(silent)).toBe('+PONG\r\n');
       },
       options,
     );
@@ -147,7 +153,7 @@ describe('limits', () => {
     });
 
     test('while sending requests', async () => {
-      const server = new RespServer(new MapKeyValues(), { timeoutMs: 1000 });
+      const server = new RespServer(new InMemoryStore(), { timeoutMs: 1000 });
       const [client, served] = duplexPair();
       server.accept(served);
       for (let time = 0; time < 5; time++) {
@@ -166,7 +172,7 @@ describe('limits', () => {
     });
 
     test('while reading replies', async () => {
-      const store = new MapKeyValues();
+      const store = new InMemoryStore();
       store.put('a', 'x'.repeat(1_048_576), undefined, () => undefined);
       const server = new RespServer(store, { timeoutMs: 1000 });
       const [client, served] = duplexPair();
@@ -185,7 +191,7 @@ describe('limits', () => {
   });
 
   test('an oversized value is rejected, and the next request is served', async () => {
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       const largest = request('SET', 'a', Buffer.alloc(1_048_576));
       const larger = request('SET', 'a', Buffer.alloc(1_048_577));
       expect(await exchange(port, Buffer.concat([largest, larger, request('STRLEN', 'a')]))).toBe(
@@ -196,12 +202,14 @@ describe('limits', () => {
 
   test('clients over the connection limit get an error', async () => {
     await withServer(
-      new MapKeyValues(),
+      new InMemoryStore(),
       async (port) => {
-        const first = await arrive(port);
+        const first = await openConnection(port);
         first.write('PING\r\n');
         await once(first, 'data');
-        expect(await untilEnd(await arrive(port))).toBe('-ERR max number of clients reached\r\n');
+        expect(await readUntilClose(await openConnection(port))).toBe(
+          '-ERR max number of clients reached\r\n',
+        );
         first.end();
         await once(first, 'close');
         expect(await exchange(port, 'PING\r\n')).toBe('+PONG\r\n');
@@ -211,7 +219,7 @@ describe('limits', () => {
   });
 
   test('a protocol error closes the connection after the earlier replies', async () => {
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       expect(await exchange(port, 'GET a\r\n*x\r\nPING\r\n')).toBe(
         '$-1\r\n-ERR Protocol error: invalid multibulk length\r\n',
       );
@@ -223,7 +231,7 @@ describe('protection', () => {
   test.each(['POST / HTTP/1.1\r\n', 'PUT / HTTP/1.1\r\nHost:localhost\r\n'])(
     'an HTTP request is disconnected before its body runs: %j',
     async (head) => {
-      const store = new MapKeyValues();
+      const store = new InMemoryStore();
       await withServer(store, async (port) => {
         expect(await exchange(port, `${head}\r\nSET a 1\r\n`)).toBe('');
       });
@@ -248,7 +256,7 @@ describe('protection', () => {
     ],
   ])('requires the password (%#)', async (text, expected) => {
     await withServer(
-      new MapKeyValues(),
+      new InMemoryStore(),
       async (port) => {
         expect(await exchange(port, text)).toBe(expected);
       },
@@ -258,7 +266,7 @@ describe('protection', () => {
 
   test('HELLO requires and accepts the password', async () => {
     await withServer(
-      new MapKeyValues(),
+      new InMemoryStore(),
       async (port) => {
         expect(await exchange(port, 'HELLO 3\r\n')).toMatch(/^-NOAUTH HELLO must be called/);
         expect(await exchange(port, 'HELLO 3 AUTH default x\r\nGET a\r\n')).toMatch(
@@ -270,7 +278,7 @@ describe('protection', () => {
   });
 
   test('AUTH fails if no password is configured', async () => {
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       expect(await exchange(port, 'AUTH x\r\n')).toMatch(
         /^-ERR AUTH <password> called without any/,
       );
@@ -279,23 +287,23 @@ describe('protection', () => {
 });
 
 test('close finishes requests in flight and disconnects every client', async () => {
-  const store = new HeldKeyValues();
+  const store = new BlockingStore();
   const server = new RespServer(store);
   const { port } = await server.listen(0, '127.0.0.1');
-  const [idle, busy] = [await arrive(port), await arrive(port)];
+  const [idle, busy] = [await openConnection(port), await openConnection(port)];
   busy.write('SET a 1\r\n');
   await store.arrived(1);
   const closed = server.close();
-  expect(await untilEnd(idle)).toBe('');
+  expect(await readUntilClose(idle)).toBe('');
   store.release('a');
-  expect(await untilEnd(busy)).toBe('+OK\r\n');
+  expect(await readUntilClose(busy)).toBe('+OK\r\n');
   await closed;
-  await expect(arrive(port)).rejects.toThrow('ECONNREFUSED');
+  await expect(openConnection(port)).rejects.toThrow('ECONNREFUSED');
 });
 
 test('listen fails if the address is in use', async () => {
-  await withServer(new MapKeyValues(), async (port) => {
-    await expect(new RespServer(new MapKeyValues()).listen(port, '127.0.0.1')).rejects.toThrow(
+  await withServer(new InMemoryStore(), async (port) => {
+    await expect(new RespServer(new InMemoryStore()).listen(port, '127.0.0.1')).rejects.toThrow(
       'EADDRINUSE',
     );
   });

@@ -4,16 +4,16 @@ import { type Duplex, duplexPair } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type RespOptions, RespServer } from '../../../src/server/resp/resp-server';
-import { MapKeyValues } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/map-key-values';
 import { request } from '../../support/resp-servers';
-import { HeldKeyValues } from '../../support/scripted-key-values';
+import { BlockingStore } from '../../support/scripted-key-values';
 
 const MIB = 1_048_576;
 const LARGE = 'x'.repeat(MIB);
 const sockets: Duplex[] = [];
 
 /** A server on in-memory sockets, where progress depends only on turns of the event loop. */
-function serve(store: MapKeyValues, options?: RespOptions) {
+function serve(store: InMemoryStore, options?: RespOptions) {
   const server = new RespServer(store, options);
   const connect = (...chunks: (string | Buffer)[]) => {
     const [client, served] = duplexPair();
@@ -33,8 +33,8 @@ function keys(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 }
 
-function storeWithLargeValue(): MapKeyValues {
-  const store = new MapKeyValues();
+function storeWithLargeValue(): InMemoryStore {
+  const store = new InMemoryStore();
   store.put('large', LARGE, undefined, () => undefined);
   return store;
 }
@@ -48,7 +48,7 @@ describe('ordering', () => {
     ['DBSIZE', 'count'],
     ['SCAN 0', 'scan'],
   ] as const)('%s waits for earlier commands and holds back later ones', async (line, method) => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     const barrier = jest.spyOn(store, method).mockImplementation(() => undefined);
     serve(store).connect(`SET a 1\r\n${line}\r\nSET b 1\r\n`);
     await settle();
@@ -63,13 +63,13 @@ describe('ordering', () => {
 
   test('no command overtakes the last key of a long MSET', async () => {
     const lines = `MSET ${keys('k', 500).join(' v ')} v\r\nGET k499\r\nDBSIZE\r\n`;
-    expect(await serve(new MapKeyValues()).ask(lines)).toBe('+OK\r\n$1\r\nv\r\n:500\r\n');
+    expect(await serve(new InMemoryStore()).ask(lines)).toBe('+OK\r\n$1\r\nv\r\n:500\r\n');
   });
 });
 
 describe('operations in flight', () => {
   test('are limited for the whole node, and waiting connections take turns', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     const { connect } = serve(store);
     for (const prefix of 'abcdefghij') connect(request('MGET', ...keys(prefix, 128)));
     await settle();
@@ -80,7 +80,7 @@ describe('operations in flight', () => {
   });
 
   test('are limited by the size of writes', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     const { connect } = serve(store);
     for (const [i, expected] of [4, 8, 12, 16, 16].entries()) {
       connect(...keys(`${i}:`, 5).map((key) => request('SET', key, LARGE)));
@@ -132,7 +132,7 @@ describe('client memory', () => {
   });
 
   test('eviction drops the queued writes of the largest connection', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     const { connect } = serve(store, { clientBytesMax: 3 * MIB });
     const largest = connect(request('MSET', 'a', LARGE, 'a', LARGE));
     const latest = connect(request('SET', 'b', LARGE));
@@ -144,7 +144,7 @@ describe('client memory', () => {
   });
 
   test('the writes of a disconnected client finish, and then its memory is free', async () => {
-    const store = new HeldKeyValues();
+    const store = new BlockingStore();
     const { connect, ask } = serve(store);
     const { served } = connect('MSET a 1 a 2\r\nGET');
     await store.arrived(1);
@@ -160,13 +160,13 @@ describe('client memory', () => {
 
 describe('the event loop', () => {
   test('a deep pipeline yields to other connections', async () => {
-    const { connect, ask } = serve(new MapKeyValues());
+    const { connect, ask } = serve(new InMemoryStore());
     connect('PING\r\n'.repeat(1000)).client.resume();
     expect(await ask('INFO\r\n')).toContain('total_commands_processed:129\r');
   });
 
   test('long patterns get small pages, and longer ones are rejected', async () => {
-    const store = new MapKeyValues();
+    const store = new InMemoryStore();
     const scan = jest.spyOn(store, 'scan');
     const { ask } = serve(store);
     const longest = '?'.repeat(4096);

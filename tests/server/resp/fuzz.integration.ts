@@ -10,7 +10,7 @@ import type { RunningNode } from '../../../src/server/running-node';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
 import { exchange, request } from '../../support/resp-servers';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 type Word = string | Buffer;
 
@@ -136,10 +136,10 @@ test.each([...COMMANDS.values()])(
   },
 );
 
-describe.each(Array.from({ length: tries(64) }, (_, seed) => seed))('seed %i', (seed) => {
+describe.each(Array.from({ length: scaledTrials(64) }, (_, seed) => seed))('seed %i', (seed) => {
   test('concurrent random pipelines', async () => {
     const random = new RandomRoot(String(seed)).stream('pipelines');
-    for (let round = 0; round < tries(16); round++) {
+    for (let round = 0; round < scaledTrials(16); round++) {
       const pipeline = () => Array.from({ length: 20 }, () => randomRequest(random));
       await Promise.all(Array.from({ length: 6 }, pipeline).map(expectOneReplyEach));
     }
@@ -147,7 +147,7 @@ describe.each(Array.from({ length: tries(64) }, (_, seed) => seed))('seed %i', (
 
   test('corrupted and truncated requests', async () => {
     const random = new RandomRoot(String(seed)).stream('corruption');
-    for (let round = 0; round < tries(100); round++) {
+    for (let round = 0; round < scaledTrials(100); round++) {
       const bytes = request(...randomRequest(random)).subarray(0, random.integer(1, 200));
       bytes[random.below(bytes.length)] = pick([...Buffer.from('\0\r\n"$*-09é')], random);
       countReplies(await send(bytes));

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { ProtocolError, RequestParser } from '../../../src/server/resp/request-parser';
-import { cut, shares } from '../../support/cut-bytes';
+import { splitBytes, splitPoints } from '../../support/cut-bytes';
 import { liveBytes } from '../../support/heap';
 import { request } from '../../support/resp-servers';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const BYTES_MAX = 16_777_216;
 
@@ -29,13 +29,17 @@ function parsed(chunks: readonly Buffer[], bytesMax = BYTES_MAX): unknown[] {
 const words = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 5 });
 
 test('parses requests however they are split into chunks', () => {
-  const property = fc.property(fc.array(words, { maxLength: 10 }), shares, (requests, ends) => {
-    const buffers = requests.map((one) => one.map((word) => Buffer.from(word)));
-    const bytes = Buffer.concat(buffers.map((one) => request(...one)));
-    const expected = buffers.map((one) => one.map((word) => word.toString('latin1')));
-    expect(parsed(cut(bytes, ends))).toEqual(expected);
-  });
-  fc.assert(property, { seed: 1, numRuns: tries(4000) });
+  const property = fc.property(
+    fc.array(words, { maxLength: 10 }),
+    splitPoints,
+    (requests, ends) => {
+      const buffers = requests.map((one) => one.map((word) => Buffer.from(word)));
+      const bytes = Buffer.concat(buffers.map((one) => request(...one)));
+      const expected = buffers.map((one) => one.map((word) => word.toString('latin1')));
+      expect(parsed(splitBytes(bytes, ends))).toEqual(expected);
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(4000) });
 });
 
 test('arbitrary bytes give the same requests and at most one error however they are split', () => {
@@ -43,13 +47,13 @@ test('arbitrary bytes give the same requests and at most one error however they 
     ...['*', '$', '\r\n', '\n', '-', '1', '2', '3', '*2\r\n', '$3\r\nGET\r\n', '$1\r\na\r\n'],
     ...['"', "'", '\\', 'GET a\r\n', ' ', '\0', 'x', '\xff', '*0\r\n', '*-1\r\n', '$99999999\r\n'],
   );
-  const property = fc.property(fc.array(piece, { maxLength: 40 }), shares, (pieces, ends) => {
+  const property = fc.property(fc.array(piece, { maxLength: 40 }), splitPoints, (pieces, ends) => {
     const bytes = Buffer.from(pieces.join(''), 'latin1');
     const found = parsed([bytes]);
     expect(found.filter((one) => typeof one === 'string').length).toBeLessThanOrEqual(1);
-    expect(parsed(cut(bytes, ends))).toEqual(found);
+    expect(parsed(splitBytes(bytes, ends))).toEqual(found);
   });
-  fc.assert(property, { seed: 2, numRuns: tries(8000) });
+  fc.assert(property, { seed: 2, numRuns: scaledTrials(8000) });
 });
 
 test.each([

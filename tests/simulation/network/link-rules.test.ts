@@ -7,7 +7,7 @@ import {
 } from '../../../src/simulation/network/links';
 import type { FilteredMessage } from '../../../src/simulation/network/message-filter';
 import { constant } from '../../support/toy-protocol';
-import { tries } from '../../support/trials';
+import { scaledTrials } from '../../support/trials';
 
 const settings: LinkSettings = {
   delay: constant(1),
@@ -181,7 +181,7 @@ test('matches the reference implementation for any sequence of added and removed
       }
     }
   });
-  fc.assert(property, { numRuns: tries(800) });
+  fc.assert(property, { numRuns: scaledTrials(800) });
 });
 
 test('a lookup skips superseded rules and rules for other links', () => {

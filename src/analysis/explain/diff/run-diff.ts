@@ -47,7 +47,7 @@ export function formatRunDiff(
     `The runs diverge at event ${id}:`,
     describeSide('A', a),
     describeSide('B', b),
-    ...(isAlike(a, b) ? ['  (the events differ in their payload or their cause)'] : []),
+    ...(isEquivalent(a, b) ? ['  (the events differ in their payload or their cause)'] : []),
   ];
   const counts = consequences.counts().map(([kind, x, y]) => `${kind} ${x} vs ${y}`);
   const middle = [
@@ -92,7 +92,7 @@ function describeSide(name: string, { event, plan }: DivergencePoint): string {
 }
 
 /** True if the two events have the same description, although they differ. */
-function isAlike(a: DivergencePoint, b: DivergencePoint): boolean {
+function isEquivalent(a: DivergencePoint, b: DivergencePoint): boolean {
   if (a.event === undefined || b.event === undefined) return false;
   return describeSide('', a) === describeSide('', b);
 }

@@ -34,8 +34,8 @@ export async function isReproducible(saved: SavedRun): Promise<boolean> {
  * Describes the event with the given id, using only the run's saved events.
  * @throws InputError if the saved events cannot be read
  */
-export function describeSavedEvent({ folder, saved }: SavedRunFile, id: number): string[] {
-  const file = join(folder, EVENTS_FILE);
+export function describeSavedEvent({ directory, saved }: SavedRunFile, id: number): string[] {
+  const file = join(directory, EVENTS_FILE);
   const lines = new FileLineReader(file);
   try {
     const { level } = readHeader(`${file}:1`, lines.next() ?? '');

@@ -91,7 +91,7 @@ export const explain = command({
     }
     const seeded =
       kept === undefined ? loadScenarioFile(file!, seed, protocols) : toSeededScenario(kept);
-    const inputs = kept === undefined ? [file!] : [kept.file, join(kept.folder, EVENTS_FILE)];
+    const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     const request = { seeded, file: file!, again, picture };
     try {

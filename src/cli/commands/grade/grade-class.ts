@@ -17,21 +17,21 @@ import { yieldToEventLoop, loadColors, printLine, Progress } from '../../termina
  * @param again returns the command that regrades a path
  */
 export async function gradeClass(
-  folder: string,
+  directory: string,
   given: NamedScenario | undefined,
   format: 'text' | 'json' | 'csv',
   again: (path: string) => string,
 ): Promise<number> {
-  const found = findStudents(folder);
+  const found = findStudents(directory);
   const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
   const what = `${counted(count, 'log')} from ${counted(found.length, 'student')}`;
-  if (format === 'text') printLine(escapeControlCharacters(`Grading ${folder}: ${what}`));
+  if (format === 'text') printLine(escapeControlCharacters(`Grading ${directory}: ${what}`));
   const students = await gradeStudents(found, count, given);
   const bad = students.flatMap(({ logs }) => logs).filter((log) => !hasFullPoints(log));
-  const rows = buildRows(students, folder);
+  const rows = buildRows(students, directory);
   if (format === 'json') {
-    const verdict = { logs: count, passed: count - bad.length, again: again(folder) };
-    printLine(formatJson({ folder, students, ...verdict }));
+    const verdict = { logs: count, passed: count - bad.length, again: again(directory) };
+    printLine(formatJson({ folder: directory, students, ...verdict }));
   } else if (format === 'csv') {
     process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
   } else {
@@ -45,7 +45,7 @@ export async function gradeClass(
     const lacking = bad.find((log) => 'grade' in log);
     if (lacking !== undefined)
       printLine(`Details of the first log that lost points: ${again(lacking.log)}`);
-    printLine(`${verdict} Rerun: ${again(folder)}`);
+    printLine(`${verdict} Rerun: ${again(directory)}`);
   }
   return bad.length === 0 ? 0 : 1;
 }
@@ -98,12 +98,12 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** Returns, for each student, one row per log, one per assignment and one with the total. */
-function buildRows(students: readonly StudentReport[], folder: string): Cell[][] {
+function buildRows(students: readonly StudentReport[], directory: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
     const note = several === '' ? '' : `multiple logs for ${several}: the lowest score counts`;
     return [
-      ...logs.map((report) => [student, ...buildCells(report, relative(folder, report.log))]),
+      ...logs.map((report) => [student, ...buildCells(report, relative(directory, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {
         const missing = noLogOf.length === 0 ? '' : `no graded log for ${noLogOf.join(', ')}`;
         return [student, assignment, sum.points, sum.of, '', missing];

@@ -43,7 +43,7 @@ export async function gradeProgramCommand(
   const program = new StudentProgram(folder);
   try {
     await program.build();
-    const logs = join(program.folder, 'logs');
+    const logs = join(program.directory, 'logs');
     const scenarios = confs.map(({ name, conf }) => new ScenarioRuns(name, conf, logs));
     await runRoundRobin(program, scenarios, count, limits);
     const report = buildProgramReport(scenarios, logs);
@@ -81,13 +81,16 @@ interface ProgramScenarios {
  * Finds the course's scenarios in a program's `testcases` directory. If it has those of both
  * assignments, the presence of MP2Node.cpp selects the store assignment.
  */
-function findScenarios(folder: string, given: Part | undefined): ProgramScenarios {
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw new InputError(folder, 'not a directory: pass the directory that contains the Makefile');
+function findScenarios(directory: string, given: Part | undefined): ProgramScenarios {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    throw new InputError(
+      directory,
+      'not a directory: pass the directory that contains the Makefile',
+    );
   }
-  const fileOf = (name: CourseName) => join(folder, 'testcases', `${name}.conf`);
+  const fileOf = (name: CourseName) => join(directory, 'testcases', `${name}.conf`);
   const namesOf = (part: Part) => ASSIGNMENTS[part].filter((name) => existsSync(fileOf(name)));
-  const isStore = existsSync(join(folder, 'MP2Node.cpp')) || namesOf('membership').length === 0;
+  const isStore = existsSync(join(directory, 'MP2Node.cpp')) || namesOf('membership').length === 0;
   const part = given ?? (isStore && namesOf('store').length > 0 ? 'store' : 'membership');
   const confs = namesOf(part).map((name) => {
     const file = fileOf(name);
@@ -97,7 +100,7 @@ function findScenarios(folder: string, given: Part | undefined): ProgramScenario
   const wanted = (given === undefined ? PARTS : [given]).flatMap((each) => ASSIGNMENTS[each]);
   const files = wanted.map((name) => `${name}.conf`).join(', ');
   throw new InputError(
-    join(folder, 'testcases'),
+    join(directory, 'testcases'),
     `contains none of the course's scenarios: ${files}`,
   );
 }

@@ -189,7 +189,7 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
   let passed = 0;
   for await (const run of runAndCheckAll(scenarios, seeds, flags.part)) {
     runs++;
-    if (run.judgement.result === 'good') passed++;
+    if (run.evaluation.result === 'good') passed++;
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];
@@ -203,7 +203,7 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
 
 function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
   const { file, name: scenario, seed, replay } = run;
-  for (const { test, points, of, ...reasons } of run.judgement.grade?.rows ?? []) {
+  for (const { test, points, of, ...reasons } of run.evaluation.grade?.rows ?? []) {
     const key = `${file} ${test}`;
     const total = totals.get(key) ?? {
       file,

@@ -59,10 +59,10 @@ export class ScenarioRuns {
     this.runs.push(run);
     if (points >= (this.worst?.points ?? grade.of)) return;
     this.worst = run;
-    const folder = join(this.logs, this.name);
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
-    if (ended.log !== undefined) renameSync(ended.log, join(folder, 'dbg.log'));
+    const directory = join(this.logs, this.name);
+    rmSync(directory, { recursive: true, force: true });
+    mkdirSync(directory, { recursive: true });
+    if (ended.log !== undefined) renameSync(ended.log, join(directory, 'dbg.log'));
   }
 
   private async gradeRun({ log }: ProgramRun): Promise<{ grade: Grade; problem?: string }> {

@@ -28,30 +28,30 @@ export interface Student {
  * subdirectories named after scenarios, is treated as a single student.
  * @throws InputError if the directory cannot be read, has too many entries or contains no logs
  */
-export function findStudents(folder: string): Student[] {
-  const students = listStudents(folder);
+export function findStudents(directory: string): Student[] {
+  const students = listStudents(directory);
   if (students.some(({ logs }) => logs.some(({ path }) => isLog(path)))) return students;
   const wanted = 'dbg.log files, or with one subdirectory of logs per student';
-  throw new InputError(folder, `contains no logs: pass a directory with ${wanted}`);
+  throw new InputError(directory, `contains no logs: pass a directory with ${wanted}`);
 }
 
-function listStudents(folder: string): Student[] {
+function listStudents(directory: string): Student[] {
   let entries;
   try {
-    entries = new DirectoryLister().list(folder).filter((entry) => !isOtherFile(entry));
+    entries = new DirectoryLister().list(directory).filter((entry) => !isOtherFile(entry));
   } catch (error) {
-    throw new InputError(folder, `cannot be read: ${describeSystemError(error, folder)}`);
+    throw new InputError(directory, `cannot be read: ${describeSystemError(error, directory)}`);
   }
-  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  const directories = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   // Decide whether the directory holds one student's logs or a whole class. A single partial match
   // with a scenario name is not enough, because `team-update` may be a student's directory.
   const isOne =
     entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
-    folders.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
-    (folders.length > 0 && folders.every((name) => scenarioInFileName(name) !== undefined));
-  if (isOne) return [{ name: basename(resolve(folder)), logs: findLogs(folder) }];
+    directories.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
+    (directories.length > 0 && directories.every((name) => scenarioInFileName(name) !== undefined));
+  if (isOne) return [{ name: basename(resolve(directory)), logs: findLogs(directory) }];
   return entries.map((entry) => {
-    const path = join(folder, entry.name);
+    const path = join(directory, entry.name);
     const logs = entry.isDirectory() ? findLogs(path) : [{ path, problem: LINK }];
     const none = { path, problem: 'contains no .log file' };
     return { name: entry.name, logs: logs.length === 0 ? [none] : logs };
@@ -73,7 +73,7 @@ function isLog(name: string): boolean {
 /**
  * Finds all logs of a student. An unreadable directory is reported without hiding the other logs.
  */
-function findLogs(folder: string): FoundLog[] {
+function findLogs(directory: string): FoundLog[] {
   const search = new DirectoryLister();
   const logs: FoundLog[] = [];
   const visit = (path: string, depth: number): void => {
@@ -92,7 +92,7 @@ function findLogs(folder: string): FoundLog[] {
       }
     }
   };
-  visit(folder, 0);
+  visit(directory, 0);
   return logs;
 }
 
@@ -103,9 +103,9 @@ class DirectoryLister {
    * Lists a directory without hidden entries, sorted by code unit so that the order is
    * locale-independent.
    */
-  list(folder: string): Dirent[] {
+  list(directory: string): Dirent[] {
     const entries: Dirent[] = [];
-    const open = opendirSync(folder);
+    const open = opendirSync(directory);
     try {
       for (let entry = open.readSync(); entry !== null; entry = open.readSync()) {
         if (--this.left < 0) throw new Error(`contains more than ${ENTRIES_MAX} files`);

@@ -29,12 +29,13 @@ const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
 const CODE_MAX = 128;
 
 /** Temporary directories to remove on exit. */
-const folders = new Set<string>();
+const directories = new Set<string>();
 
 function removeDirectories(): void {
   // Retry the removal, because a process that was just killed may still be creating a file.
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  folders.clear();
+  for (const directory of directories)
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  directories.clear();
 }
 
 export interface ProgramRun {
@@ -49,7 +50,7 @@ export interface ProgramRun {
 
 export class StudentProgram {
   /** Temporary directory for the copy of the student's program and all of its output. */
-  readonly folder: string;
+  readonly directory: string;
   private readonly copy: string;
   private readonly errors: string;
   /** The wall-clock second in which the previous run ended. */
@@ -59,13 +60,13 @@ export class StudentProgram {
   constructor(private readonly original: string) {
     onExit(removeDirectories);
     try {
-      this.folder = mkdtempSync(join(tmpdir(), 'ringsim-'));
+      this.directory = mkdtempSync(join(tmpdir(), 'ringsim-'));
     } catch (error) {
       throw new InputError(tmpdir(), `cannot be written: ${describeSystemError(error)}`);
     }
-    folders.add(this.folder);
-    this.copy = join(this.folder, 'program');
-    this.errors = join(this.folder, 'errors.txt');
+    directories.add(this.directory);
+    this.copy = join(this.directory, 'program');
+    this.errors = join(this.directory, 'errors.txt');
   }
 
   /** @throws InputError if the directory cannot be copied or the build fails */

@@ -47,20 +47,20 @@ export class RunSaver {
 
   /**
    * Opens the output files that the flags request.
-   * @param folder the files in the run's output directory
+   * @param directory the files in the run's output directory
    * @param inputs input files, which must not be overwritten
    */
   constructor(
     private readonly seeded: SeededScenario,
     private readonly options: SaveOptions,
-    private readonly folder: OutputFiles,
+    private readonly directory: OutputFiles,
     inputs: readonly string[],
   ) {
     const { events, page, save, level, maxLog } = options;
     this.eventsFile = this.openFlagFile('--events', events, inputs);
     this.pageFile = this.openFlagFile('--page', page, inputs);
     this.targets = [
-      ...(save === undefined ? [] : [{ files: folder, name: EVENTS_FILE }]),
+      ...(save === undefined ? [] : [{ files: directory, name: EVENTS_FILE }]),
       ...(this.eventsFile === undefined || events === undefined
         ? []
         : [{ files: this.eventsFile, name: basename(events) }]),
@@ -100,7 +100,7 @@ export class RunSaver {
       const why = `its fault plan would make ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
       throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);
     }
-    this.folder.write(RUN_FILE, text);
+    this.directory.write(RUN_FILE, text);
   }
 
   /** Returns summary lines that describe the written files. */
@@ -137,7 +137,7 @@ export class RunSaver {
   ): OutputFiles | undefined {
     if (path === undefined) return undefined;
     const given = `${flag} ${path}`;
-    if (this.folder.has(path) || this.eventsFile?.has(path) === true) {
+    if (this.directory.has(path) || this.eventsFile?.has(path) === true) {
       throw new InputError(given, 'conflicts with another output file of this run');
     }
     return new OutputFiles(dirname(path), [basename(path)], given, inputs);

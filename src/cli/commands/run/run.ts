@@ -197,13 +197,13 @@ export async function runCommand(flags: RunFlags): Promise<number> {
     throw new InputError('--events', 'needs a single scenario; use --save for several');
   }
   const { out, saveOptions } = flags;
-  const folders = out === undefined ? [] : outputDirectories(scenarios, out);
+  const directories = out === undefined ? [] : outputDirectories(scenarios, out);
   const reports = [];
   for (const [index, named] of scenarios.entries()) {
-    const path = folders[index];
-    const folder =
+    const path = directories[index];
+    const directory =
       path === undefined ? undefined : { path, isSaved: saveOptions.save !== undefined };
-    reports.push(await runOne(named, folder, flags));
+    reports.push(await runOne(named, directory, flags));
   }
   if (flags.json)
     printLine(
@@ -222,18 +222,18 @@ function outputDirectories(scenarios: readonly ScenarioFile[], out: string): str
   for (const file of scenarios) {
     // A file named `...conf` has the base name `..`, which would escape the output directory.
     const name = /^\.*$/.test(file.name) ? 'scenario' : file.name;
-    let folder = name;
-    for (let copy = 2; taken.has(folder); copy++) folder = `${name}-${copy}`;
-    taken.add(folder);
+    let directory = name;
+    for (let copy = 2; taken.has(directory); copy++) directory = `${name}-${copy}`;
+    taken.add(directory);
   }
-  return [...taken].map((folder) => join(out, folder));
+  return [...taken].map((directory) => join(out, directory));
 }
 
 interface RunResults extends Pick<
   RunDocument,
   'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
 > {
-  readonly judgement: RunEvaluation;
+  readonly evaluation: RunEvaluation;
 }
 
 type Report = RunResults & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
@@ -245,7 +245,7 @@ interface RunOutput {
 
 async function runOne(
   named: ScenarioFile,
-  folder: RunDirectory | undefined,
+  directory: RunDirectory | undefined,
   flags: RunFlags,
 ): Promise<RunOutput> {
   const scenario = named.scenarioFor(flags.seed);
@@ -255,7 +255,7 @@ async function runOne(
   if (saveOptions.page !== undefined && whyNoPage !== undefined) {
     throw new InputError(named.file, whyNoPage);
   }
-  const files = openRunDirectory(folder, scenario, flags.files);
+  const files = openRunDirectory(directory, scenario, flags.files);
   let saver: RunSaver | undefined;
   try {
     saver = new RunSaver({ scenario, seed }, saveOptions, files, flags.files);
@@ -263,21 +263,21 @@ async function runOne(
     const recorded = await record(scenario, seed, files, saver, isShown);
     const { file } = named;
     const own = formatProtocolFlag(protocol);
-    const check = pickCheckToExplain(recorded.judgement);
+    const check = pickCheckToExplain(recorded.evaluation);
     const report = {
       file,
       drawn: named.drawnFor(seed),
       ...recorded,
-      replay: replayCommand(file, seed, part) + own + formatOutputFlag(folder),
+      replay: replayCommand(file, seed, part) + own + formatOutputFlag(directory),
       explain: check && explainCommand(file, seed, check.name, own),
     };
     files.commit();
     saver.commit();
     if (!flags.json) await printReport(report, scenario, flags, saver.summaryLines());
-    const { judgement, ...told } = report;
-    const { grade, expected, result } = judgement;
+    const { evaluation, ...told } = report;
+    const { grade, expected, result } = evaluation;
     const came = grade === undefined ? { expected } : { grade };
-    return { json: { ...told, ...came, logs: folder?.path }, result };
+    return { json: { ...told, ...came, logs: directory?.path }, result };
   } finally {
     files.discard();
     saver?.discard();
@@ -299,7 +299,7 @@ async function record(
   let written = DBG_LOG_HEAD;
   let statistics = '';
   let printed = '';
-  const judge = new RunEvaluator(scenario, (entry) => {
+  const evaluator = new RunEvaluator(scenario, (entry) => {
     if (isStatistic(entry)) statistics += dbgLogLine(entry);
     else written += dbgLogLine(entry);
   });
@@ -311,7 +311,7 @@ async function record(
   );
   const counted = counts === undefined ? [] : [counts];
   const folds = [operations, ...measuring.sinks, ...counted];
-  const sinks = [...judge.sinks, ...folds, output, ...saver.sinks];
+  const sinks = [...evaluator.sinks, ...folds, output, ...saver.sinks];
   const application = await startRun(scenario, seed, sinks);
   const progress = new RunProgress(scenario, isShown);
   try {
@@ -336,7 +336,7 @@ async function record(
     operations: operations.finish(),
     measures: measuring.finish(application.sentByKind()),
     idleSteps: application.idleSteps(),
-    judgement: judge.finish(run),
+    evaluation: evaluator.finish(run),
     wallSeconds: (performance.now() - startedAt) / 1000,
   };
 }
@@ -348,7 +348,7 @@ async function printReport(
   written: readonly string[],
 ): Promise<void> {
   const color = await loadColors();
-  const { result, summary, unmet } = report.judgement;
+  const { result, summary, unmet } = report.evaluation;
   if (!flags.quiet) {
     printLine('');
     const { run, operations, wallSeconds, measures } = report;

@@ -30,9 +30,9 @@ export class SeedTally {
   private readonly runs = new Map<string, number>();
 
   add(run: CheckedRun): void {
-    const { file, judgement, idleSteps } = run;
+    const { file, evaluation, idleSteps } = run;
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1);
-    for (const shortfall of judgement.unmet) {
+    for (const shortfall of evaluation.unmet) {
       const key = JSON.stringify([file, shortfall.index, shortfall.isUndecided]);
       const known = this.shortfalls.get(key);
       if (known === undefined) this.shortfalls.set(key, { first: run, shortfall, runs: 1 });

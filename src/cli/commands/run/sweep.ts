@@ -41,8 +41,8 @@ export async function sweep(
   const tally = new SeedTally();
   for await (const judged of runAndCheckAll(scenarios, seeds, flags.part, flags.protocol)) {
     tally.add(judged);
-    const { judgement, explain: _, idleSteps: __, view, ...run } = judged;
-    const { grade, expected, result } = judgement;
+    const { evaluation, explain: _, idleSteps: __, view, ...run } = judged;
+    const { grade, expected, result } = evaluation;
     results.push(result);
     isGraded &&= grade !== undefined;
     if (result === 'good') continue;

@@ -37,7 +37,7 @@ const PRINTED_MAX = 20;
 export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
   /** The directory for shrunk scenarios, and a signal that stops shrinking. */
-  readonly shrunk?: { readonly folder: string; readonly signal: AbortSignal } | undefined;
+  readonly shrunk?: { readonly directory: string; readonly signal: AbortSignal } | undefined;
 }
 
 /** Commands for investigating the first seed of a failure. */
@@ -185,6 +185,6 @@ async function shrinkFailure(
   const failure = protocol === undefined ? { check, reason } : await findFailure(seeded);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;
-  const folder = new ShrinkDirectory(join(shrunk.folder, `${place}-${check}`), [], protocol);
-  return (await shrinkAndWrite(seeded, failure, folder, shrunk.signal)).again;
+  const directory = new ShrinkDirectory(join(shrunk.directory, `${place}-${check}`), [], protocol);
+  return (await shrinkAndWrite(seeded, failure, directory, shrunk.signal)).again;
 }

@@ -81,12 +81,12 @@ async function runSeed(scenario: Scenario, seed: string, written: Scenario): Pro
     // runs to the end instead, because only a full run is guarded against infinite loops.
     const isWhole =
       !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
-    const judgement = isWhole
-      ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).judgement
+    const evaluation = isWhole
+      ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).evaluation
       : runUntilQuiescent(scenario, seed, written.durationTicks);
     // Checks added by the fault generator may have nothing to verify, so report only the scenario
     // file's own checks as undecided.
-    return seedResultOf(judgement, hasGeneratedFaults ? written.expect : undefined);
+    return seedResultOf(evaluation, hasGeneratedFaults ? written.expect : undefined);
   } catch (error) {
     if (error instanceof SuspendedError) throw error;
     return { failure: crashSignature(error), isUnknown: false, goals: [] };

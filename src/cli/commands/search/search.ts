@@ -123,7 +123,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
   const { file } = begun.search;
   const path = resume ?? out;
   // Shrunk scenarios are written only if the output is a directory.
-  const folder = path?.endsWith('.json') === false ? path : undefined;
+  const directory = path?.endsWith('.json') === false ? path : undefined;
   const kept =
     path === undefined
       ? undefined
@@ -131,7 +131,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
           file,
         ]);
   try {
-    return await searchSeeds(begun, { jobs: parseJobs(flags.jobs), isJson: json, kept, folder });
+    return await searchSeeds(begun, { jobs: parseJobs(flags.jobs), isJson: json, kept, directory });
   } finally {
     kept?.discard();
   }
@@ -221,12 +221,12 @@ interface SearchRunOptions {
   /** The result file. */
   readonly kept: SingleOutputFile | undefined;
   /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
-  readonly folder: string | undefined;
+  readonly directory: string | undefined;
 }
 
 async function searchSeeds(
   begun: SavedSearch,
-  { jobs, isJson, kept, folder }: SearchRunOptions,
+  { jobs, isJson, kept, directory }: SearchRunOptions,
 ): Promise<number> {
   const { search, part } = begun;
   const { file, protocol, faults } = search;
@@ -244,7 +244,7 @@ async function searchSeeds(
   kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
   const isCutShort = signal.aborted && found.runs < countOf(part);
   const next = isCutShort ? formatResumeHint(begun, found, kept) : undefined;
-  const shrunk = folder === undefined ? undefined : { folder, signal };
+  const shrunk = directory === undefined ? undefined : { directory, signal };
   const report = { search, found, missing: [], scenarioFor, shrunk };
   const code = await printSearch(report, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;

@@ -88,7 +88,10 @@ export const serve = command({
         const password = access.password === undefined ? '' : ' --askpass';
         const client = `redis-cli -p ${port}${tls}${password}`;
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
-        if (node.status().store!.isRebuilding && node.active!.keeper.peers.present.length === 0) {
+        if (
+          node.status().store!.isRebuilding &&
+          node.active!.identityStore.peers.present.length === 0
+        ) {
           const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
           log.write(
             'salvageNeeded',

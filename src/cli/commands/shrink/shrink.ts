@@ -65,8 +65,8 @@ export const shrink = command({
     const protocols = await loadProtocols(protocol);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
     const { seeded, inputs } = given(file!, seed, protocols);
-    const folder = new ShrinkDirectory(out, inputs, protocol);
-    return shrinkAndReport(seeded, file!, folder);
+    const directory = new ShrinkDirectory(out, inputs, protocol);
+    return shrinkAndReport(seeded, file!, directory);
   },
 });
 
@@ -96,15 +96,15 @@ function loadSavedInput(
 ): ShrinkInput {
   if (seed !== undefined)
     throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
-  const { file, folder, saved } = readSavedRunFile(given, protocols);
+  const { file, directory, saved } = readSavedRunFile(given, protocols);
   const seeded = { scenario: replayScenario(saved), seed: saved.seed };
-  return { seeded, inputs: [file, join(folder, EVENTS_FILE)] };
+  return { seeded, inputs: [file, join(directory, EVENTS_FILE)] };
 }
 
 async function shrinkAndReport(
   seeded: SeededScenario,
   file: string,
-  folder: ShrinkDirectory,
+  directory: ShrinkDirectory,
 ): Promise<number> {
   const { scenario, seed } = seeded;
   printLine(escapeControlCharacters(`Shrinking ${formatTitle(scenario)}, seed ${seed}`));
@@ -116,7 +116,7 @@ async function shrinkAndReport(
     );
   }
   const signal = interceptNextSignal();
-  const { smallest, text, again } = await shrinkAndWrite(seeded, failure, folder, signal);
+  const { smallest, text, again } = await shrinkAndWrite(seeded, failure, directory, signal);
   if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
   const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(smallest)}.`;
@@ -166,13 +166,13 @@ interface ShrinkOutput {
 export async function shrinkAndWrite(
   seeded: SeededScenario,
   failure: FailureSignature,
-  folder: ShrinkDirectory,
+  directory: ShrinkDirectory,
   signal: AbortSignal,
 ): Promise<ShrinkOutput> {
   const { minimalYaml } = await import('../../../search/shrink/default-settings.js');
   const smallest = await findSmallest(seeded, failure, signal);
   const text = minimalYaml(smallest);
-  const again = await folder.write({ scenario: smallest, seed: seeded.seed }, failure, text);
+  const again = await directory.write({ scenario: smallest, seed: seeded.seed }, failure, text);
   return { smallest, text, again };
 }
 

@@ -162,11 +162,11 @@ export class TokenRing {
     const index = this.indexOf(address);
     if (index < 0) return [];
     if (count >= this.owners.length) return [{ first: 0, last: this.space.size - 1 }];
-    const arcs: TokenRange[] = [];
+    const ranges: TokenRange[] = [];
     for (const token of new Set(this.tokensOf(this.owners[index]!))) {
-      arcs.push(...this.rangesEndingAt(token, index, count));
+      ranges.push(...this.rangesEndingAt(token, index, count));
     }
-    return mergeRanges(arcs);
+    return mergeRanges(ranges);
   }
 
   /** Returns the other owners that share a token range with this node, sorted by address. */
@@ -409,16 +409,16 @@ export function changedRanges(before: TokenRing, after: TokenRing, count: number
     return isAny ? [{ first: 0, last: after.space.size - 1 }] : [];
   }
   const previous = new Map(before.owners.map((owner) => [owner.address, owner]));
-  const arcs: TokenRange[] = [];
+  const ranges: TokenRange[] = [];
   for (const { address, incarnation, place } of after.owners) {
     const old = previous.get(address);
     previous.delete(address);
     if (old?.incarnation === incarnation && old.place === place) continue;
-    arcs.push(...after.rangesOf(address, count));
-    if (old !== undefined) arcs.push(...before.rangesOf(address, count));
+    ranges.push(...after.rangesOf(address, count));
+    if (old !== undefined) ranges.push(...before.rangesOf(address, count));
   }
-  for (const address of previous.keys()) arcs.push(...before.rangesOf(address, count));
-  return mergeRanges(arcs);
+  for (const address of previous.keys()) ranges.push(...before.rangesOf(address, count));
+  return mergeRanges(ranges);
 }
 
 /**
@@ -426,13 +426,13 @@ export function changedRanges(before: TokenRing, after: TokenRing, count: number
  * preference list within each resulting subrange.
  */
 export function splitRanges(
-  arcs: readonly TokenRange[],
+  ranges: readonly TokenRange[],
   rings: readonly TokenRing[],
 ): TokenRange[] {
   const pieces: TokenRange[] = [];
-  for (const arc of arcs) {
-    let { first } = arc;
-    const ends = rings.flatMap((ring) => [...ring.tokensIn(arc)]);
+  for (const range of ranges) {
+    let { first } = range;
+    const ends = rings.flatMap((ring) => [...ring.tokensIn(range)]);
     for (const last of ends.sort((a, b) => a - b)) {
       // Skip duplicates, because the rings may share tokens.
       if (last >= first) pieces.push({ first, last });

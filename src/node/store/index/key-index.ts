@@ -59,9 +59,9 @@ export class KeyIndex {
   }
 
   /** The keys in disjoint token ranges, in insertion order. */
-  keysIn(arcs: readonly TokenRange[]): string[] {
+  keysIn(ranges: readonly TokenRange[]): string[] {
     const found: Entry[] = [];
-    for (const range of arcs) {
+    for (const range of ranges) {
       this.tree.visit(range, (entries) => {
         for (const entry of entries) found.push(entry);
         return true;
@@ -76,23 +76,23 @@ export class KeyIndex {
    * @param keys at least 1
    */
   splitRanges(
-    arcs: readonly TokenRange[],
+    ranges: readonly TokenRange[],
     keys: number,
   ): { first: TokenRange[]; rest: TokenRange[] } {
     const first: TokenRange[] = [];
     const rest: TokenRange[] = [];
     let left = keys;
-    for (const arc of arcs) {
-      let end = arc.first - 1;
+    for (const range of ranges) {
+      let end = range.first - 1;
       if (left > 0) {
-        this.tree.visit(arc, (entries, last) => {
+        this.tree.visit(range, (entries, last) => {
           left -= entries.length;
           end = last;
           return left > 0;
         });
-        first.push({ first: arc.first, last: end });
+        first.push({ first: range.first, last: end });
       }
-      if (end < arc.last) rest.push({ first: end + 1, last: arc.last });
+      if (end < range.last) rest.push({ first: end + 1, last: range.last });
     }
     return { first, rest };
   }

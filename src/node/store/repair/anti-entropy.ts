@@ -20,7 +20,7 @@ import { compareVersions } from '../record';
 import type { StoreEvent } from '../events';
 import {
   type AntiEntropyMessage,
-  ARC_HEADER_BYTES,
+  RANGE_HEADER_BYTES,
   DIGEST_BYTES,
   type KeyList,
   type KeyVersion,
@@ -199,10 +199,10 @@ export class AntiEntropy {
   }
 
   private begin(partner: Address): void {
-    const arcs = this.shared.get(partner) ?? this.sharedWith(partner);
-    this.shared.set(partner, arcs);
-    if (this.options.kind === 'full') this.sendKeys(partner, arcs);
-    else this.sendDigests(partner, arcs, 1);
+    const ranges = this.shared.get(partner) ?? this.sharedWith(partner);
+    this.shared.set(partner, ranges);
+    if (this.options.kind === 'full') this.sendKeys(partner, ranges);
+    else this.sendDigests(partner, ranges, 1);
   }
 
   private sharedWith(partner: Address): readonly TokenRange[] {
@@ -211,24 +211,24 @@ export class AntiEntropy {
     const { replicas } = this.options;
     const mine = current.rangesOf(this.host.self, replicas);
     const shared = intersectRanges(mine, current.rangesOf(partner, replicas));
-    return shared.map((arc) => index.toTokenRange(arc));
+    return shared.map((range) => index.toTokenRange(range));
   }
 
   /** Splits each range into `parts` subranges and sends their digests. */
-  private sendDigests(to: Address, arcs: readonly TokenRange[], parts: number): void {
+  private sendDigests(to: Address, ranges: readonly TokenRange[], parts: number): void {
     const { digests, exchange } = this.state;
-    const ranges = arcs.map((arc) => {
+    const digested = ranges.map((range) => {
       return {
-        first: arc.first,
-        last: arc.last,
-        parts: splitRange(arc, parts).map((part) => digests!.of(part)),
+        first: range.first,
+        last: range.last,
+        parts: splitRange(range, parts).map((part) => digests!.of(part)),
       };
     });
-    const bytes = ARC_HEADER_BYTES + parts * DIGEST_BYTES;
+    const bytes = RANGE_HEADER_BYTES + parts * DIGEST_BYTES;
     const rangesPerMessage = Math.ceil(DIGESTS_PER_MESSAGE / parts);
-    for (let i = 0; i < ranges.length; i += rangesPerMessage) {
+    for (let i = 0; i < digested.length; i += rangesPerMessage) {
       for (const some of exchange.splitIntoMessages(
-        ranges.slice(i, i + rangesPerMessage),
+        digested.slice(i, i + rangesPerMessage),
         () => bytes,
       )) {
         this.send(to, { kind: 'syncDigests', ranges: some });
@@ -236,9 +236,9 @@ export class AntiEntropy {
     }
   }
 
-  private sendKeys(to: Address, arcs: readonly TokenRange[]): void {
-    const lists = arcs.flatMap((arc) => this.listsOf(arc));
-    const bytesOf = ({ entries }: KeyList) => ARC_HEADER_BYTES + bytesOfEntries(entries);
+  private sendKeys(to: Address, ranges: readonly TokenRange[]): void {
+    const lists = ranges.flatMap((range) => this.listsOf(range));
+    const bytesOf = ({ entries }: KeyList) => RANGE_HEADER_BYTES + bytesOfEntries(entries);
     for (const some of this.state.exchange.splitIntoMessages(lists, bytesOf)) {
       this.send(to, { kind: 'syncKeys', lists: some });
     }
@@ -249,8 +249,8 @@ export class AntiEntropy {
    * several lists, each list is incomplete. The peer then advertises keys that this node already
    * has, which is harmless.
    */
-  private listsOf(arc: TokenRange): KeyList[] {
-    const listed = listRange(this.state, arc, LIST_HEADER_BYTES + ARC_HEADER_BYTES);
+  private listsOf(range: TokenRange): KeyList[] {
+    const listed = listRange(this.state, range, LIST_HEADER_BYTES + RANGE_HEADER_BYTES);
     return listed.flatMap(({ first, last, lists }) => {
       return lists.map((entries) => ({ first, last, entries }));
     });
@@ -268,7 +268,7 @@ export class AntiEntropy {
 
   /** The number of subranges per range: as many as fit in a message, from 2 to `SUBRANGES_MAX`. */
   private get fanOut(): number {
-    const room = this.host.maxMessageBytes - LIST_HEADER_BYTES - ARC_HEADER_BYTES;
+    const room = this.host.maxMessageBytes - LIST_HEADER_BYTES - RANGE_HEADER_BYTES;
     return Math.min(SUBRANGES_MAX, Math.max(2, Math.floor(room / DIGEST_BYTES)));
   }
 

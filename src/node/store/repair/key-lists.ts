@@ -44,16 +44,16 @@ export function entriesIn(
  */
 export function listRange(
   state: KeyListDependencies,
-  arc: TokenRange,
+  range: TokenRange,
   headerBytes: number,
 ): RangeListing[] {
   const { exchange } = state;
-  const groups = exchange.splitIntoMessages(groupsIn(state, arc), bytesOfGroup, headerBytes);
-  if (groups.length === 0) return [{ ...arc, lists: [[]] }];
-  let { first } = arc;
+  const groups = exchange.splitIntoMessages(groupsIn(state, range), bytesOfGroup, headerBytes);
+  if (groups.length === 0) return [{ ...range, lists: [[]] }];
+  let { first } = range;
   return groups.map((group, i) => {
     const placed = group.flat();
-    const last = i === groups.length - 1 ? arc.last : placed.at(-1)!.point;
+    const last = i === groups.length - 1 ? range.last : placed.at(-1)!.point;
     const entries = placed.map(({ entry }) => entry);
     const listed = {
       first,
@@ -86,9 +86,9 @@ export function checksumKeys(keys: Iterable<string>): number {
 }
 
 /** The keys in a range, grouped by token in ascending order. */
-function groupsIn(state: KeyListDependencies, arc: TokenRange): TokenEntry[][] {
+function groupsIn(state: KeyListDependencies, range: TokenRange): TokenEntry[][] {
   const groups: TokenEntry[][] = [];
-  for (const placed of entriesIn(state, arc).sort((a, b) => a.point - b.point)) {
+  for (const placed of entriesIn(state, range).sort((a, b) => a.point - b.point)) {
     if (groups.at(-1)?.[0]!.point === placed.point) groups.at(-1)!.push(placed);
     else groups.push([placed]);
   }

@@ -197,7 +197,7 @@ export class Stabilizer {
       .rangesOf(self, replicas)
       .reduce(subtractRange, next.rangesOf(self, replicas));
     const { index, replica } = this.state;
-    const points = gained.map((arc) => index.toTokenRange(arc));
+    const points = gained.map((range) => index.toTokenRange(range));
     const keys = index.keysIn(points);
     for (const key of keys) replica.drop(key);
     return keys.length > 0;
@@ -208,25 +208,25 @@ export class Stabilizer {
    * `before`.
    */
   private review(before: RingVersion): void {
-    const points = this.changedArcs(before).map((arc) => this.state.index.toTokenRange(arc));
+    const points = this.changedRanges(before).map((range) => this.state.index.toTokenRange(range));
     this.before = this.changed.length === 0 ? [before] : [...this.before, before];
     this.changed = mergeRanges([...this.changed, ...points]);
     this.reviewNextBatch();
   }
 
   /** Returns the token ranges whose keys may need to be re-replicated to new owners. */
-  private changedArcs(before: RingVersion): readonly TokenRange[] {
+  private changedRanges(before: RingVersion): readonly TokenRange[] {
     const { ring, options } = this;
     // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
     if (this.rules.syncsOnReturn && ring.checksum === before.checksum) return [];
-    const arcs = ring.changedRanges(before, options.replicas);
-    if (!this.rules.syncsOnReturn) return arcs;
+    const ranges = ring.changedRanges(before, options.replicas);
+    if (!this.rules.syncsOnReturn) return ranges;
     // After this node restarts, anti-entropy covers the ranges that it owns.
-    return before === NO_RING ? this.ownedArcs().reduce(subtractRange, arcs) : arcs;
+    return before === NO_RING ? this.ownedRanges().reduce(subtractRange, ranges) : ranges;
   }
 
   /** The ranges of ring positions for which this node is a current or pending replica. */
-  private ownedArcs(): TokenRange[] {
+  private ownedRanges(): TokenRange[] {
     const { current, next = current } = this.ring;
     const { self } = this.host;
     return [current, next].flatMap((ring) => ring.rangesOf(self, this.options.replicas));

@@ -58,7 +58,7 @@ export interface ReplicaRuntimeOptions {
    * Whether replies to puts include the replaced value; true by default. Only the simulator's
    * consistency checks need it.
    */
-  readonly tellsReplaced?: boolean;
+  readonly reportsReplaced?: boolean;
 }
 
 /** The origin of a write in progress. */
@@ -539,7 +539,7 @@ export class Replica {
     const reportsReplaced =
       operation === 'read'
         ? before !== undefined
-        : ok && operation === 'put' && this.options.tellsReplaced !== false;
+        : ok && operation === 'put' && this.options.reportsReplaced !== false;
     const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
     // Do not cache read replies. A retried read may be part of a different quorum after a ring

@@ -34,7 +34,7 @@ export interface RebuildOptions {
 
 export interface RebuildListener {
   /** Called with the token ranges whose data is missing. Requests for them must be ignored. */
-  onRangesMissing(arcs: readonly TokenRange[]): void;
+  onRangesMissing(ranges: readonly TokenRange[]): void;
   /** Called once the node has rebuilt all ranges that it owns in the named ring version. */
   onRebuilt(version: string): void;
 }
@@ -123,8 +123,8 @@ export class Rebuild {
     lacking: readonly TokenRange[],
   ): StreamGroup[] {
     const { replicas, writeQuorum } = this.options;
-    const arcs = intersectRanges(ring.rangesOf(this.self, replicas), lacking);
-    const groups = groupBySource(splitRanges(arcs, [ring]), (position) => {
+    const ranges = intersectRanges(ring.rangesOf(this.self, replicas), lacking);
+    const groups = groupBySource(splitRanges(ranges, [ring]), (position) => {
       const list = ring.preferenceListAt(position, replicas).map(({ address }) => address);
       const sources = list
         .filter((node) => node !== this.self && !version.isForceRemoved(node))

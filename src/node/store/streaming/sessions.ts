@@ -17,7 +17,7 @@ import {
 } from '../repair/key-lists';
 import { compareVersions, type Version } from '../record';
 import {
-  STREAM_ARC_BYTES,
+  STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
   STREAM_LIST_BYTES,
   type StreamKeys,
@@ -63,7 +63,7 @@ export interface StreamsView {
    * Whether this node has complete data for the token ranges, meaning that none of them is being
    * rebuilt.
    */
-  isIntact(arcs: readonly TokenRange[]): boolean;
+  isIntact(ranges: readonly TokenRange[]): boolean;
 }
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
@@ -111,10 +111,10 @@ export class StreamSessions {
   }
 
   /** Starts streaming ranges of ring positions from a source. */
-  begin(asked: SessionOptions, arcs: readonly TokenRange[]): StreamSession {
+  begin(asked: SessionOptions, ranges: readonly TokenRange[]): StreamSession {
     const stream: StreamSession = {
       ...asked,
-      remaining: arcs.map((arc) => this.state.index.toTokenRange(arc)),
+      remaining: ranges.map((range) => this.state.index.toTokenRange(range)),
       partialLists: new Map(),
       isSourceIntact: true,
       missing: new Map(),
@@ -225,13 +225,13 @@ export class StreamSessions {
     const { source, epoch, partial, remaining } = stream;
     stream.listedCount = 0;
     this.timer ??= this.host.setTimer(this.retryTicks, STREAM);
-    const bytesOf = () => STREAM_ARC_BYTES;
-    for (const arcs of this.state.exchange.splitIntoMessages(
+    const bytesOf = () => STREAM_RANGE_BYTES;
+    for (const ranges of this.state.exchange.splitIntoMessages(
       remaining,
       bytesOf,
       STREAM_HEADER_BYTES,
     )) {
-      this.send(source, { kind: 'streamRequest', epoch, stream: number, partial, arcs });
+      this.send(source, { kind: 'streamRequest', epoch, stream: number, partial, arcs: ranges });
     }
   }
 
@@ -250,12 +250,12 @@ export class StreamSessions {
   }
 
   /** The first page of key lists for the token ranges. */
-  private listPage(arcs: readonly TokenRange[]): StreamList[] {
+  private listPage(ranges: readonly TokenRange[]): StreamList[] {
     const lists: StreamList[] = [];
     let room = KEYS_PER_PAGE;
-    for (let left = arcs; left.length > 0 && room > 0;) {
+    for (let left = ranges; left.length > 0 && room > 0;) {
       const { first, rest } = this.state.index.splitRanges(left, room);
-      for (const list of first.flatMap((arc) => this.listsOf(arc))) {
+      for (const list of first.flatMap((range) => this.listsOf(range))) {
         lists.push(list);
         room -= list.entries.length;
       }
@@ -264,9 +264,9 @@ export class StreamSessions {
     return lists;
   }
 
-  private listsOf(arc: TokenRange): StreamList[] {
+  private listsOf(range: TokenRange): StreamList[] {
     const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
-    return listRange(this.state, arc, headerBytes).flatMap(({ first, last, lists }) => {
+    return listRange(this.state, range, headerBytes).flatMap(({ first, last, lists }) => {
       const sum = checksumKeys(lists.flat().map(({ key }) => key));
       return lists.map((entries) => ({ first, last, sum, entries }));
     });

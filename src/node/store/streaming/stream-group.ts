@@ -9,7 +9,7 @@ import { type TokenRange, mergeRanges } from '../../ring/placement/token-range';
 import type { StreamSession, StreamSessions } from './sessions';
 
 export interface StreamGroup {
-  readonly arcs: readonly TokenRange[];
+  readonly ranges: readonly TokenRange[];
   readonly sources: readonly Address[];
   /** The number of sources with intact data that must finish. */
   readonly needed: number;
@@ -29,16 +29,16 @@ export type SourceSelection = Pick<StreamGroup, 'sources' | 'needed'>;
 export function groupBySource(
   pieces: readonly TokenRange[],
   sourcesAt: (position: number) => SourceSelection,
-): (SourceSelection & Pick<StreamGroup, 'arcs'>)[] {
-  const groups = new Map<string, { from: SourceSelection; arcs: TokenRange[] }>();
+): (SourceSelection & Pick<StreamGroup, 'ranges'>)[] {
+  const groups = new Map<string, { from: SourceSelection; ranges: TokenRange[] }>();
   for (const piece of pieces) {
     const from = sourcesAt(piece.last);
     const name = from.sources.join();
-    const group = groups.get(name) ?? { from, arcs: [] };
+    const group = groups.get(name) ?? { from, ranges: [] };
     groups.set(name, group);
-    group.arcs.push(piece);
+    group.ranges.push(piece);
   }
-  return [...groups.values()].map(({ from, arcs }) => ({ ...from, arcs: mergeRanges(arcs) }));
+  return [...groups.values()].map(({ from, ranges }) => ({ ...from, arcs: mergeRanges(ranges) }));
 }
 
 /**
@@ -47,7 +47,7 @@ export function groupBySource(
  */
 export function startStreamGroup(
   streams: StreamSessions,
-  { arcs, sources, needed, partial }: StreamGroup,
+  { ranges, sources, needed, partial }: StreamGroup,
   epoch: number,
   onDone: () => void,
 ): StreamSession[] {
@@ -63,6 +63,6 @@ export function startStreamGroup(
     onDone();
   };
   return sources.map((source) => {
-    return streams.begin({ source, epoch, partial, onDone: onSource }, arcs);
+    return streams.begin({ source, epoch, partial, onDone: onSource }, ranges);
   });
 }

@@ -68,8 +68,8 @@ export function isSideEffectOf({ path, basis }: Problem, recovered: Problem): bo
   if (isWithin(path, place)) return true;
   if (isRemoved(recovered) && isWithin(place, path)) return true;
   // A removed key may be a misspelling of any other key of its map.
-  const meant = isRemoved(recovered) ? place.slice(0, -1) : place;
-  return basis !== undefined && (isWithin(meant, basis) || isWithin(basis, meant));
+  const suggestion = isRemoved(recovered) ? place.slice(0, -1) : place;
+  return basis !== undefined && (isWithin(suggestion, basis) || isWithin(basis, suggestion));
 }
 
 function affectedPath({ path, lacks, spare }: Problem): Path {

@@ -70,8 +70,9 @@ function schemaOf<Read, Built>(
       const value = found.isStandIn === true ? unknown(found.path) : read(found);
       if (value !== undefined) return value;
       const broken = rule?.(found());
-      const meant = hint?.(found());
-      const better = meant === undefined ? `expected ${allowed}` : `did you mean ${meant}?`;
+      const suggestion = hint?.(found());
+      const better =
+        suggestion === undefined ? `expected ${allowed}` : `did you mean ${suggestion}?`;
       const why = broken ?? better;
       context.addIssue({ code: 'custom', message: `cannot be ${quoteInput(found())}: ${why}` });
       return z.NEVER;

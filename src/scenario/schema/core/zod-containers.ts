@@ -112,9 +112,9 @@ export function describeUnknownKey(
   group?: ExclusiveKeys,
 ): string {
   const { what, keys } = group ?? { what: 'key', keys: known };
-  const meant = nearestWord(key, keys) ?? nearestWord(key, known);
+  const suggestion = nearestWord(key, keys) ?? nearestWord(key, known);
   const hint =
-    meant === undefined ? `expected one of ${keys.join(', ')}` : `did you mean ${meant}?`;
+    suggestion === undefined ? `expected one of ${keys.join(', ')}` : `did you mean ${suggestion}?`;
   return `unknown ${what} ${quoteInput(key)}, ${hint}`;
 }
 

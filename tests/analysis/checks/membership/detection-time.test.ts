@@ -3,11 +3,11 @@ import {
   disseminationTime,
 } from '../../../../src/analysis/checks/membership/detection-time';
 import { DetectionTracker } from '../../../../src/analysis/measures/detection';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 /** n3 fails at tick 100. n1 and n2 suspect it 5 and 6 ticks later. */
-function failing(): Story<DetectionTracker> {
-  const trace = new Story(new DetectionTracker())
+function failing(): HistoryBuilder<DetectionTracker> {
+  const trace = new HistoryBuilder(new DetectionTracker())
     .startsTogether(1, 2, 3)
     .at(100)
     .crashes(3)
@@ -19,7 +19,7 @@ const removed = () => failing().at(120).removes(1, 3).at(124).removes(2, 3);
 
 type Limits = Omit<Parameters<typeof detectionTime>[2], 'check'>;
 
-function detected(trace: Story<DetectionTracker>, now: number, limits: Limits) {
+function detected(trace: HistoryBuilder<DetectionTracker>, now: number, limits: Limits) {
   return detectionTime(trace.sink, now, { check: 'detectionTime', ...limits });
 }
 
@@ -63,12 +63,12 @@ test('ignores a node that restarts before the deadline, but not one that restart
 });
 
 test('is undecided if no node failed', () => {
-  const trace = new Story(new DetectionTracker()).startsTogether(1, 2);
+  const trace = new HistoryBuilder(new DetectionTracker()).startsTogether(1, 2);
   expect(detected(trace, 200, { firstTicks: 20 }).verdict).toBe('unknown');
 });
 
 test('dissemination time is measured from the first removal', () => {
-  const of = (trace: Story<DetectionTracker>, now: number, atMost: number) =>
+  const of = (trace: HistoryBuilder<DetectionTracker>, now: number, atMost: number) =>
     disseminationTime(trace.sink, now, atMost).verdict;
   expect([of(removed(), 200, 4), of(removed(), 200, 3)]).toEqual(['pass', 'fail']);
   const half = failing().at(120).removes(1, 3);

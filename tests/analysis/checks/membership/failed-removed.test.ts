@@ -1,29 +1,32 @@
 import { failedRemoved } from '../../../../src/analysis/checks/membership/failed-removed';
 import type { Verdict } from '../../../../src/history/verdict';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 const SETTLE = 50;
 
-function verdictOf(story: Story<ViewTracker>, now: number): Verdict {
+function verdictOf(story: HistoryBuilder<ViewTracker>, now: number): Verdict {
   return failedRemoved(story.sink, now, SETTLE);
 }
 
 test('is undecided if no node failed', () => {
-  expect(verdictOf(new Story(new ViewTracker()).startsTogether(1, 2), 700)).toMatchObject({
+  expect(verdictOf(new HistoryBuilder(new ViewTracker()).startsTogether(1, 2), 700)).toMatchObject({
     verdict: 'unknown',
     reason: 'no failures to check',
   });
 });
 
 test('passes if every live node removed every failed node', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2, 3, 4).at(100).crashes(3, 4);
+  const story = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2, 3, 4)
+    .at(100)
+    .crashes(3, 4);
   story.at(120).removedBy(3, 1, 2).removedBy(4, 1, 2);
   expect(verdictOf(story, 121).verdict).toBe('pass');
 });
 
 test('reports the failed node, the failure time and the nodes that have not removed it', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   const failure = story.id;
   story.at(120).removes(1, 2);
   expect(verdictOf(story, 700)).toEqual({
@@ -35,21 +38,22 @@ test('reports the failed node, the failure time and the nodes that have not remo
 });
 
 test('is undecided until the settle time has passed', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
   expect(verdictOf(story, 101).verdict).toBe('unknown');
   expect(verdictOf(story, 100 + SETTLE).verdict).toBe('unknown');
   expect(verdictOf(story, 101 + SETTLE).verdict).toBe('fail');
 });
 
 test('fails on an old undetected failure even if there is a recent one', () => {
-  const story = () => new Story(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
+  const story = () =>
+    new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   expect(verdictOf(story().at(690).crashes(3), 700).verdict).toBe('fail');
   const noticed = story().at(110).removes(1, 2).at(690).crashes(3);
   expect(verdictOf(noticed, 700).verdict).toBe('unknown');
 });
 
 test('fails if the removal or restart comes after the settle time', () => {
-  const story = () => new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
+  const story = () => new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
   expect(
     verdictOf(
       story()
@@ -87,9 +91,13 @@ test('fails if the removal or restart comes after the settle time', () => {
 });
 
 test('does not require removing a node that was never in the view or has restarted', () => {
-  const stranger = new Story(new ViewTracker()).startsTogether(1, 2).at(5).starts(3).crashes(3);
+  const stranger = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(5)
+    .starts(3)
+    .crashes(3);
   expect(verdictOf(stranger, 700).verdict).toBe('pass');
-  const again = new Story(new ViewTracker())
+  const again = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2)
     .at(100)
     .crashes(2)
@@ -99,13 +107,17 @@ test('does not require removing a node that was never in the view or has restart
 });
 
 test('passes if a removed node restarts and fails again before rejoining', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2).at(120);
+  const story = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(100)
+    .crashes(2)
+    .at(120);
   story.removes(1, 2).at(130).starts(2).at(140).crashes(2);
   expect(verdictOf(story, 700).verdict).toBe('pass');
 });
 
 test('ignores observers that are down or started after the failure', () => {
-  const dead = new Story(new ViewTracker())
+  const dead = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2)
     .at(100)
     .crashes(2)
@@ -116,6 +128,10 @@ test('ignores observers that are down or started after the failure', () => {
 });
 
 test('accepts a false removal that precedes the failure', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(90).removes(1, 2).at(100);
+  const story = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(90)
+    .removes(1, 2)
+    .at(100);
   expect(verdictOf(story.crashes(2), 700).verdict).toBe('pass');
 });

@@ -1,8 +1,8 @@
 import { JoinTracker } from '../../../../src/analysis/checks/membership/join-tracker';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
-function story(subject: number): Story<JoinTracker> {
-  return new Story(new JoinTracker(subject));
+function story(subject: number): HistoryBuilder<JoinTracker> {
+  return new HistoryBuilder(new JoinTracker(subject));
 }
 
 test('a node that never started has no start or join times', () => {

@@ -1,9 +1,9 @@
 import { noFalseRemovals } from '../../../../src/analysis/checks/membership/no-false-removals';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 test('passes if only failed nodes were removed', () => {
-  const story = new Story(new ViewTracker())
+  const story = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2)
     .at(40)
     .crashes(2)
@@ -18,7 +18,7 @@ test('passes if only failed nodes were removed', () => {
 });
 
 test('fails even if the removed node rejoins', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
   const removal = story.id;
   expect(noFalseRemovals(story.at(45).joins(1, 2).sink)).toEqual({
     check: 'noFalseRemovals',
@@ -29,7 +29,7 @@ test('fails even if the removed node rejoins', () => {
 });
 
 test('tolerates the removals allowed by except and atMost', () => {
-  const story = new Story(new ViewTracker())
+  const story = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2, 3)
     .at(40)
     .removes(1, 2)
@@ -45,7 +45,7 @@ test('tolerates the removals allowed by except and atMost', () => {
 });
 
 test('describes three removals and cites ten events', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 20; tick < 35; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { reason, evidence } = noFalseRemovals(story.sink);
   expect(reason).toBe(
@@ -57,8 +57,8 @@ test('describes three removals and cites ten events', () => {
 
 describe('with more than 1,000 false removals', () => {
   /** n1 falsely removes n2 1,200 times. */
-  function flapping(): Story<ViewTracker> {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2, 3, 4);
+  function flapping(): HistoryBuilder<ViewTracker> {
+    const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3, 4);
     for (let tick = 1; tick <= 1200; tick++) story.at(tick).removes(1, 2).joins(1, 2);
     return story;
   }

@@ -1,11 +1,11 @@
 import { RemovalTracker } from '../../../../src/analysis/checks/membership/removal-tracker';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
-function story(subject: number): Story<RemovalTracker> {
-  return new Story(new RemovalTracker(subject));
+function story(subject: number): HistoryBuilder<RemovalTracker> {
+  return new HistoryBuilder(new RemovalTracker(subject));
 }
 
-function observers({ sink }: Story<RemovalTracker>): number[] {
+function observers({ sink }: HistoryBuilder<RemovalTracker>): number[] {
   return [...sink.observers].sort((a, b) => a - b);
 }
 

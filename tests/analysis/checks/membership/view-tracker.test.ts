@@ -1,5 +1,5 @@
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 function members(views: ViewTracker, node: number): number[] {
   return [...views.boots.get(node)!.view.keys()].sort((a, b) => a - b);
@@ -12,18 +12,26 @@ test('starts empty', () => {
 });
 
 test('lists live nodes in numeric order, regardless of start time', () => {
-  const { sink } = new Story(new ViewTracker()).at(0).starts(10, 9, 2).at(7).starts(1).crashes(9);
+  const { sink } = new HistoryBuilder(new ViewTracker())
+    .at(0)
+    .starts(10, 9, 2)
+    .at(7)
+    .starts(1)
+    .crashes(9);
   expect(sink.up()).toEqual([1, 2, 10]);
 });
 
 test('a view contains the members that were added and not removed', () => {
-  const { sink } = new Story(new ViewTracker()).startsTogether(1, 2, 3).at(30).removes(1, 3);
+  const { sink } = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2, 3)
+    .at(30)
+    .removes(1, 3);
   expect(members(sink, 1)).toEqual([1, 2]);
   expect(members(sink, 2)).toEqual([1, 2, 3]);
 });
 
 test('a boot records its start time, failure time and latest lifecycle event', () => {
-  const story = new Story(new ViewTracker()).at(4).starts(1);
+  const story = new HistoryBuilder(new ViewTracker()).at(4).starts(1);
   expect(story.sink.boots.get(1)).toMatchObject({ startedAt: 4, failedAt: undefined });
   expect(story.sink.boots.get(1)!.changedBy).toBe(1);
   story.at(9).crashes(1);
@@ -32,7 +40,12 @@ test('a boot records its start time, failure time and latest lifecycle event', (
 });
 
 test("a restarted node's view contains only itself", () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(5).crashes(2).at(8).starts(2);
+  const story = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(5)
+    .crashes(2)
+    .at(8)
+    .starts(2);
   expect(members(story.sink, 2)).toEqual([2]);
   expect(members(story.sink, 1)).toEqual([1, 2]);
   expect(story.sink.boots.get(2)).toMatchObject({ startedAt: 8, failedAt: undefined });
@@ -41,20 +54,20 @@ test("a restarted node's view contains only itself", () => {
 
 describe('a removal is false', () => {
   test('if the member was up the whole time', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
+    const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     const removal = { event: story.id, time: 40, observer: 1, member: 2 };
     expect(story.sink.falseRemovals).toEqual([removal]);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 
   test('each time a live member is removed again after rejoining', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
+    const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     story.at(45).joins(1, 2).at(90).removes(1, 2);
     expect(story.sink.falseRemovals.map(({ time }) => time)).toEqual([40, 90]);
   });
 
   test('if the member restarted and the observer knows its new boot', () => {
-    const story = new Story(new ViewTracker())
+    const story = new HistoryBuilder(new ViewTracker())
       .startsTogether(1, 2)
       .at(40)
       .crashes(2)
@@ -65,30 +78,38 @@ describe('a removal is false', () => {
   });
 
   test('even if the member fails one tick later', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
+    const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
     story.at(41).crashes(2);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 
   test('even if the observer then crashes', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2).crashes(1);
+    const story = new HistoryBuilder(new ViewTracker())
+      .startsTogether(1, 2)
+      .at(40)
+      .removes(1, 2)
+      .crashes(1);
     expect(story.sink.falseRemovalCount).toBe(1);
   });
 });
 
 describe('a removal is correct', () => {
   test('if the member failed', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).crashes(2);
+    const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).crashes(2);
     expect(story.at(60).removes(1, 2).sink.falseRemovalCount).toBe(0);
   });
 
   test('if the member failed in the same tick', () => {
-    const story = new Story(new ViewTracker()).startsTogether(1, 2).at(40).crashes(2).removes(1, 2);
+    const story = new HistoryBuilder(new ViewTracker())
+      .startsTogether(1, 2)
+      .at(40)
+      .crashes(2)
+      .removes(1, 2);
     expect(story.sink.falseRemovalCount).toBe(0);
   });
 
   test('if the member restarted and the observer knows only its earlier boot', () => {
-    const story = new Story(new ViewTracker())
+    const story = new HistoryBuilder(new ViewTracker())
       .startsTogether(1, 2)
       .at(40)
       .crashes(2)
@@ -99,7 +120,7 @@ describe('a removal is correct', () => {
 });
 
 test('keeps the first 1,000 false removals and counts all of them', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2);
   for (let tick = 2; tick < 1203; tick++) story.at(tick).removes(1, 2).joins(1, 2);
   const { falseRemovals, falseRemovalCount } = story.sink;
   expect([falseRemovals.length, falseRemovalCount]).toEqual([1000, 1201]);

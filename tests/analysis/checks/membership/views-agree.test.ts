@@ -1,16 +1,16 @@
 import type { Verdict } from '../../../../src/history/verdict';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
 import { viewsAgree } from '../../../../src/analysis/checks/membership/views-agree';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 const SETTLE = 50;
 
-function verdictOf(story: Story<ViewTracker>, now: number): Verdict {
+function verdictOf(story: HistoryBuilder<ViewTracker>, now: number): Verdict {
   return viewsAgree(story.sink, now, SETTLE);
 }
 
 test('passes if every view contains exactly the live nodes', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2, 3);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3);
   story.at(40).crashes(3).at(60).removedBy(3, 1, 2);
   expect(verdictOf(story, 61)).toEqual({
     check: 'viewsAgree',
@@ -21,13 +21,15 @@ test('passes if every view contains exactly the live nodes', () => {
 });
 
 test('is undecided if no node is up', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(9).crashes(1, 2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(9).crashes(1, 2);
   expect(verdictOf(story, 700).verdict).toBe('unknown');
-  expect(verdictOf(new Story(new ViewTracker()), 700).reason).toBe('no live nodes to check');
+  expect(verdictOf(new HistoryBuilder(new ViewTracker()), 700).reason).toBe(
+    'no live nodes to check',
+  );
 });
 
 test('reports missing and extra members', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2, 3, 4).at(40).crashes(4);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3, 4).at(40).crashes(4);
   story.at(60).removedBy(4, 2, 3).removes(1, 2);
   const removal = story.id;
   const { verdict, reason, evidence } = verdictOf(story, 700);
@@ -37,14 +39,14 @@ test('reports missing and extra members', () => {
 });
 
 test('is undecided until the settle time has passed', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(100).crashes(2);
   expect(verdictOf(story, 101).verdict).toBe('unknown');
   expect(verdictOf(story, 100 + SETTLE).verdict).toBe('unknown');
   expect(verdictOf(story, 101 + SETTLE).verdict).toBe('fail');
 });
 
 test('allows the merge time for missing members but not for failed ones', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2, 3).at(100).removes(1, 2);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).removes(1, 2);
   const at = (now: number) => viewsAgree(story.sink, now, SETTLE, 30).verdict;
   expect(at(100 + SETTLE + 30)).toBe('unknown');
   expect(at(101 + SETTLE + 30)).toBe('fail');
@@ -54,7 +56,7 @@ test('allows the merge time for missing members but not for failed ones', () => 
 });
 
 test('is undecided after a late start until all views include the new node', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(300).starts(3);
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(300).starts(3);
   const { verdict, reason } = verdictOf(story, 310);
   expect(verdict).toBe('unknown');
   expect(reason).toBe("n1's view lacks n3; n2's view lacks n3; n3's view lacks n1, n2");
@@ -63,7 +65,7 @@ test('is undecided after a late start until all views include the new node', () 
 });
 
 test('a restarted node must rediscover the other members', () => {
-  const story = new Story(new ViewTracker())
+  const story = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2)
     .at(100)
     .crashes(2)
@@ -75,14 +77,21 @@ test('a restarted node must rediscover the other members', () => {
 });
 
 test('ignores the views of failed nodes', () => {
-  const story = new Story(new ViewTracker()).startsTogether(1, 2).at(9).removes(1, 2).crashes(1);
+  const story = new HistoryBuilder(new ViewTracker())
+    .startsTogether(1, 2)
+    .at(9)
+    .removes(1, 2)
+    .crashes(1);
   story.at(30).removes(2, 1);
   expect(verdictOf(story, 700).verdict).toBe('pass');
 });
 
 test('truncates to three problems, three nodes per problem and ten events', () => {
   const nodes = Array.from({ length: 14 }, (_, i) => i + 1);
-  const { reason, evidence } = verdictOf(new Story(new ViewTracker()).starts(...nodes), 700);
+  const { reason, evidence } = verdictOf(
+    new HistoryBuilder(new ViewTracker()).starts(...nodes),
+    700,
+  );
   expect(reason).toBe(
     [
       "n1's view lacks n2, n3, n4 and 10 more",

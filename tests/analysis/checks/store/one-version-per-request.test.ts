@@ -12,7 +12,7 @@ function verdictOf({ sink }: StoreHistory<OneVersionPerRequest>): string {
 
 test('passes if all successful attempts return the same result', () => {
   const trace = story();
-  const put = trace.wants(1, 'put', 'k', 'v');
+  const put = trace.createRequest(1, 'put', 'k', 'v');
   trace.asks(put).completes(1, put, { outcome: 'unknown', version: 2 });
   trace.completes(2, put, { version: 3, replaced: ['a'] });
   trace.answers(put).completes(3, put, { version: 3, replaced: ['a'] });
@@ -31,7 +31,7 @@ test.each([
   ['number of replaced values', { version: 3, replaced: [] }, 'reported replacing [""], then []'],
 ])('fails if a late attempt reports a different %s', (_, other, difference) => {
   const trace = story();
-  const put = trace.wants(2, 'put', 'k', 'v');
+  const put = trace.createRequest(2, 'put', 'k', 'v');
   trace.asks(put).completes(1, put, { version: 3, replaced: [''] });
   const first = trace.id;
   trace.answers(put).completes(2, put, other);
@@ -45,7 +45,7 @@ test.each([
 
 test('does not compare replaced values if an attempt omits them', () => {
   const trace = story();
-  const put = trace.wants(1, 'put', 'k', 'v');
+  const put = trace.createRequest(1, 'put', 'k', 'v');
   trace.asks(put).completes(1, put, { version: 3, replaced: ['a'] });
   expect(verdictOf(trace.completes(2, put, { version: 3 }))).toBe('pass');
   expect(verdictOf(trace.completes(2, put, { version: 4 }))).toBe('fail');
@@ -54,7 +54,10 @@ test('does not compare replaced values if an attempt omits them', () => {
 test('does not compare replaced values if another write is in flight or unacknowledged', () => {
   for (const outcome of ['ok', 'unknown'] as const) {
     const trace = story();
-    const [put, other] = [trace.wants(1, 'put', 'k', 'v'), trace.wants(2, 'put', 'k', 'w')];
+    const [put, other] = [
+      trace.createRequest(1, 'put', 'k', 'v'),
+      trace.createRequest(2, 'put', 'k', 'w'),
+    ];
     trace.asks(other);
     if (outcome === 'unknown') trace.answers(other, { outcome });
     trace.asks(put).completes(1, put, { version: 3, replaced: ['a'] });
@@ -66,10 +69,10 @@ test('does not compare replaced values if another write is in flight or unacknow
 test('ignores distinct requests, reads and scripted operations', () => {
   const trace = story().does('put', 'k', 1).does('put', 'k', 2);
   for (const version of [3, 4]) {
-    const put = trace.wants(1, 'put', 'k', 'v');
+    const put = trace.createRequest(1, 'put', 'k', 'v');
     trace.asks(put).completes(1, put, { version }).answers(put);
   }
-  const read = trace.wants(1, 'read', 'k');
+  const read = trace.createRequest(1, 'read', 'k');
   trace.asks(read).completes(1, read, { version: 3 }).completes(2, read, { version: 4 });
   expect(verdictOf(trace)).toBe('pass');
 });
@@ -77,7 +80,7 @@ test('ignores distinct requests, reads and scripted operations', () => {
 test('retains only the last 10,000 answered requests', () => {
   const trace = story();
   const put = () => {
-    const write = trace.wants(1, 'put', 'k', 'v');
+    const write = trace.createRequest(1, 'put', 'k', 'v');
     trace.asks(write).completes(1, write, { version: 3 }).answers(write);
     return write;
   };

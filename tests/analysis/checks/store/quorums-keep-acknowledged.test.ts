@@ -12,7 +12,7 @@ function written(): StoreHistory<QuorumsKeepAcknowledged> {
   const purges = new PurgeTracker(GRACE);
   const copies = new ReplicaTracker(3, { ...COURSE_PLAN, owners: [1, 2, 3] });
   const trace = new StoreHistory(new QuorumsKeepAcknowledged(2, copies, purges));
-  const write = trace.starts([1, 2, 3, 4]).wants(0, 'put', 'k', 'v');
+  const write = trace.starts([1, 2, 3, 4]).createRequest(0, 'put', 'k', 'v');
   trace.at(10).invokes(1, write).serves([1, 2, 3], write, { version: 5 });
   return trace.completes(1, write, { version: 5 });
 }
@@ -28,9 +28,9 @@ function ringOf(epoch: number, moving: readonly number[]): object {
 }
 
 test('fails once a read quorum lacks the write, even without a read', () => {
-  const trace = written().at(20).tells('handedOff', 1, { key: 'k' });
+  const trace = written().at(20).emit('handedOff', 1, { key: 'k' });
   expect(verdictOf(trace)).toBe('pass');
-  expect(trace.at(21).tells('handedOff', 3, { key: 'k' }).sink.verdict()).toEqual({
+  expect(trace.at(21).emit('handedOff', 3, { key: 'k' }).sink.verdict()).toEqual({
     check: 'quorumsKeepAcknowledged',
     verdict: 'fail',
     evidence: [9],
@@ -39,27 +39,27 @@ test('fails once a read quorum lacks the write, even without a read', () => {
 });
 
 test('ignores a loss that is repaired within the same tick', () => {
-  const trace = written().at(20).readsBack(1, {}).readsBack(2, {});
-  trace.readsBack(1, { k: 5 }).readsBack(2, { k: 5 });
+  const trace = written().at(20).replaysWal(1, {}).replaysWal(2, {});
+  trace.replaysWal(1, { k: 5 }).replaysWal(2, { k: 5 });
   expect(verdictOf(trace)).toBe('pass');
-  expect(verdictOf(trace.at(30).readsBack(1, {}).readsBack(2, {}))).toBe('fail');
+  expect(verdictOf(trace.at(30).replaysWal(1, {}).replaysWal(2, {}))).toBe('fail');
 });
 
 test('ignores a node that lost its disk until it is rebuilt', () => {
-  const trace = written().at(20).starts([1], 7).tells('storageDamaged', 2, {}).readsBack(2, {});
+  const trace = written().at(20).starts([1], 7).emit('storageDamaged', 2, {}).replaysWal(2, {});
   expect(verdictOf(trace.at(21))).toBe('pass');
-  trace.tells('rebuilt', 1, {});
+  trace.emit('rebuilt', 1, {});
   expect(verdictOf(trace.at(22))).toBe('pass');
-  expect(verdictOf(trace.tells('rebuilt', 2, {}))).toBe('fail');
+  expect(verdictOf(trace.emit('rebuilt', 2, {}))).toBe('fail');
 });
 
 test('a joining node must have the write when the ring change completes', () => {
   const trace = written()
     .at(20)
-    .tells('ringChanged', 2, ringOf(2, [4]));
-  trace.tells('handedOff', 3, { key: 'k' });
+    .emit('ringChanged', 2, ringOf(2, [4]));
+  trace.emit('handedOff', 3, { key: 'k' });
   expect(verdictOf(trace.at(21))).toBe('pass');
-  trace.tells('ringChanged', 2, ringOf(3, []));
+  trace.emit('ringChanged', 2, ringOf(3, []));
   expect(verdictOf(trace)).toBe('fail');
 });
 
@@ -69,17 +69,17 @@ test('a tombstone may be purged after its grace period', () => {
     [200, 'pass'],
   ] as const) {
     const trace = written();
-    const write = trace.wants(0, 'delete', 'k');
+    const write = trace.createRequest(0, 'delete', 'k');
     trace.at(30).invokes(1, write).serves([1, 2, 3], write, { version: 30 });
     trace.completes(1, write, { version: 30 }).at(tick);
-    trace.tells('handedOff', 1, { key: 'k' }).tells('handedOff', 2, { key: 'k' });
+    trace.emit('handedOff', 1, { key: 'k' }).emit('handedOff', 2, { key: 'k' });
     expect(verdictOf(trace)).toBe(verdict);
   }
 });
 
 test('a tombstone must not be purged while a replica still has the deleted value', () => {
   const trace = written();
-  const write = trace.wants(0, 'delete', 'k');
+  const write = trace.createRequest(0, 'delete', 'k');
   trace.at(30).invokes(1, write).serves([1, 2], write, { version: 30 });
   trace.completes(1, write, { version: 30 }).at(200).purges(1, 'k', 30).purges(2, 'k', 30);
   expect(trace.sink.verdict()).toMatchObject({
@@ -91,7 +91,7 @@ test('a tombstone must not be purged while a replica still has the deleted value
 
 test('tolerates the reappearance of an older tombstone, but not of an older value', () => {
   const trace = written();
-  const write = trace.wants(0, 'delete', 'k');
+  const write = trace.createRequest(0, 'delete', 'k');
   trace.at(30).invokes(1, write).serves([1, 2, 3], write, { version: 30 });
   trace.completes(1, write, { version: 30 }).at(200);
   for (const node of [1, 2, 3]) trace.purges(node, 'k', 30);

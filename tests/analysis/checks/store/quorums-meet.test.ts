@@ -37,8 +37,8 @@ test('a failure cites the read and the acknowledgment', () => {
 
 test('ignores concurrent, unacknowledged and superseded writes', () => {
   const trace = story().does('put', 'k', 3);
-  const read = trace.wants(0, 'read', 'k');
-  const unknown = trace.wants(0, 'put', 'k', 'v');
+  const read = trace.createRequest(0, 'read', 'k');
+  const unknown = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, unknown).completes(1, unknown, { outcome: 'unknown', version: 4 });
   trace.invokes(1, read).does('put', 'k', 5).does('put', 'k', 1);
   expect(verdictOf(trace.completes(1, read, { version: 3 }))).toBe('pass');
@@ -59,7 +59,7 @@ test('reads must see an expiring value until both its TTL and the grace period h
   const trace = (ttlTicks: number, then = 0) => {
     const history = story();
     const options = { quorum: 0, ttlTicks, seen: 0, version: NO_VERSION };
-    const put = { ...history.wants(0, 'put', 'k', 'v'), options };
+    const put = { ...history.createRequest(0, 'put', 'k', 'v'), options };
     history.invokes(1, put).completes(1, put, { version: 10 });
     return then === 0 ? history : history.at(then).does('put', 'k', then);
   };
@@ -70,16 +70,16 @@ test('reads must see an expiring value until both its TTL and the grace period h
   // A later write must still be visible. A read that overlaps a later delete may find nothing.
   expect(verdictOf(trace(20, 30).at(60).does('read', 'k', 0, ''))).toBe('fail');
   const late = trace(20);
-  const read = late.wants(0, 'read', 'k');
+  const read = late.createRequest(0, 'read', 'k');
   late.invokes(1, read).at(70).does('delete', 'k', 70);
   expect(verdictOf(late.completes(1, read, { version: 0, outcome: 'fail' }))).toBe('pass');
 });
 
 test('a client read starts when it is issued, and attempts without a result are ignored', () => {
   const trace = story();
-  const read = trace.wants(1, 'read', 'k');
+  const read = trace.createRequest(1, 'read', 'k');
   trace.asks(read).does('put', 'k', 3).invokes(1, read).completes(1, read, { version: 0 });
-  const later = trace.wants(1, 'read', 'k');
+  const later = trace.createRequest(1, 'read', 'k');
   trace.answers(read).completes(2, read, { version: 0 });
   trace.asks(later).invokes(1, later).completes(1, later, { outcome: 'unknown' });
   trace.completes(1, later, { outcome: 'fail', reason: 'wrong epoch' });
@@ -97,7 +97,7 @@ test('reads may miss a tombstone once its grace period has passed', () => {
 
 test('a later unacknowledged delete does not extend the grace period', () => {
   const trace = story().does('put', 'k', 3).does('delete', 'k', 4).at(30);
-  const unknown = trace.wants(0, 'delete', 'k');
+  const unknown = trace.createRequest(0, 'delete', 'k');
   trace.invokes(1, unknown).completes(1, unknown, { outcome: 'unknown', version: 30 });
   expect(verdictOf(trace.at(54).does('read', 'k', 0, ''))).toBe('pass');
 });

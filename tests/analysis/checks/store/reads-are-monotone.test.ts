@@ -49,7 +49,7 @@ test('ignores a newer write that no read has returned', () => {
 
 test('concurrent reads may return versions in either order', () => {
   const trace = story();
-  const long = trace.wants(0, 'read', 'k');
+  const long = trace.createRequest(0, 'read', 'k');
   trace.invokes(1, long).does('read', 'k', 3).completes(1, long, { version: 2, value: 'v2' });
   expect(verdictOf(trace)).toBe('pass');
   // The older result does not lower the version that later reads must return.
@@ -58,7 +58,7 @@ test('concurrent reads may return versions in either order', () => {
 
 test('a client read ends with its response, and later attempts are ignored', () => {
   const trace = story();
-  const read = trace.wants(1, 'read', 'k');
+  const read = trace.createRequest(1, 'read', 'k');
   trace.asks(read).invokes(1, read).completes(1, read, { version: 3 });
   expect(verdictOf(trace.completes(2, read, { version: 5 }).does('read', 'k', 2))).toBe('pass');
   trace.answers(read).completes(3, read, { version: 7 });
@@ -68,7 +68,7 @@ test('a client read ends with its response, and later attempts are ignored', () 
 
 test('a client read uses the result of the first attempt that produced one', () => {
   const trace = story();
-  const read = trace.wants(1, 'read', 'k');
+  const read = trace.createRequest(1, 'read', 'k');
   trace.asks(read).invokes(1, read).completes(1, read, { outcome: 'unknown' });
   trace.completes(2, read, { outcome: 'fail', reason: 'wrong epoch' });
   trace.completes(2, read, { version: 3 }).answers(read);

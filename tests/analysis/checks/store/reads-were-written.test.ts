@@ -21,12 +21,12 @@ test('passes if reads return no value or any value ever written', () => {
 
 test('a write counts once a coordinator receives it, whatever its outcome', () => {
   const trace = story();
-  const write = trace.wants(1, 'update', 'k', 'a');
+  const write = trace.createRequest(1, 'update', 'k', 'a');
   trace.asks(write).invokes(2, write).completes(2, write, { outcome: 'unknown' });
   trace.does('read', 'k', 1, 'a');
   expect(trace.sink.verdict()).toEqual(PASSED);
   const never = story();
-  never.asks(never.wants(1, 'update', 'k', 'a')).does('read', 'k', 1, 'a');
+  never.asks(never.createRequest(1, 'update', 'k', 'a')).does('read', 'k', 1, 'a');
   expect(never.sink.verdict().verdict).toBe('fail');
 });
 
@@ -44,14 +44,14 @@ test('a fabricated value fails and cites the read', () => {
 test('values of other keys and values attached to reads or deletes do not count as written', () => {
   for (const operation of ['read', 'delete'] as const) {
     const trace = story().does('create', 'other', 1, 'a');
-    trace.invokes(1, trace.wants(0, operation, 'k', 'a')).does('read', 'k', 1, 'a');
+    trace.invokes(1, trace.createRequest(0, operation, 'k', 'a')).does('read', 'k', 1, 'a');
     expect(trace.sink.verdict().verdict).toBe('fail');
   }
 });
 
 test('a client read is checked by its response, not by its attempts', () => {
   const trace = story();
-  const read = trace.wants(1, 'read', 'k');
+  const read = trace.createRequest(1, 'read', 'k');
   trace.asks(read).invokes(1, read).completes(1, read, { value: 'invented', version: 1 });
   expect(trace.sink.verdict().reason).toBe('no reads to check');
   trace.answers(read, { value: 'invented' });

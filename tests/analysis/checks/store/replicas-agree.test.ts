@@ -4,7 +4,7 @@ import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-ag
 import type { Verdict } from '../../../../src/history/verdict';
 import type { EventSink, EventView } from '../../../../src/node/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 
 const SETTLE = 50;
 
@@ -20,16 +20,16 @@ class Both implements EventSink {
 }
 
 /** With four nodes, the replicas of `k` are n3, n4 and n1. Without n3, they are n4, n1 and n2. */
-function nodes(...up: number[]): Story<Both> {
-  return new Story(new Both()).startsTogether(...up).at(10);
+function nodes(...up: number[]): HistoryBuilder<Both> {
+  return new HistoryBuilder(new Both()).startsTogether(...up).at(10);
 }
 
-function verdictOf({ sink }: Story<Both>, now = 700, mergeTicks = 0): Verdict {
+function verdictOf({ sink }: HistoryBuilder<Both>, now = 700, mergeTicks = 0): Verdict {
   return replicasAgree(sink.copies, sink.purges, now, SETTLE, mergeTicks);
 }
 
 /** Returns the reason if the check fails, and the verdict otherwise. */
-function problem(story: Story<Both>): string {
+function problem(story: HistoryBuilder<Both>): string {
   const { verdict, reason } = verdictOf(story);
   return verdict === 'fail' ? reason : verdict;
 }

@@ -2,17 +2,17 @@ import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica
 import { replicated } from '../../../../src/analysis/checks/store/replicated';
 import type { Verdict } from '../../../../src/history/verdict';
 import type { EventView } from '../../../../src/node/events';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 
 const SETTLE = 50;
 
 /** With four nodes, `k` and `old` belong on n3, n4 and n1. Without n3, on n4, n1 and n2. */
-function nodes(...up: number[]): Story<ReplicaTracker> {
-  return new Story(new ReplicaTracker(3, COURSE_PLAN)).startsTogether(...up).at(10);
+function nodes(...up: number[]): HistoryBuilder<ReplicaTracker> {
+  return new HistoryBuilder(new ReplicaTracker(3, COURSE_PLAN)).startsTogether(...up).at(10);
 }
 
-function verdictOf({ sink }: Story<ReplicaTracker>, now: number): Verdict {
+function verdictOf({ sink }: HistoryBuilder<ReplicaTracker>, now: number): Verdict {
   return replicated(sink, now, SETTLE);
 }
 
@@ -59,7 +59,7 @@ test('is undecided for the settle time after a copy is lost', () => {
 
 test('on a view-based ring, allows the merge time after a false removal', () => {
   const at = (now: number, operators?: readonly number[]) => {
-    const story = new Story(new ReplicaTracker(3, { ...COURSE_PLAN, owners: operators }))
+    const story = new HistoryBuilder(new ReplicaTracker(3, { ...COURSE_PLAN, owners: operators }))
       .startsTogether(1, 2, 3, 4)
       .at(10);
     story.operates(2, 'create', 'k', [3, 4]).at(100).removes(1, 4);
@@ -91,7 +91,7 @@ test('with fewer live nodes than replicas, one copy per node is enough', () => {
   });
 });
 
-test.each<[string, (story: Story<ReplicaTracker>) => void]>([
+test.each<[string, (story: HistoryBuilder<ReplicaTracker>) => void]>([
   ['a node start', (story) => void story.starts(4)],
   [
     'a node resuming',

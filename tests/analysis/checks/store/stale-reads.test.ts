@@ -2,10 +2,10 @@ import { acknowledgedWritesSurvive } from '../../../../src/analysis/checks/store
 import { deletesStayDeleted } from '../../../../src/analysis/checks/store/deletes-stay-deleted';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { ClientStory } from '../../../support/client-histories';
+import { ClientHistoryBuilder } from '../../../support/client-histories';
 
-function story(): ClientStory<StaleReadDetector> {
-  return new ClientStory(new StaleReadDetector());
+function story(): ClientHistoryBuilder<StaleReadDetector> {
+  return new ClientHistoryBuilder(new StaleReadDetector());
 }
 
 test('both checks pass if no read is stale', () => {

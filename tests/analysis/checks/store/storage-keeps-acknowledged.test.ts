@@ -4,8 +4,8 @@ import { StoreHistory } from '../../../support/store-history';
 
 /** n1 has acknowledged version 5 of `k` from a write, and version 3 of `l` from a copy. */
 function story(): StoreHistory<StorageKeepsAcknowledged> {
-  const trace = new StoreHistory(new StorageKeepsAcknowledged()).starts([1, 2]).readsBack(1, {});
-  trace.serves([1], trace.wants(0, 'put', 'k', 'v'), { version: 5 });
+  const trace = new StoreHistory(new StorageKeepsAcknowledged()).starts([1, 2]).replaysWal(1, {});
+  trace.serves([1], trace.createRequest(0, 'put', 'k', 'v'), { version: 5 });
   return trace.copies(1, 'l', 3);
 }
 
@@ -18,9 +18,9 @@ const ALL = { k: 5, l: 3 };
 test('passes if every restart recovers the acknowledged versions or newer ones', () => {
   const trace = story()
     .starts([1])
-    .readsBack(1, ALL)
+    .replaysWal(1, ALL)
     .starts([1])
-    .readsBack(1, { k: 6, l: 3, m: 1 });
+    .replaysWal(1, { k: 6, l: 3, m: 1 });
   expect(trace.sink.verdict()).toEqual({
     check: 'storageKeepsAcknowledged',
     verdict: 'pass',
@@ -43,7 +43,7 @@ test.each([
 ])('fails if a record is %s, and cites the recovery and the acknowledgment', (_, found) => {
   const trace = story();
   const acknowledged = trace.id - 1;
-  trace.at(9).starts([1]).readsBack(1, found);
+  trace.at(9).starts([1]).replaysWal(1, found);
   const readBack = trace.id - Object.keys(found).length;
   expect(trace.sink.verdict()).toEqual({
     check: 'storageKeepsAcknowledged',
@@ -54,50 +54,50 @@ test.each([
 });
 
 test('fails on an empty recovery, or if a previously recovered record is lost', () => {
-  expect(verdictOf(story().starts([1]).readsBack(1, {}))).toBe('fail');
+  expect(verdictOf(story().starts([1]).replaysWal(1, {}))).toBe('fail');
   const trace = story()
     .starts([1])
-    .readsBack(1, { ...ALL, m: 1 });
+    .replaysWal(1, { ...ALL, m: 1 });
   expect(verdictOf(trace)).toBe('pass');
-  expect(verdictOf(trace.starts([1]).readsBack(1, ALL))).toBe('fail');
+  expect(verdictOf(trace.starts([1]).replaysWal(1, ALL))).toBe('fail');
 });
 
 test('reads and rejected writes are not acknowledgments', () => {
   const trace = story();
-  trace.serves([1], trace.wants(0, 'read', 'm'), { version: 4 });
-  trace.serves([1], trace.wants(0, 'create', 'n', 'v'), { version: 4, outcome: 'fail' });
-  expect(verdictOf(trace.starts([1]).readsBack(1, ALL))).toBe('pass');
+  trace.serves([1], trace.createRequest(0, 'read', 'm'), { version: 4 });
+  trace.serves([1], trace.createRequest(0, 'create', 'n', 'v'), { version: 4, outcome: 'fail' });
+  expect(verdictOf(trace.starts([1]).replaysWal(1, ALL))).toBe('pass');
 });
 
 test.each(['removing', 'handedOff', 'purged'])(
   'a dropped key (%s) need not be recovered unless it was stored again',
   (kind) => {
-    const trace = story().tells(kind, 1, { key: 'k' });
-    expect(verdictOf(trace.starts([1]).readsBack(1, { l: 3 }))).toBe('pass');
-    const again = story().tells(kind, 1, { key: 'k' }).copies(1, 'k', 4);
-    expect(verdictOf(again.starts([1]).readsBack(1, { l: 3 }))).toBe('fail');
+    const trace = story().emit(kind, 1, { key: 'k' });
+    expect(verdictOf(trace.starts([1]).replaysWal(1, { l: 3 }))).toBe('pass');
+    const again = story().emit(kind, 1, { key: 'k' }).copies(1, 'k', 4);
+    expect(verdictOf(again.starts([1]).replaysWal(1, { l: 3 }))).toBe('fail');
   },
 );
 
 test('a replacement disk may be empty', () => {
-  expect(verdictOf(story().starts([1], 77).readsBack(1, {}))).toBe('pass');
+  expect(verdictOf(story().starts([1], 77).replaysWal(1, {}))).toBe('pass');
 });
 
 test('corruption fails the check unless bit rot was injected', () => {
   const damaged = (trace: StoreHistory<StorageKeepsAcknowledged>, disk?: number) =>
-    trace.starts([1], disk).tells('storageDamaged', 1, { file: 'log', offset: 0 }).readsBack(1, {});
+    trace.starts([1], disk).emit('storageDamaged', 1, { file: 'log', offset: 0 }).replaysWal(1, {});
   expect(verdictOf(damaged(story()))).toBe('fail');
-  const rotten = story().tells('changed', 1, { step: 's', text: 'disk {"rot":"log","offset":3}' });
+  const rotten = story().emit('changed', 1, { step: 's', text: 'disk {"rot":"log","offset":3}' });
   expect(verdictOf(damaged(rotten.copies(1, 'k', 9)))).toBe('pass');
   // Bit rot on the old disk does not excuse corruption on its replacement.
-  const replaced = rotten.starts([1], 77).readsBack(1, {}).copies(1, 'k', 9);
+  const replaced = rotten.starts([1], 77).replaysWal(1, {}).copies(1, 'k', 9);
   expect(verdictOf(damaged(replaced, 77))).toBe('fail');
 });
 
 test('bit rot excuses lost records, but a slow disk does not', () => {
   const changed = (text: string) => {
-    const trace = story().tells('changed', 1, { step: 's', text }).starts([1]);
-    return verdictOf(trace.readsBack(1, {}));
+    const trace = story().emit('changed', 1, { step: 's', text }).starts([1]);
+    return verdictOf(trace.replaysWal(1, {}));
   };
   expect(changed('disk {"rot":"log","offset":3}')).toBe('pass');
   expect(changed('disk {"slowTicks":5}')).toBe('fail');

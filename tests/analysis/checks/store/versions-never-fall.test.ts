@@ -5,7 +5,7 @@ import { StoreHistory } from '../../../support/store-history';
 /** n1 has version 5 of k. */
 function story(): StoreHistory<VersionsNeverFall> {
   const trace = new StoreHistory(new VersionsNeverFall()).starts([1, 2]);
-  return trace.serves([1], trace.wants(0, 'put', 'k', 'v'), { version: 5 });
+  return trace.serves([1], trace.createRequest(0, 'put', 'k', 'v'), { version: 5 });
 }
 
 function verdictOf({ sink }: StoreHistory<VersionsNeverFall>): string {
@@ -38,7 +38,7 @@ test.each(['put', 'read'] as const)(
   (of) => {
     for (const outcome of ['ok', 'fail'] as const) {
       const trace = story();
-      const request = trace.wants(0, of, 'k', 'v');
+      const request = trace.createRequest(0, of, 'k', 'v');
       expect(verdictOf(trace.serves([1], request, { outcome, version: 0 }))).toBe('pass');
       expect(verdictOf(trace.serves([1], request, { outcome, version: 4 }))).toBe('fail');
     }
@@ -46,7 +46,7 @@ test.each(['put', 'read'] as const)(
 );
 
 test('an older version may return after a handoff or a tombstone purge', () => {
-  expect(verdictOf(story().tells('handedOff', 1, { key: 'k' }).copies(1, 'k', 4))).toBe('pass');
+  expect(verdictOf(story().emit('handedOff', 1, { key: 'k' }).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().purges(1, 'k', 5).copies(1, 'k', 4))).toBe('pass');
   expect(verdictOf(story().purges(1, 'l', 5).copies(1, 'k', 4))).toBe('fail');
 });

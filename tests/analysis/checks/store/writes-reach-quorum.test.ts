@@ -13,7 +13,7 @@ function verdictOf({ sink }: StoreHistory<WritesReachQuorum>): string {
 
 test('passes if W nodes store the write or a newer version', () => {
   const trace = story();
-  const write = trace.wants(0, 'put', 'k', 'v');
+  const write = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 9 });
   expect(trace.completes(1, write, { version: 5 }).sink.verdict()).toEqual({
     check: 'writesReachQuorum',
@@ -25,7 +25,7 @@ test('passes if W nodes store the write or a newer version', () => {
 
 test('fails if fewer than W nodes store the write, and cites the acknowledgment', () => {
   const trace = story();
-  const write = trace.wants(0, 'put', 'k', 'v');
+  const write = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, write).serves([2, 2], write, { version: 5 });
   trace.serves([3], write, { outcome: 'fail', version: 5 });
   expect(trace.at(7).completes(1, write, { version: 5 }).sink.verdict()).toEqual({
@@ -39,7 +39,7 @@ test('fails if fewer than W nodes store the write, and cites the acknowledgment'
 
 test('a replica that acknowledges but holds an older version does not count', () => {
   const trace = story();
-  const write = trace.wants(0, 'put', 'k', 'v');
+  const write = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 4 });
   expect(verdictOf(trace.completes(1, write, { version: 5 }))).toBe('fail');
 });
@@ -47,7 +47,7 @@ test('a replica that acknowledges but holds an older version does not count', ()
 test('ignores reads and writes that fail or have an unknown outcome', () => {
   const trace = story();
   for (const outcome of ['fail', 'unknown'] as const) {
-    const write = trace.wants(0, 'create', 'k', 'v');
+    const write = trace.createRequest(0, 'create', 'k', 'v');
     trace.invokes(1, write).completes(1, write, { outcome });
   }
   expect(verdictOf(trace.does('read', 'k', 1))).toBe('pass');
@@ -59,7 +59,7 @@ test("uses the operation's own quorum if it has one", () => {
     [3, [2, 3], 'fail'],
   ] as const) {
     const trace = story();
-    const write = trace.wants(0, 'put', 'k', 'v', quorum);
+    const write = trace.createRequest(0, 'put', 'k', 'v', quorum);
     trace.invokes(1, write).serves(nodes, write, { version: 5 });
     expect(verdictOf(trace.completes(1, write, { version: 5 }))).toBe(verdict);
   }
@@ -67,7 +67,7 @@ test("uses the operation's own quorum if it has one", () => {
 
 test("combines replicas across a client's attempts until the client gets a response", () => {
   const trace = story();
-  const write = trace.wants(1, 'put', 'k', 'v');
+  const write = trace.createRequest(1, 'put', 'k', 'v');
   trace.asks(write).invokes(1, write).serves([2], write, { version: 5 });
   trace.completes(1, write, { outcome: 'unknown' });
   trace.invokes(3, write).serves([4], write, { version: 8 }).completes(3, write, { version: 5 });

@@ -2,8 +2,8 @@
 
 import '../../../../src/jest';
 import type { ClusterOptions } from '../../../../src/index';
-import { busyScenario, HELD_CLIENTS, heldCopies } from '../../../support/held-copies';
-import { tries } from '../../../support/trials';
+import { busyScenario, RETRYING_CLIENTS, replicaSnapshots } from '../../../support/held-copies';
+import { scaledTrials } from '../../../support/trials';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../../../support/yaml-files';
 
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 400 };
@@ -21,7 +21,7 @@ const REPAIR_AND_EXPIRY: Partial<ClusterOptions> = {
     announcements: [],
     operations: [],
     clients: {
-      ...HELD_CLIENTS,
+      ...RETRYING_CLIENTS,
       mix: { read: 0.3, update: 0.2, delete: 0.2, put: 0.3 },
       ttlTicks: 25,
     },
@@ -50,9 +50,9 @@ const CONDITIONS: readonly (readonly [string, Partial<ClusterOptions>])[] = [
 ];
 
 describe.each(CONDITIONS)('when %s', (_, options) => {
-  test.seeds(tries(30))("the tracker matches every node's storage", ({ seed }) => {
+  test.seeds(scaledTrials(30))("the tracker matches every node's storage", ({ seed }) => {
     let copies = 0;
-    for (const { told, stored } of heldCopies(busyScenario(seed, options), seed, 7)) {
+    for (const { told, stored } of replicaSnapshots(busyScenario(seed, options), seed, 7)) {
       expect(told).toEqual(stored);
       for (const records of Object.values(stored)) copies += Object.keys(records).length;
     }
@@ -65,7 +65,7 @@ const WITH_STORE = [...SHIPPED_YAML, ...SHIPPED_TWINS].filter(
 );
 
 test.each(WITH_STORE)("the tracker matches every node's storage at the end of %s", (_, text) => {
-  const { told, stored } = [...heldCopies(scenarioOf(text, '3'), '3', Infinity)].at(-1)!;
+  const { told, stored } = [...replicaSnapshots(scenarioOf(text, '3'), '3', Infinity)].at(-1)!;
   expect(told).toEqual(stored);
   expect(Object.values(stored).some((records) => Object.keys(records).length > 0)).toBe(true);
 });

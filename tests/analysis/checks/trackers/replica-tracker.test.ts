@@ -1,22 +1,24 @@
 import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
 import { NO_VERSION } from '../../../../src/node/store/record';
-import { Story } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/hand-made-events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 
 /** With five nodes, the replicas of `k` are n3, n4 and n5. Without n3, they are n4, n5 and n1. */
 const RIGHT = [3, 4, 5];
 
-function fiveNodes(wanted = 3): Story<ReplicaTracker> {
-  return new Story(new ReplicaTracker(wanted, COURSE_PLAN)).startsTogether(1, 2, 3, 4, 5).at(10);
+function fiveNodes(wanted = 3): HistoryBuilder<ReplicaTracker> {
+  return new HistoryBuilder(new ReplicaTracker(wanted, COURSE_PLAN))
+    .startsTogether(1, 2, 3, 4, 5)
+    .at(10);
 }
 
 /** Writes `k` to all its replicas. The write is acknowledged at tick 12. */
-function created(wanted = 3): Story<ReplicaTracker> {
+function created(wanted = 3): HistoryBuilder<ReplicaTracker> {
   return fiveNodes(wanted).operates(1, 'create', 'k', RIGHT);
 }
 
 /** Returns the nodes that hold the key and the live replicas that lack it. */
-function copies({ sink }: Story<ReplicaTracker>, key = 'k'): number[][] {
+function copies({ sink }: HistoryBuilder<ReplicaTracker>, key = 'k'): number[][] {
   return [sink.holders(key), sink.liveReplicasLacking(key)];
 }
 
@@ -54,7 +56,7 @@ test('copies on non-replicas do not count toward replication', () => {
 });
 
 test('on an operator-managed ring, a node that is down remains a replica', () => {
-  const story = new Story(new ReplicaTracker(3, { ...COURSE_PLAN, owners: [1, 2, 3, 4] }))
+  const story = new HistoryBuilder(new ReplicaTracker(3, { ...COURSE_PLAN, owners: [1, 2, 3, 4] }))
     .startsTogether(1, 2, 3, 4, 5)
     .at(10);
   story.operates(5, 'create', 'k', [1, 3, 4]).at(20).crashes(1);

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import type { Outcome } from '../../../../src/node/store/events';
-import { ClientStory } from '../../../support/client-histories';
-import { tries } from '../../../support/trials';
+import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { scaledTrials } from '../../../support/trials';
 
-type Trace = ClientStory<StaleReadDetector>;
+type Trace = ClientHistoryBuilder<StaleReadDetector>;
 
 function story(): Trace {
-  return new ClientStory(new StaleReadDetector());
+  return new ClientHistoryBuilder(new StaleReadDetector());
 }
 
 /** Lists the stale reads as `key=value`, with `-` for no value. */
@@ -331,7 +331,7 @@ describe('compared with a brute-force model', () => {
       found += expected.length;
       reads += operations.filter((each) => each.operation === 'read').length;
     });
-    fc.assert(property, { seed: 21, numRuns: tries(3000) });
+    fc.assert(property, { seed: 21, numRuns: scaledTrials(3000) });
     // The generated histories must mix stale and valid reads.
     expect(found).toBeGreaterThan(reads / 10);
     expect(found).toBeLessThan((9 * reads) / 10);

@@ -7,7 +7,7 @@ import { differingVerdicts } from '../../../../src/analysis/explain/diff/verdict
 import { differingSteps } from '../../../../src/history/saved-run';
 import { wrapLine } from '../../../../src/analysis/explain/format/wrap-line';
 import { cluster, type Scenario } from '../../../../src/index';
-import { keptRun, runWith } from '../../../support/random-plans';
+import { savedRun, runWith } from '../../../support/random-plans';
 import { compared } from './compare-runs';
 
 const point = (events: number, fingerprint: string) => ({ events, time: events, fingerprint });
@@ -116,7 +116,7 @@ test('a digest depends on field values but not on field order', () => {
 
 test('a plan diff names the removed, changed and added steps', () => {
   const faults = [1, 2, 3].map((i) => ({ id: `s${i}`, at: 10 * i, crash: { nodes: [i + 1] } }));
-  const { plan } = keptRun(cluster({ nodes: 5, durationTicks: 50, faults }), '1');
+  const { plan } = savedRun(cluster({ nodes: 5, durationTicks: 50, faults }), '1');
   const [, second, third] = plan.faults;
   const added = { ...third!, id: 's4' };
   const after = { ...plan, faults: [{ ...second!, at: 21 }, third!, added] };

@@ -1,6 +1,6 @@
-import { folderPerTest } from '../../../support/cli-program';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 test('a log larger than the heap is graded as a stream', () => {
   const { here } = a;

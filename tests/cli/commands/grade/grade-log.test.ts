@@ -2,23 +2,28 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
-  BARE_LOGS,
+  MINIMAL_LOGS,
   fileOf,
-  WRITTEN_LOGS,
-  WRITTEN_NAMES,
-  type WrittenName,
+  REFERENCE_LOGS,
+  REFERENCE_NAMES,
+  type ReferenceName,
 } from '../../../course/grade/written-logs';
-import { ask, askCommand } from '../../../support/ask-program';
-import { type Folder, folderPerTest, type Result, SCENARIOS } from '../../../support/cli-program';
+import { runCli, runCliCommand } from '../../../support/ask-program';
+import {
+  type TempDirectory,
+  tempDirectoryPerTest,
+  type Result,
+  SCENARIOS,
+} from '../../../support/cli-program';
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
-function fullMarks(name: WrittenName): string {
-  return fileOf(WRITTEN_LOGS[name].lines.map(({ text }) => text));
+function fullMarks(name: ReferenceName): string {
+  return fileOf(REFERENCE_LOGS[name].lines.map(({ text }) => text));
 }
 
 /** Writes a file, creating its parent directories. */
-function put(here: Folder, path: string, content: string | Uint8Array): void {
+function put(here: TempDirectory, path: string, content: string | Uint8Array): void {
   mkdirSync(dirname(here.at(path)), { recursive: true });
   writeFileSync(here.at(path), content);
 }
@@ -28,11 +33,11 @@ function cells(line = ''): string[] {
 }
 
 describe('one log', () => {
-  test.each(WRITTEN_NAMES)('a reference log of %s earns full marks', async (name) => {
+  test.each(REFERENCE_NAMES)('a reference log of %s earns full marks', async (name) => {
     const { here } = a;
     here.write('dbg.log', fullMarks(name));
     const scenario = `testcases/${name}.conf`;
-    const { code, stderr, firstLine, lastLine } = await ask(
+    const { code, stderr, firstLine, lastLine } = await runCli(
       here,
       'grade',
       '--log',
@@ -42,7 +47,7 @@ describe('one log', () => {
     );
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(firstLine).toBe(`Grading dbg.log as ${name}, 10 nodes: ${scenario}`);
-    const { of } = WRITTEN_LOGS[name];
+    const { of } = REFERENCE_LOGS[name];
     const again = `./Application grade --log dbg.log --scenario ${scenario}`;
     expect(lastLine).toBe(`Earned all ${of} points. Rerun: ${again}`);
     expect(here.list()).toEqual(['dbg.log']);
@@ -53,7 +58,7 @@ describe('one log', () => {
     const log = fullMarks('read').replace(/(success at time 176.*value=)value0/, '$1stale');
     here.write('dbg.log', log);
     const number = log.split('\n').findIndex((line) => line.includes('stale')) + 1;
-    const { code, stdout, firstLine, lastLine } = await ask(here, 'grade', '--log', 'dbg.log');
+    const { code, stdout, firstLine, lastLine } = await runCli(here, 'grade', '--log', 'dbg.log');
     expect(code).toBe(1);
     expect(firstLine).toBe('Grading dbg.log as read, 10 nodes: it has READ operations');
     expect(stdout).toContain(`
@@ -66,7 +71,7 @@ T2: 9 points lost
     expect(stdout).toMatch(/^T1 +3 +3$/m);
     expect(stdout).toMatch(/^T2 +0 +9$/m);
     expect(lastLine).toBe('Earned 31 of 40 points. Rerun: ./Application grade --log dbg.log');
-    expect((await askCommand(here, './Application grade --log dbg.log')).stdout).toBe(stdout);
+    expect((await runCliCommand(here, './Application grade --log dbg.log')).stdout).toBe(stdout);
   });
 
   test('--json prints one document with the missing and unexpected lines', async () => {
@@ -75,7 +80,7 @@ T2: 9 points lost
       'dbg.log',
       fullMarks('singlefailure').replace(/Node 4(\S*) removed/, 'Node 5$1 removed'),
     );
-    const result = await ask(here, 'grade', '--log', 'dbg.log', '--json');
+    const result = await runCli(here, 'grade', '--log', 'dbg.log', '--json');
     expect(result.code).toBe(1);
     expect(result.json()).toMatchObject({
       log: 'dbg.log',
@@ -110,7 +115,7 @@ T2: 9 points lost
   test('--csv prints a line for each test', async () => {
     const { here } = a;
     here.write('dbg.log', fullMarks('delete').replace(/\n.*server: delete fail.*/, ''));
-    const { code, stdout } = await ask(here, 'grade', '--log', 'dbg.log', '--csv');
+    const { code, stdout } = await runCli(here, 'grade', '--log', 'dbg.log', '--csv');
     expect(code).toBe(1);
     expect(stdout).toBe(
       'scenario,test,points,of,expected,found\r\n' +
@@ -124,7 +129,7 @@ T2: 9 points lost
     here.write('dbg.log', fullMarks('read'));
     here.write('both.conf', 'MAX_NNB: 10\nCRUD_TEST: READ\nSINGLE_FAILURE: 1\n');
     const graded = async (...args: string[]) =>
-      await ask(here, 'grade', '--log', 'dbg.log', ...args);
+      await runCli(here, 'grade', '--log', 'dbg.log', ...args);
     expect((await graded('--scenario', 'testcases/update.conf')).lastLine).toContain(
       'Earned 0 of 40',
     );
@@ -138,11 +143,13 @@ T2: 9 points lost
   test('assumes ten nodes unless --scenario is given', async () => {
     const { here } = a;
     here.write('three.conf', 'MAX_NNB: 3\nSINGLE_FAILURE: 1\n');
-    await ask(here, 'three.conf');
-    expect((await ask(here, 'grade', '--log', 'dbg.log')).lastLine).toContain(
+    await runCli(here, 'three.conf');
+    expect((await runCli(here, 'grade', '--log', 'dbg.log')).lastLine).toContain(
       'Earned 10 of 30 points',
     );
-    expect((await ask(here, 'grade', '--log', 'dbg.log', '--scenario', 'three.conf')).code).toBe(0);
+    expect((await runCli(here, 'grade', '--log', 'dbg.log', '--scenario', 'three.conf')).code).toBe(
+      0,
+    );
   });
 
   test('the file or directory name selects the scenario if the content is ambiguous', async () => {
@@ -152,9 +159,9 @@ T2: 9 points lost
     put(here, 'dbg.log', log);
     put(here, 'msgdropsinglefailure/dbg.log', log);
     put(here, 'dbg.msgdropsinglefailure.log', log);
-    expect((await ask(here, 'grade', '--log', 'dbg.log')).lastLine).toContain('Earned 20 of 30');
+    expect((await runCli(here, 'grade', '--log', 'dbg.log')).lastLine).toContain('Earned 20 of 30');
     for (const path of ['msgdropsinglefailure/dbg.log', 'dbg.msgdropsinglefailure.log']) {
-      const { firstLine, lastLine } = await ask(here, 'grade', '--log', path);
+      const { firstLine, lastLine } = await runCli(here, 'grade', '--log', path);
       expect(firstLine).toBe(
         `Grading ${path} as msgdropsinglefailure, 10 nodes: the file name says so`,
       );
@@ -166,7 +173,7 @@ T2: 9 points lost
     const { here } = a;
     const log = `${fullMarks('create')}\nterminate called\n${'x'.repeat(5000)}\n\u001b[2J`;
     here.write('dbg.log', log);
-    const { code, stdout } = await ask(here, 'grade', '--log', 'dbg.log');
+    const { code, stdout } = await runCli(here, 'grade', '--log', 'dbg.log');
     const lines = log.split('\n').length;
     expect(code).toBe(0);
     expect(stdout).toContain(
@@ -185,7 +192,7 @@ T2: 9 points lost
     const name = '\u001b[1m\u009b.log';
     here.write(name, log);
     for (const format of [[], ['--json'], ['--csv']]) {
-      const { code, stdout } = await ask(here, 'grade', '--log', name, ...format);
+      const { code, stdout } = await runCli(here, 'grade', '--log', name, ...format);
       expect(code).toBe(1);
       expect(stdout.replaceAll('\r\n', '\n')).toMatch(/^[\n -~]+$/);
       if (!format.includes('--csv')) expect(stdout).toContain('u001b');
@@ -196,16 +203,16 @@ T2: 9 points lost
 test.each(SCENARIOS)("%s: the simulator's log gets the same grade as its run", async (name) => {
   const { here } = a;
   const file = `testcases/${name}.conf`;
-  const run = (await ask(here, file, '--json')).json() as { grade: unknown };
-  const log = await ask(here, 'grade', '--log', 'dbg.log', '--scenario', file, '--json');
+  const run = (await runCli(here, file, '--json')).json() as { grade: unknown };
+  const log = await runCli(here, 'grade', '--log', 'dbg.log', '--scenario', file, '--json');
   expect((log.json() as { grade: unknown }).grade).toEqual(run.grade);
 });
 
 test('a log loses the same points as its run, for the same reasons', async () => {
   const { here } = a;
   here.write('short.conf', 'MAX_NNB: 4\nCRUD_TEST: READ\n');
-  const run = (await ask(here, 'short.conf', '--json')).json() as { grade: { rows: object[] } };
-  const log = await ask(here, 'grade', '--log', 'dbg.log', '--scenario', 'short.conf', '--json');
+  const run = (await runCli(here, 'short.conf', '--json')).json() as { grade: { rows: object[] } };
+  const log = await runCli(here, 'grade', '--log', 'dbg.log', '--scenario', 'short.conf', '--json');
   expect(log.code).toBe(1);
   const { grade } = log.json() as { grade: { rows: { points: number; of: number }[] } };
   expect(grade.rows.filter(({ points, of }) => points < of)).not.toEqual([]);
@@ -216,7 +223,7 @@ test('a log loses the same points as its run, for the same reasons', async () =>
 
 describe('invalid input is rejected with a one-line error', () => {
   async function refused(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await ask(a.here, 'grade', ...args);
+    const { code, stdout, stderr } = await runCli(a.here, 'grade', ...args);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
     expect(stderr).toMatch(/^[^\n]+\n$/);
     expect(stderr).not.toContain('internal error');
@@ -244,7 +251,7 @@ describe('invalid input is rejected with a one-line error', () => {
   ])('%s, unless its scenario is given', async (_, content, problem) => {
     a.here.write('dbg.log', content);
     expect(await refused('--log', 'dbg.log')).toContain(`dbg.log: ${problem}`);
-    const graded = await ask(
+    const graded = await runCli(
       a.here,
       'grade',
       '--log',
@@ -315,7 +322,7 @@ describe('a directory', () => {
     put(here, 'class/Ann/msgcount.log', 'nothing');
     put(here, 'class/Ann/.git/read/dbg.log', fullMarks('read'));
     put(here, 'class/list.txt', 'Ann, bob');
-    const result = await ask(here, 'grade', '--log', 'class');
+    const result = await runCli(here, 'grade', '--log', 'class');
     expect(result.stderr).toBe('');
     expect(result.code).toBe(1);
     expect(result.firstLine).toBe('Grading class: 4 logs from 2 students');
@@ -337,7 +344,7 @@ describe('a directory', () => {
     expect(result.lastLine).toBe(
       '1 of 4 logs from 2 students did not earn every point. Rerun: ./Application grade --log class',
     );
-    expect((await askCommand(here, why)).stdout).toContain('T2: 9 points lost');
+    expect((await runCliCommand(here, why)).stdout).toContain('T2: 9 points lost');
   });
 
   test('belongs to one student if it contains logs or subdirectories named after scenarios', async () => {
@@ -347,12 +354,12 @@ describe('a directory', () => {
     put(here, 'bob/create/dbg.log', fullMarks('create'));
     put(here, 'bob/delete/dbg.log', fullMarks('delete'));
     for (const name of ['ann', 'bob']) {
-      const { code, firstLine, lines } = await ask(here, 'grade', '--log', name);
+      const { code, firstLine, lines } = await runCli(here, 'grade', '--log', name);
       expect(code).toBe(0);
       expect(firstLine).toBe(`Grading ${name}: 2 logs from 1 student`);
       expect(cells(lines.at(-3))).toEqual([name, 'total', '10', '10']);
     }
-    expect((await ask(here, 'grade', '--log', 'bob')).lastLine).toBe(
+    expect((await runCli(here, 'grade', '--log', 'bob')).lastLine).toBe(
       'All 2 logs from 1 student earned every point. Rerun: ./Application grade --log bob',
     );
   });
@@ -368,7 +375,7 @@ describe('a directory', () => {
         put(here, `class/${student}/dbg.${i}.log`, fullMarks(name));
       }
     }
-    const { code, lines } = await ask(here, 'grade', '--log', 'class');
+    const { code, lines } = await runCli(here, 'grade', '--log', 'class');
     expect(code).toBe(0);
     const rows = lines.map(cells);
     expect(rows.filter(([student]) => student === 'ann').map(([, scenario]) => scenario)).toEqual([
@@ -378,7 +385,7 @@ describe('a directory', () => {
     ]);
     expect(rows).toContainEqual(['ann', 'membership', '90', '90']);
     expect(rows).toContainEqual(['bob', 'store', '90', '90']);
-    const csv = (await ask(here, 'grade', '--log', 'class', '--csv')).stdout;
+    const csv = (await runCli(here, 'grade', '--log', 'class', '--csv')).stdout;
     expect(csv).toContain('\r\nann,membership,90,90,,\r\nann,total,90,90,,\r\n');
   });
 
@@ -394,7 +401,7 @@ describe('a directory', () => {
     symlinkSync('../../testcases', here.at('class/bob/away'));
     symlinkSync('/etc/passwd', here.at('class/bob/link.log'));
     symlinkSync('ann', here.at('class/dan'));
-    const { code, lines } = await ask(here, 'grade', '--log', 'class');
+    const { code, lines } = await runCli(here, 'grade', '--log', 'class');
     expect(code).toBe(1);
     const rows = lines.slice(2, -3).map(cells);
     expect(rows).toContainEqual(['ann', 'read', '40', '40', 'ann/dbg.log']);
@@ -416,9 +423,9 @@ describe('a directory', () => {
   test('counts the worst of several logs of one scenario', async () => {
     const { here } = a;
     put(here, 'ann/1.log', fullMarks('read'));
-    put(here, 'ann/2.log', fileOf(BARE_LOGS.read.lines.slice(0, -1).map(({ text }) => text)));
+    put(here, 'ann/2.log', fileOf(MINIMAL_LOGS.read.lines.slice(0, -1).map(({ text }) => text)));
     put(here, 'ann/3.log', fullMarks('read'));
-    const { lines } = await ask(here, 'grade', '--log', 'ann');
+    const { lines } = await runCli(here, 'grade', '--log', 'ann');
     const note = 'multiple logs for read: the lowest score counts';
     expect(cells(lines.at(-4))).toEqual(['ann', 'total', '37', '40', note]);
   });
@@ -428,7 +435,14 @@ describe('a directory', () => {
     put(here, 'class/ann/dbg.log', fullMarks('msgdropsinglefailure'));
     put(here, 'class/bob/dbg.log', '');
     const scenario = 'testcases/msgdropsinglefailure.conf';
-    const { lines, lastLine } = await ask(here, 'grade', '--log', 'class', '--scenario', scenario);
+    const { lines, lastLine } = await runCli(
+      here,
+      'grade',
+      '--log',
+      'class',
+      '--scenario',
+      scenario,
+    );
     expect(cells(lines[2])).toEqual(['ann', 'msgdropsinglefailure', '30', '30', 'ann/dbg.log']);
     expect(cells(lines[4]).slice(0, 4)).toEqual(['bob', 'msgdropsinglefailure', '0', '30']);
     expect(lastLine).toContain(`Rerun: ./Application grade --log class --scenario ${scenario}`);
@@ -438,7 +452,7 @@ describe('a directory', () => {
     const { here } = a;
     put(here, 'class/ann/read/dbg.log', fullMarks('read'));
     put(here, 'class/bob/dbg.log', '');
-    const result = await ask(here, 'grade', '--log', 'class', '--json');
+    const result = await runCli(here, 'grade', '--log', 'class', '--json');
     expect(result.code).toBe(1);
     expect(result.json()).toMatchObject({
       folder: 'class',
@@ -465,7 +479,7 @@ describe('a directory', () => {
     const { here } = a;
     put(here, 'class/=1+2, "x"/dbg.log', fullMarks('create'));
     put(here, 'class/ann\n/dbg.log', fullMarks('create'));
-    const { code, stdout } = await ask(here, 'grade', '--log', 'class', '--csv');
+    const { code, stdout } = await runCli(here, 'grade', '--log', 'class', '--csv');
     expect(code).toBe(0);
     expect(stdout.split('\r\n')).toEqual([
       'student,scenario,points,of,log,note',
@@ -484,11 +498,11 @@ describe('a directory', () => {
     put(here, 'class/ann/dbg.log', fullMarks('create'));
     mkdirSync(here.at('class/bob'));
     for (let i = 0; i <= 10_000; i++) writeFileSync(here.at('class', 'bob', `${i}.txt`), '');
-    const { code, lines } = await ask(here, 'grade', '--log', 'class');
+    const { code, lines } = await runCli(here, 'grade', '--log', 'class');
     expect(code).toBe(1);
     expect(lines.map(cells)).toContainEqual(['ann', 'create', '3', '3', 'ann/dbg.log']);
     expect(lines.map(cells)).toContainEqual(['bob', 'bob', 'contains more than 10000 files']);
-    const own: Result = await ask(here, 'grade', '--log', 'class/bob');
+    const own: Result = await runCli(here, 'grade', '--log', 'class/bob');
     expect(own.code).toBe(2);
     expect(own.stderr).toBe('class/bob: cannot be read: contains more than 10000 files\n');
   });
@@ -499,10 +513,10 @@ test("a student's name may contain a scenario name", async () => {
   for (const student of ['ann', 'bob', 'team-update', '-delete-me']) {
     put(here, `class/${student}/dbg.log`, fullMarks('read'));
   }
-  const { code, stdout } = await ask(here, 'grade', '--log', 'class');
+  const { code, stdout } = await runCli(here, 'grade', '--log', 'class');
   expect(code).toBe(0);
   expect(stdout).toContain('4 logs from 4 students');
-  const { stdout: csv } = await ask(here, 'grade', '--log', 'class', '--csv');
+  const { stdout: csv } = await runCli(here, 'grade', '--log', 'class', '--csv');
   // The quote keeps spreadsheets from reading the name as a formula.
   expect(csv).toContain("\r\n'-delete-me,read,40,40,");
 });
@@ -510,7 +524,7 @@ test("a student's name may contain a scenario name", async () => {
 test('the printed command works for a log whose name begins with a dash', async () => {
   const { here } = a;
   here.write('-x.log', fullMarks('read'));
-  const { lastLine } = await ask(here, 'grade', '--log=-x.log');
+  const { lastLine } = await runCli(here, 'grade', '--log=-x.log');
   const again = / Rerun: (.*)$/.exec(lastLine)![1]!;
-  expect((await askCommand(here, again)).lastLine).toBe(lastLine);
+  expect((await runCliCommand(here, again)).lastLine).toBe(lastLine);
 });

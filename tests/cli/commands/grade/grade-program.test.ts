@@ -3,18 +3,18 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
-import { ask, askCommand, resultOf } from '../../../support/ask-program';
+import { runCli, runCliCommand, captureOutput } from '../../../support/ask-program';
 import {
   APPLICATION,
   ENVIRONMENT,
-  type Folder,
-  folderPerTest,
+  type TempDirectory,
+  tempDirectoryPerTest,
   ROOT,
 } from '../../../support/cli-program';
 import { gradeProgramCommand } from '../../../../src/cli/commands/grade/grade-program';
 import { runRoundRobin, ScenarioRuns } from '../../../../src/cli/commands/grade/program-runs';
 import { readCourseScenarios } from '../../../../src/cli/files/scenario-file';
-import { fileOf, WRITTEN_LOGS, type WrittenName } from '../../../course/grade/written-logs';
+import { fileOf, REFERENCE_LOGS, type ReferenceName } from '../../../course/grade/written-logs';
 
 /** A clock that advances only when it is waited for. */
 const mockClock = { now: 0, waits: [] as number[] };
@@ -26,7 +26,7 @@ jest.mock('node:timers/promises', () => ({
   },
 }));
 
-const a = folderPerTest();
+const a = tempDirectoryPerTest();
 
 beforeEach(() => {
   Object.assign(mockClock, { now: 1_700_000_000_400, waits: [] });
@@ -54,12 +54,12 @@ run=$(wc -l < runs)
 `;
 
 /** Creates a student directory with a fake program and a full-marks log for each scenario. */
-function put(here: Folder, names: readonly WrittenName[], script: string): void {
+function put(here: TempDirectory, names: readonly ReferenceName[], script: string): void {
   for (const folder of ['', 'testcases', 'logs'])
     mkdirSync(here.at('mp', folder), { recursive: true });
   for (const name of names) {
     cpSync(join(ROOT, 'testcases', `${name}.conf`), here.at('mp', 'testcases', `${name}.conf`));
-    const log = fileOf(WRITTEN_LOGS[name].lines.map(({ text }) => text));
+    const log = fileOf(REFERENCE_LOGS[name].lines.map(({ text }) => text));
     writeFileSync(here.at('mp', 'logs', `${name}.log`), log);
   }
   writeFileSync(here.at('mp', 'Makefile'), MAKEFILE);
@@ -82,7 +82,7 @@ test('reports the distribution of points and explains the worst run', async () =
   esac`;
   put(here, ['singlefailure'], script);
   const before = contentOf(here.at('mp'));
-  const { code, stdout, stderr, lines } = await ask(
+  const { code, stdout, stderr, lines } = await runCli(
     here,
     'grade',
     '--program',
@@ -117,11 +117,11 @@ test('keeps the log of the worst run and lists its missing lines', async () => {
     ['read'],
     `if [ $run = 2 ]; then grep -v 'server.* time 176' $log; else cat $log; fi > dbg.log`,
   );
-  const { code, stdout } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
+  const { code, stdout } = await runCli(here, 'grade', '--program', 'mp', '--runs', '2');
   expect(code).toBe(1);
   const [, again = ''] =
     /^The log of this run was saved\. To regrade it: (.*)$/m.exec(stdout) ?? [];
-  const graded = await askCommand(here, again);
+  const graded = await runCliCommand(here, again);
   expect(graded.lastLine).toContain('Earned 31 of 40 points.');
   const lost = /^T2: 9 points lost\n( .*\n)+/m.exec(graded.stdout)![0];
   expect(lost).toContain('missing  A [176] server: read success at time 176');
@@ -133,7 +133,7 @@ test('keeps the log of the worst run and lists its missing lines', async () => {
 test('each run starts in a different second, across scenarios', async () => {
   const { here } = a;
   put(here, ['create', 'delete'], 'cp $log dbg.log');
-  const { code, lastLine } = await ask(here, 'grade', '--program', 'mp', '--runs', '2');
+  const { code, lastLine } = await runCli(here, 'grade', '--program', 'mp', '--runs', '2');
   expect(lastLine).toBe(
     'All 2 runs earned all 10 points. Rerun: ./Application grade --program mp --runs 2',
   );
@@ -145,7 +145,7 @@ test('each run starts in a different second, across scenarios', async () => {
 describe("a program's background processes", () => {
   /** Reads a named pipe, which reaches EOF once every writer has exited. */
   async function reader(
-    here: Folder,
+    here: TempDirectory,
   ): Promise<{ read: Promise<unknown>; ended: Promise<unknown> }> {
     const { stdout } = spawn('sh', ['-c', 'mkfifo pipe && echo && cat pipe'], { cwd: here.path });
     await once(stdout, 'data');
@@ -156,7 +156,7 @@ describe("a program's background processes", () => {
     const { here } = a;
     put(here, ['create'], 'exec 3> ../../../pipe; echo >&3; sleep 100 & cp $log dbg.log');
     const { ended } = await reader(here);
-    expect((await ask(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
+    expect((await runCli(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
     await ended;
   });
 
@@ -189,7 +189,7 @@ describe('a failed run scores zero regardless of its log', () => {
     const { here } = a;
     put(here, ['create'], script);
     const flags = { program: 'mp', runs: '1', part: undefined, json: true };
-    const result = await resultOf(here, () => gradeProgramCommand(flags, limits));
+    const result = await captureOutput(here, () => gradeProgramCommand(flags, limits));
     expect(result.code).toBe(1);
     expect(result.json()).toMatchObject({
       program: 'mp',
@@ -213,7 +213,7 @@ describe('a failed run scores zero regardless of its log', () => {
     const { here } = a;
     put(here, ['create'], 'exec sleep 100');
     const flags = { program: 'mp', runs: '9', part: undefined, json: false };
-    const { code, lines } = await resultOf(here, () =>
+    const { code, lines } = await captureOutput(here, () =>
       gradeProgramCommand(flags, { seconds: 0.05, megabytes: 1 }),
     );
     expect(code).toBe(1);
@@ -239,13 +239,13 @@ describe('a failed run scores zero regardless of its log', () => {
   test("an ordinary nonzero exit code costs no points, as in the course's grader", async () => {
     const { here } = a;
     put(here, ['create'], 'cp $log dbg.log; exit 1');
-    expect((await ask(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
+    expect((await runCli(here, 'grade', '--program', 'mp', '--runs', '1')).code).toBe(0);
   });
 });
 
 describe('invalid input is rejected', () => {
   async function refused(...args: string[]): Promise<string> {
-    const { code, stderr } = await ask(a.here, 'grade', ...args);
+    const { code, stderr } = await runCli(a.here, 'grade', ...args);
     expect(code).toBe(2);
     expect(a.here.list('tmp')).toEqual([]);
     return stderr;
@@ -302,7 +302,7 @@ test('if both assignments have scenarios, the source files determine the assignm
   const { here } = a;
   put(here, ['create', 'singlefailure'], 'cp $log dbg.log');
   const graded = async (...args: string[]) =>
-    (await ask(here, 'grade', '--program', 'mp', '--runs', '1', ...args)).firstLine;
+    (await runCli(here, 'grade', '--program', 'mp', '--runs', '1', ...args)).firstLine;
   expect(await graded()).toContain('for 1 run of singlefailure (');
   expect(await graded('--part', 'store')).toContain('for 1 run of create (');
   here.write('mp/MP2Node.cpp', '');

@@ -26,7 +26,7 @@ function runOf(
     name: file,
     seed,
     fingerprint: '',
-    judgement: { result: 'good', summary: '', unmet },
+    evaluation: { result: 'good', summary: '', unmet },
     idleSteps: idle.map((id) => ({ id, why: 'no such message' })),
     replay: `run ${seed}`,
     view: undefined,

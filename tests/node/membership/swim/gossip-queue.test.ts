@@ -5,7 +5,7 @@ import { MemberColumns } from '../../../../src/node/membership/swim/table/member
 import { ALIVE, DEAD, SUSPECT } from '../../../../src/node/membership/swim/table/members';
 import type { Update, Updates } from '../../../../src/node/membership/swim/updates';
 import { listOf, updatesOf } from '../../../support/swim-updates';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 /** A gossip queue with its own member table. */
 class News extends GossipQueue {
@@ -142,6 +142,6 @@ test('messages match those of the reference queue and are not changed later', ()
         messages.map(({ expected }) => format(expected)),
       );
     }),
-    { numRuns: tries(1000) },
+    { numRuns: scaledTrials(1000) },
   );
 });

@@ -7,7 +7,7 @@ import {
   SWIM,
 } from '../../../../src/node/membership/swim/swim-options';
 import { SwimCluster, type SwimClusterOptions } from '../../../support/swim-cluster';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const SECOND = 1000;
 const PROTOCOLS = [
@@ -83,7 +83,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     for (let node = 1; node <= 20; node++) {
       expect(group.row(7, node)?.incarnation).toBeGreaterThanOrEqual(65_536);
       if (node === 7) continue;
-      const about = group.told[node]!.filter((line) => line.split(' ')[1] === 'n7');
+      const about = group.notifications[node]!.filter((line) => line.split(' ')[1] === 'n7');
       expect(about.at(-1)).toBe(
         about.includes('removed n7') ? 'joined n7 65536' : 'returned n7 65536',
       );
@@ -161,7 +161,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     expect(group.disagreeing()).toEqual([]);
   });
 
-  test.seeds(tries(8))(
+  test.seeds(scaledTrials(8))(
     'views converge after duplication, delay, reordering and 30% loss',
     ({ seed }) => {
       const group = cluster({ seed, network: TROUBLE })

@@ -1,6 +1,6 @@
-import { detect, numbers } from './swim-numbers';
+import { detect, describePredictions } from './swim-numbers';
 
-numbers(
+describePredictions(
   [
     [5, 120],
     [10, 120],

@@ -1,6 +1,6 @@
-import { numbers } from './swim-numbers';
+import { describePredictions } from './swim-numbers';
 
-numbers(
+describePredictions(
   [
     [5, 1000],
     [10, 1000],

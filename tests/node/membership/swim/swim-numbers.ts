@@ -106,7 +106,7 @@ function probing(
 }
 
 /** Declares the tests, given the number of crashes per cluster size and the number of probes. */
-export function numbers(
+export function describePredictions(
   crashes: readonly (readonly [nodes: number, runs: number])[],
   probes: number,
 ): void {

@@ -9,7 +9,7 @@ import {
   Proposer,
   type Vote,
 } from '../../../../src/node/ring/consensus/paxos';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const ballot = (round: number, proposer = 1): Ballot => ({ round, proposer, boot: 1 });
 
@@ -116,7 +116,7 @@ test('at most one value is chosen, despite network faults and concurrent propose
       expect(instance.chosen.size).toBeLessThan(2);
       chosen += instance.chosen.size;
     }),
-    { seed: 1, numRuns: tries(4000) },
+    { seed: 1, numRuns: scaledTrials(4000) },
   );
-  expect(chosen).toBeGreaterThan(tries(4000) / 4);
+  expect(chosen).toBeGreaterThan(scaledTrials(4000) / 4);
 });

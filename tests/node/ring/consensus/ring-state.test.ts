@@ -20,7 +20,7 @@ import {
   decodeVersionName,
 } from '../../../../src/node/ring/consensus/persisted-ring';
 import { anyRingState } from '../../../support/ring-states';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const SPACE = createTokenSpace({ hash: 'murmur3', tokens: 4, ties: 'address' });
 const INITIAL = ringOf(SPACE, [1, 2, 3, 4]);
@@ -42,7 +42,7 @@ test('a persisted ring round-trips', () => {
     fc.property(kept, (each) => {
       expect(decodePersistedRing(encodePersistedRing(each))).toEqual(each);
     }),
-    { seed: 1, numRuns: tries(200) },
+    { seed: 1, numRuns: scaledTrials(200) },
   );
 });
 
@@ -65,7 +65,7 @@ test('a corrupted ring is rejected or decodes to a state that round-trips', () =
       );
       if (read !== undefined) expect(decodePersistedRing(encodePersistedRing(read))).toEqual(read);
     }),
-    { seed: 1, numRuns: tries(500) },
+    { seed: 1, numRuns: scaledTrials(500) },
   );
 });
 
@@ -108,7 +108,7 @@ test('after any changes, token assignments are unique and the difference reprodu
       const { owners: again } = ownersOf(INITIAL, differenceFrom(INITIAL, state));
       expect(again).toEqual(state.owners);
     }),
-    { seed: 1, numRuns: tries(300) },
+    { seed: 1, numRuns: scaledTrials(300) },
   );
 });
 

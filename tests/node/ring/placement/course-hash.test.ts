@@ -7,7 +7,7 @@ import {
   RING_SIZE,
 } from '../../../../src/node/ring/placement/course-hash';
 import { anyCharacter } from '../../../support/any-character';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const WORD = 0xffff_ffff_ffff_ffffn;
 const MUL = 0xc6a4a7935bd1e995n;
@@ -54,7 +54,7 @@ describe('the position of a key', () => {
       fc.property(anyKey, (key) => {
         expect(positionOfKey(key)).toBe(reference(new TextEncoder().encode(key)));
       }),
-      { seed: 1, numRuns: tries(1000) },
+      { seed: 1, numRuns: scaledTrials(1000) },
     );
   });
 
@@ -94,7 +94,7 @@ describe('the position of a node', () => {
         const text = zero < 0 ? bytes : bytes.subarray(0, zero);
         expect(positionOfNode(id)).toBe(reference(text));
       }),
-      { seed: 2, numRuns: tries(1000) },
+      { seed: 2, numRuns: scaledTrials(1000) },
     );
   });
 

@@ -17,7 +17,7 @@ import {
 } from '../../../../src/node/ring/placement/token-ring';
 import { range } from '../../../support/course-logs';
 import { placedSpace } from '../../../support/placed-ring';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const SIZE = 48;
 const NODES = 8;
@@ -92,7 +92,7 @@ describe('a preference list', () => {
         expect(list).toEqual(walk(world, owners, at, count));
         expect(new Set(list).size).toBe(list.length);
       }),
-      { seed: 1, numRuns: tries(3000) },
+      { seed: 1, numRuns: scaledTrials(3000) },
     );
   });
 
@@ -167,7 +167,7 @@ describe('a changed ring', () => {
           }
         },
       ),
-      { seed: 2, numRuns: tries(500) },
+      { seed: 2, numRuns: scaledTrials(500) },
     );
   });
 
@@ -254,7 +254,7 @@ describe('token ranges', () => {
           expect(range(0, SIZE - 1).filter((at) => rangesContain(arcs, at))).toEqual(expected);
         },
       ),
-      { seed: 3, numRuns: tries(2000) },
+      { seed: 3, numRuns: scaledTrials(2000) },
     );
   });
 
@@ -277,7 +277,7 @@ describe('token ranges', () => {
           expect(positionsOf(changedRanges(before, after, count))).toEqual(expected);
         },
       ),
-      { seed: 4, numRuns: tries(2000) },
+      { seed: 4, numRuns: scaledTrials(2000) },
     );
   });
 
@@ -301,7 +301,7 @@ describe('token ranges', () => {
           expect([...gainers].sort()).toEqual([...new Set(expected)].sort());
         },
       ),
-      { seed: 5, numRuns: tries(1000) },
+      { seed: 5, numRuns: scaledTrials(1000) },
     );
   });
 

@@ -5,7 +5,7 @@ import { COURSE_RING } from '../../../../src/node/ring/ring-settings';
 import { createTokenSpace } from '../../../../src/node/ring/placement/token-space';
 import { KeyIndex } from '../../../../src/node/store/index/key-index';
 import { TOKEN_COUNT } from '../../../../src/node/store/index/merkle-tree';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const COURSE = createTokenSpace(COURSE_RING);
 const MURMUR = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
@@ -51,7 +51,7 @@ describe.each([
         expect(index.keysIn(arcs.map((arc) => index.toTokenRange(arc)))).toEqual(expected);
         expect(index.size).toBe(list.length);
       }),
-      { seed: 1, numRuns: tries(500) },
+      { seed: 1, numRuns: scaledTrials(500) },
     );
   });
 
@@ -75,7 +75,7 @@ describe.each([
         });
         expect(seen.sort()).toEqual(expected.sort());
       }),
-      { seed: 2, numRuns: tries(500) },
+      { seed: 2, numRuns: scaledTrials(500) },
     );
   });
 

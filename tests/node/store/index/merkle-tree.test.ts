@@ -6,7 +6,7 @@ import {
   MerkleTree,
   type HashSums,
 } from '../../../../src/node/store/index/merkle-tree';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 /** Counts reads of `Item.point`. */
 let looks = 0;
@@ -90,7 +90,7 @@ describe('MerkleTree', () => {
           }
         },
       ),
-      { seed: 1, numRuns: tries(1000) },
+      { seed: 1, numRuns: scaledTrials(1000) },
     );
   });
 

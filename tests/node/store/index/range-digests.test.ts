@@ -8,7 +8,7 @@ import { TOKEN_COUNT } from '../../../../src/node/store/index/merkle-tree';
 import { type RangeDigest, RangeDigests } from '../../../../src/node/store/index/range-digests';
 import type { Version } from '../../../../src/node/store/record';
 import { closeVersion } from '../../../support/protocol-arbitraries';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const COURSE = createTokenSpace(COURSE_RING);
 /** Places keys exactly on leaf boundaries. */
@@ -76,7 +76,7 @@ describe('range digests', () => {
         expect(records.digests.of(arc)).toEqual(records.recompute(arc));
         expect(records.digests.of(ALL).count).toBe(records.versions.size);
       }),
-      { seed: 1, numRuns: tries(1000) },
+      { seed: 1, numRuns: scaledTrials(1000) },
     );
   });
 
@@ -99,7 +99,7 @@ describe('range digests', () => {
           high: (left.high + right.high) >>> 0,
         });
       }),
-      { seed: 2, numRuns: tries(1000) },
+      { seed: 2, numRuns: scaledTrials(1000) },
     );
   });
 

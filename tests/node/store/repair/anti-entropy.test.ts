@@ -9,7 +9,7 @@ import type { StoreOptions } from '../../../../src/node/store/store';
 import { type StoreMessage, storeMessages } from '../../../../src/node/store/messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { recordOf, SIXTEENTHS, Stores } from '../../../support/store-world';
-import { trials, tries } from '../../../support/trials';
+import { trials, scaledTrials } from '../../../support/trials';
 
 const TOKENS = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
 const COMPARING = ['syncDigests', 'syncKeys'];
@@ -28,7 +28,7 @@ interface Setting {
 function comparing({ kind, everyTicks = 5, nodes = [1, 6], ...rest }: Setting): Stores {
   const { seed = 'comparing', space = SIXTEENTHS, more = {} } = rest;
   const options = { antiEntropy: { kind, everyTicks }, ...more };
-  return new Stores(seed, options, space).start(...nodes).see();
+  return new Stores(seed, options, space).start(...nodes).notifyRing();
 }
 
 /** Starts stores that all hold the same records. */
@@ -156,7 +156,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
         stores.run(100);
         expect(stateOf(stores)).toEqual(newestOf(stores, held));
       }),
-      { seed: 1, numRuns: tries(100) },
+      { seed: 1, numRuns: scaledTrials(100) },
     );
   });
 
@@ -267,7 +267,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     stores.world.diskWorks = false;
     stores.crash(6).start(6);
     const before = stores.sentSoFar;
-    stores.see().run(20);
+    stores.notifyRing().run(20);
     const sent = stores.world.history.slice(before).filter(({ from }) => from === 6);
     expect(sent).toEqual([]);
     stores.world.diskWorks = true;
@@ -304,7 +304,7 @@ test('merges are idempotent and commutative', () => {
     fc.property(copies, ([once, twice]) => {
       expect(endOf(twice)).toEqual(endOf(once));
     }),
-    { seed: 2, numRuns: tries(200) },
+    { seed: 2, numRuns: scaledTrials(200) },
   );
 });
 
@@ -318,7 +318,7 @@ test('full and Merkle anti-entropy reach the same state', () => {
       });
       expect(ends[0]).toEqual(ends[1]);
     }),
-    { seed: 3, numRuns: tries(50) },
+    { seed: 3, numRuns: scaledTrials(50) },
   );
 });
 

@@ -11,7 +11,7 @@ const KEYS = Array.from({ length: 100 }, (_, i) => `key ${i}`);
 
 /** Six quiescent nodes with every key on its replicas. */
 function settled(seed?: string): Stores {
-  const stores = new Stores(seed).start(1, 3, 5, 7, 9, 11).see();
+  const stores = new Stores(seed).start(1, 3, 5, 7, 9, 11).notifyRing();
   return stores.fill(KEYS, recordOf(1)).reload().run(20);
 }
 
@@ -22,7 +22,7 @@ describe('stabilization', () => {
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
     expect(stores.copies()).toEqual([]);
     expect(stores.unacknowledged).toBe(0);
-    stores.see().run(50);
+    stores.notifyRing().run(50);
     expect(stores.sentSoFar).toBe(before);
   });
 
@@ -33,7 +33,7 @@ describe('stabilization', () => {
       const list = stores.ring.preferenceList(key, 4).map(({ address }) => address);
       return list.slice(0, 3).includes(5) ? [`${key}>${list[3]!}`] : [];
     });
-    stores.crash(5).remove(5).see().run(10);
+    stores.crash(5).remove(5).notifyRing().run(10);
     expect(stores.copies(before).sort()).toEqual(expected.sort());
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
     expect(stores.unacknowledged).toBe(0);
@@ -42,7 +42,7 @@ describe('stabilization', () => {
   test('restores three replicas from a single survivor', () => {
     const stores = settled();
     const before = stores.sentSoFar;
-    stores.crash(5, 7).remove(5, 7).see().run(10);
+    stores.crash(5, 7).remove(5, 7).notifyRing().run(10);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
     const copies = stores.copies(before);
     expect(new Set(copies).size).toBe(copies.length);
@@ -51,7 +51,7 @@ describe('stabilization', () => {
   test('copies each key once to a new owner and drops it from the displaced one', () => {
     const stores = settled().start(6);
     const before = stores.sentSoFar;
-    stores.see().run(10);
+    stores.notifyRing().run(10);
     const owned = KEYS.filter((key) =>
       stores.ring.preferenceList(key, 3).some(({ address }) => address === 6),
     );
@@ -64,7 +64,7 @@ describe('stabilization', () => {
     for (const first of [1, 3, 5, 7, 9, 11]) {
       const stores = settled().start(6);
       const before = stores.sentSoFar;
-      stores.see(first).run(3).see(6).run(3).see().run(20);
+      stores.notifyRing(first).run(3).notifyRing(6).run(3).notifyRing().run(20);
       expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
       const copies = stores.copies(before);
       expect(new Set(copies).size).toBe(copies.length);
@@ -79,7 +79,7 @@ describe('stabilization', () => {
     );
     stores.start(5);
     const before = stores.sentSoFar;
-    stores.see().run(10);
+    stores.notifyRing().run(10);
     expect(stores.copies(before).sort()).toEqual(owned.map((key) => `${key}>5`).sort());
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
@@ -87,13 +87,13 @@ describe('stabilization', () => {
   test('copies nothing to a node that was restarted and kept its disk', () => {
     const stores = settled().crash(5).start(5);
     const before = stores.sentSoFar;
-    stores.see().run(10);
+    stores.notifyRing().run(10);
     expect(stores.copies(before)).toEqual([]);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
 
   test('does not loop when the ring has fewer nodes than replicas', () => {
-    const stores = new Stores().start(1, 3).see().fill(KEYS, recordOf(1)).reload().run(20);
+    const stores = new Stores().start(1, 3).notifyRing().fill(KEYS, recordOf(1)).reload().run(20);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
     expect(stores.unacknowledged).toBe(0);
     const before = stores.sentSoFar;
@@ -111,7 +111,7 @@ describe('merging', () => {
     number,
     number,
   ];
-  const six = () => new Stores().start(1, 3, 5, 7, 9, 11).see();
+  const six = () => new Stores().start(1, 3, 5, 7, 9, 11).notifyRing();
 
   test('converges on the newest of three different records', () => {
     for (const [a, b, c] of [
@@ -168,7 +168,7 @@ describe('a key that is no longer owned', () => {
     const deaf = 6;
     stores.start(deaf);
     stores.world.fate = ({ from, to }) => (from === deaf || to === deaf ? 0 : 1);
-    stores.see().run(60);
+    stores.notifyRing().run(60);
     const owned = KEYS.filter((key) =>
       stores.ring.preferenceList(key, 3).some(({ address }) => address === deaf),
     );
@@ -180,7 +180,7 @@ describe('a key that is no longer owned', () => {
   });
 
   test('is not dropped on an acknowledgment of an older version', () => {
-    const stores = new Stores().start(1, 3, 5, 7).see();
+    const stores = new Stores().start(1, 3, 5, 7).notifyRing();
     const [key] = KEYS;
     const [a, b, c, d] = stores.ring.preferenceList(key!, 4).map(({ address }) => address);
     stores.put(d!, key!, recordOf(2)).reload();
@@ -194,7 +194,7 @@ describe('a key that is no longer owned', () => {
   });
 
   test('is not restored by a late copy', () => {
-    const stores = settled().start(6).see().run(20);
+    const stores = settled().start(6).notifyRing().run(20);
     const [given] = stores.world.sentOf('copy') as [Sent];
     const key = keyOf(given.message);
     const nonOwner = [1, 3, 5, 6, 7, 9, 11].find((node) => !stores.holders(key).has(node))!;
@@ -211,7 +211,7 @@ test('a ring change examines only the keys that move', () => {
     return SIXTEENTHS.positionOf(key);
   };
   const stores = new Stores('looks', {}, { ...SIXTEENTHS, positionOf });
-  stores.start(1, 3, 5, 7, 9, 11).see().fill(KEYS, recordOf(1)).reload().run(20);
+  stores.start(1, 3, 5, 7, 9, 11).notifyRing().fill(KEYS, recordOf(1)).reload().run(20);
   const before = stores.ring;
   stores.start(6);
   const after = stores.ring;
@@ -223,7 +223,7 @@ test('a ring change examines only the keys that move', () => {
   const costs = [1, 3, 5, 7, 9, 11].map((node) => {
     const moved = moves.filter((key) => addresses(before, key).includes(node)).length;
     looks = 0;
-    stores.see(node);
+    stores.notifyRing(node);
     return { moved, looks };
   });
   for (const cost of costs) {
@@ -236,10 +236,10 @@ test('a ring change examines only the keys that move', () => {
 });
 
 test('a purged tombstone is no longer offered', () => {
-  const stores = new Stores('purged', { graceTicks: 20 }).start(1, 3).see();
+  const stores = new Stores('purged', { graceTicks: 20 }).start(1, 3).notifyRing();
   stores.put(1, 'key 1', recordOf(5, true)).reload().run(50);
   expect(stores.holders('key 1').size).toBe(0);
-  expect(stores.start(5).see().unacknowledged).toBe(0);
+  expect(stores.start(5).notifyRing().unacknowledged).toBe(0);
 });
 
 describe('stabilization under faults', () => {
@@ -263,8 +263,8 @@ describe('stabilization under faults', () => {
           .map((sent) => ({ sent, key: draw.next() }))
           .sort((a, b) => a.key - b.key)
           .map(({ sent }) => sent);
-      stores.crash(5).remove(5).see().run(4);
-      stores.crash(9).remove(9).start(6).see().run(10);
+      stores.crash(5).remove(5).notifyRing().run(4);
+      stores.crash(9).remove(9).start(6).notifyRing().run(10);
       for (let round = 0; round < 100 && stores.unacknowledged > 0; round++) stores.run(10);
       expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
       expect(stores.unacknowledged).toBe(0);
@@ -275,7 +275,7 @@ describe('stabilization under faults', () => {
     const stores = settled().start(6);
     let lost = 0;
     stores.world.fate = ({ message }) => (message.kind === 'copy' && lost++ < 500 ? 0 : 1);
-    stores.see().run(300);
+    stores.notifyRing().run(300);
     expect(lost).toBeGreaterThan(0);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });
@@ -283,7 +283,7 @@ describe('stabilization under faults', () => {
   test('waits while a disk is full and resumes when there is space', () => {
     const stores = settled().start(6);
     stores.world.host(6).full = true;
-    stores.see().run(30);
+    stores.notifyRing().run(30);
     expect(stores.unacknowledged).toBeGreaterThan(0);
     stores.world.host(6).full = false;
     stores.run(30);
@@ -295,7 +295,7 @@ describe('stabilization under faults', () => {
     stores.world.diskWorks = false;
     stores.start(5);
     const before = stores.sentSoFar;
-    stores.see().run(3);
+    stores.notifyRing().run(3);
     expect(stores.world.sentOf('want', before)).toEqual([]);
     stores.world.diskWorks = true;
     stores.run(30);
@@ -307,9 +307,14 @@ describe('many keys', () => {
   const many = Array.from({ length: 600 }, (_, i) => `${'long '.repeat(i % 30)}${i}`);
 
   test('are offered, requested and acknowledged within the message limit', () => {
-    const stores = new Stores().start(1, 3, 5).see().fill(many, recordOf(1)).reload().run(20);
+    const stores = new Stores()
+      .start(1, 3, 5)
+      .notifyRing()
+      .fill(many, recordOf(1))
+      .reload()
+      .run(20);
     const before = stores.sentSoFar;
-    stores.start(7, 9).see().run(40);
+    stores.start(7, 9).notifyRing().run(40);
     expect(stores.misplaced(many, recordOf(1))).toEqual([]);
     for (const kind of ['offer', 'want', 'held', 'copy']) {
       const sizes = stores.world.sentOf(kind, before).map((s) => storeMessages.size(s.message));
@@ -319,11 +324,16 @@ describe('many keys', () => {
   });
 
   test('are transferred with a message limit of 100 bytes', () => {
-    const stores = new Stores().start(1, 3, 5).see().fill(KEYS, recordOf(1)).reload().run(20);
+    const stores = new Stores()
+      .start(1, 3, 5)
+      .notifyRing()
+      .fill(KEYS, recordOf(1))
+      .reload()
+      .run(20);
     stores.start(7);
     for (const host of stores.world.hosts.values()) host.maxMessageBytes = 100;
     const before = stores.sentSoFar;
-    stores.see().run(40);
+    stores.notifyRing().run(40);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
     const sizes = stores.world.history.slice(before).map((s) => storeMessages.size(s.message));
     expect(Math.max(...sizes)).toBeLessThanOrEqual(100);
@@ -333,11 +343,16 @@ describe('many keys', () => {
     const short = Array.from({ length: 28_000 }, (_, i) => i.toString(36)).filter(
       (key) => positionOfKey(key) < 96,
     );
-    const stores = new Stores().start(1, 3, 5).see().fill(short, recordOf(1)).reload().run(20);
+    const stores = new Stores()
+      .start(1, 3, 5)
+      .notifyRing()
+      .fill(short, recordOf(1))
+      .reload()
+      .run(20);
     stores.start(7);
     for (const host of stores.world.hosts.values()) host.maxMessageBytes = 1_000_000;
     const before = stores.sentSoFar;
-    stores.see().run(5);
+    stores.notifyRing().run(5);
     const sent = stores.world.history.slice(before).map(({ message }) => message);
     const lists = sent.filter(({ kind }) => kind !== 'copy');
     expect(lists).not.toEqual([]);

@@ -21,7 +21,7 @@ import type {
 } from '../../../../src/node/store/messages';
 import { closeVersion } from '../../../support/protocol-arbitraries';
 import { completeDisk, FakeHost } from '../../../support/protocol-host';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const COORDINATOR = 8;
 const OTHER = 9;
@@ -625,7 +625,7 @@ describe('a put', () => {
   });
 
   test('omits the replaced record if tellsReplaced is false', () => {
-    const { ask } = started(ALIVE, { tellsReplaced: false });
+    const { ask } = started(ALIVE, { reportsReplaced: false });
     expect(ask(requestOf('put', 9))).toMatchObject({ ok: true, replaced: undefined });
   });
 });
@@ -882,7 +882,7 @@ describe('merges', () => {
       fc.property(two, ([one, other, end]) => {
         expect(merged(one, end)).toEqual(merged(other, end));
       }),
-      { seed: 4, numRuns: tries(500) },
+      { seed: 4, numRuns: scaledTrials(500) },
     );
   });
 
@@ -891,7 +891,7 @@ describe('merges', () => {
       fc.property(arrivals, (all) => {
         merged(all, 200);
       }),
-      { seed: 5, numRuns: tries(300) },
+      { seed: 5, numRuns: scaledTrials(300) },
     );
   });
 });

@@ -5,7 +5,7 @@ import type { StoreOptions } from '../../../../src/node/store/store';
 import type { TombstoneMessage } from '../../../../src/node/store/messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { recordOf, Stores } from '../../../support/store-world';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const GRACE = 20;
 const RETRY = 5;
@@ -20,7 +20,7 @@ function holdersOf(world: Stores, key = KEY): (readonly [number, boolean])[] {
 }
 
 test('a tombstone that all replicas have is purged everywhere soon after its grace period', () => {
-  const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1, true)).reload();
+  const world = stores().start(1, 3, 5).notifyRing().fill([KEY], recordOf(1, true)).reload();
   world.run(GRACE - 5);
   expect(holdersOf(world)).toHaveLength(3);
   world.run(4 * RETRY);
@@ -31,7 +31,7 @@ test('a tombstone that all replicas have is purged everywhere soon after its gra
 
 test('each of many tombstones is replicated once and purged once', () => {
   const keys = Array.from({ length: 300 }, (_, i) => `key ${i}`);
-  const world = stores().start(1, 3, 5).see().fill(keys, recordOf(1, true)).reload();
+  const world = stores().start(1, 3, 5).notifyRing().fill(keys, recordOf(1, true)).reload();
   world.run(GRACE + 4 * RETRY);
   expect(keys.filter((key) => world.holders(key).size > 0)).toEqual([]);
   const entriesOf = (kind: string) => {
@@ -43,7 +43,7 @@ test('each of many tombstones is replicated once and purged once', () => {
 });
 
 test('a tombstone is kept until a replica that missed it returns', () => {
-  const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1)).reload();
+  const world = stores().start(1, 3, 5).notifyRing().fill([KEY], recordOf(1)).reload();
   world.crash(5);
   for (const node of [1, 3]) world.give(node, KEY, recordOf(2, true));
   world.run(20 * GRACE);
@@ -53,27 +53,27 @@ test('a tombstone is kept until a replica that missed it returns', () => {
   ]);
   world.start(5);
   expect(holdersOf(world)).toContainEqual([5, false]);
-  world.see().run(RETRY);
+  world.notifyRing().run(RETRY);
   expect(holdersOf(world)).not.toContainEqual([5, false]);
   world.run(4 * RETRY);
   expect(holdersOf(world)).toEqual([]);
 });
 
 test('purging unacknowledged tombstones resurrects the deleted value (S08)', () => {
-  const world = stores({ forgetUnheard: true }).start(1, 3, 5).see();
+  const world = stores({ forgetUnheard: true }).start(1, 3, 5).notifyRing();
   world.fill([KEY], recordOf(1)).reload().crash(5);
   for (const node of [1, 3]) world.give(node, KEY, recordOf(2, true));
   world
     .run(2 * GRACE)
     .start(5)
-    .see()
+    .notifyRing()
     .run(RETRY);
   expect(holdersOf(world)).toContainEqual([1, false]);
 });
 
 test('a replica that never had the key also receives the tombstone', () => {
   // Disable rebalancing, so that only GC can deliver the tombstone.
-  const world = stores({ rebalance: false }).start(1, 3, 5).see();
+  const world = stores({ rebalance: false }).start(1, 3, 5).notifyRing();
   const [first, second, third] = world.ring.preferenceList(KEY, 3).map(({ address }) => address);
   world
     .crash(third!)
@@ -83,19 +83,19 @@ test('a replica that never had the key also receives the tombstone', () => {
 });
 
 test('a new primary takes over GC', () => {
-  const world = stores().start(1, 3, 5, 7).see().fill([KEY], recordOf(1, true)).reload();
+  const world = stores().start(1, 3, 5, 7).notifyRing().fill([KEY], recordOf(1, true)).reload();
   const [first] = world.ring.preferenceList(KEY, 1);
   world.crash(first!.address).run(5 * GRACE);
   expect(holdersOf(world)).toHaveLength(2);
   world
     .remove(first!.address)
-    .see()
+    .notifyRing()
     .run(8 * RETRY);
   expect(holdersOf(world)).toEqual([]);
 });
 
 test('a write during GC is kept', () => {
-  const world = stores().start(1, 3, 5).see().fill([KEY], recordOf(1, true)).reload();
+  const world = stores().start(1, 3, 5).notifyRing().fill([KEY], recordOf(1, true)).reload();
   world.run(GRACE);
   for (const node of [1, 3, 5]) world.give(node, KEY, recordOf(9));
   world.run(10 * GRACE);
@@ -115,26 +115,26 @@ test('despite loss and restarts, no deleted value returns and every tombstone is
   });
   const property = fc.property(trouble, ({ seed, lossPercent, away, heard }) => {
     const world = stores({ antiEntropy: { kind: 'merkle', everyTicks: 7 } }, seed);
-    world.start(1, 3, 5).see().fill([KEY], recordOf(1)).reload();
+    world.start(1, 3, 5).notifyRing().fill([KEY], recordOf(1)).reload();
     for (const node of heard) world.give(node, KEY, recordOf(2, true));
     const draw = new RandomRoot(seed).stream('loss');
     world.world.fate = () => (draw.below(100) < lossPercent ? 0 : 1);
     for (const [node, ticks] of away) {
-      world.crash(node).run(ticks).start(node).see();
+      world.crash(node).run(ticks).start(node).notifyRing();
       world.run(3);
     }
     world.world.fate = () => 1;
     world.run(30 * RETRY);
     expect(holdersOf(world)).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: tries(200) });
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(200) });
 });
 
 test.each([[[1]], [[1, 2]]])('a large purge on nodes %j runs in paced batches', (nodes) => {
   const keys = Array.from({ length: 5000 }, (_, i) => `key ${i}`);
   const world = stores({ offerRetryTicks: 2000 })
     .start(...nodes)
-    .see()
+    .notifyRing()
     .fill(keys, recordOf(1, true))
     .reload();
   const { stored } = world.world.host(1);

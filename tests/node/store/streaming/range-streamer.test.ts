@@ -56,7 +56,7 @@ test('a joining node streams each range from the replica that it replaces', () =
   }
   for (const source of fake.sources) {
     expect(streamed).toEqual([]);
-    fake.bring(source);
+    fake.complete(source);
   }
   expect(streamed).toEqual([2]);
 });
@@ -113,7 +113,7 @@ test('if the replaced replica is down, the node streams from enough others to co
   expect(fake.sources).not.toContain(3);
   for (const source of fake.sources) {
     expect(streamed).toEqual([]);
-    fake.bring(source);
+    fake.complete(source);
   }
   expect(streamed).toEqual([2]);
 });
@@ -144,7 +144,7 @@ test.each([
     expect(fake.sources).toEqual([1, 2, 4]);
     for (const source of fake.sources.slice(0, heard)) {
       expect(streamed).toEqual([]);
-      fake.bring(source);
+      fake.complete(source);
     }
     expect(streamed).toEqual([2]);
   },
@@ -159,7 +159,7 @@ test.each([
   const { fake, streamed, streaming: node } = streaming(5, 'replaced', [3], quorums);
   node.onRing(JOIN);
   expect(fake.sources).toContain(3);
-  for (const source of fake.sources) if (source !== 3) fake.bring(source);
+  for (const source of fake.sources) if (source !== 3) fake.complete(source);
   expect(streamed).toEqual([]);
 });
 

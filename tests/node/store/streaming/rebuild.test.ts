@@ -46,9 +46,9 @@ test('with three replicas and W = 2, a rebuild needs both other replicas', () =>
   const { fake, ends } = rebuilding(3, 3, 2);
   expect(fake.sources).toEqual([2, 3]);
   expect(fake.open.every(({ partial, epoch }) => partial && epoch === 1)).toBe(true);
-  fake.bring(2);
+  fake.complete(2);
   expect(ends).toEqual([]);
-  fake.bring(3);
+  fake.complete(3);
   expect(ends).toEqual(['end']);
   expect(fake.open).toEqual([]);
 });
@@ -56,26 +56,26 @@ test('with three replicas and W = 2, a rebuild needs both other replicas', () =>
 test('with five replicas and W = 3, a rebuild needs any three other replicas', () => {
   const { fake, ends } = rebuilding(5, 5, 3);
   expect(fake.sources).toEqual([2, 3, 4, 5]);
-  fake.bring(2);
-  fake.bring(5);
+  fake.complete(2);
+  fake.complete(5);
   expect(ends).toEqual([]);
-  fake.bring(4);
+  fake.complete(4);
   expect(ends).toEqual(['end']);
   expect(fake.open).toEqual([]);
 });
 
 test('a source that has also lost data does not count while intact sources remain', () => {
   const { fake, ends } = rebuilding(5, 5, 3);
-  for (const source of [2, 3]) fake.bring(source);
-  fake.bring(4, false);
+  for (const source of [2, 3]) fake.complete(source);
+  fake.complete(4, false);
   expect(ends).toEqual([]);
-  fake.bring(5);
+  fake.complete(5);
   expect(ends).toEqual(['end']);
 });
 
 test('a rebuild completes if all sources have finished, even if all have lost data', () => {
   const { fake, ends } = rebuilding(3, 3, 2);
-  for (const source of [2, 3]) fake.bring(source, false);
+  for (const source of [2, 3]) fake.complete(source, false);
   expect(ends).toEqual(['end']);
 });
 
@@ -94,25 +94,25 @@ test('each range is requested only from its replicas', () => {
   }
   for (const source of fake.sources) {
     expect(ends).toEqual([]);
-    fake.bring(source);
+    fake.complete(source);
   }
   expect(ends).toEqual(['end']);
 });
 
 test('a new ring version restarts the rebuild', () => {
   const { fake, rebuild, ends } = rebuilding(3, 3, 2);
-  fake.bring(2);
+  fake.complete(2);
   rebuild.onRing(versionOf(2, 4));
   expect(fake.open.every(({ epoch }) => epoch === 2)).toBe(true);
   expect(fake.sources).toEqual([2, 3, 4]);
   rebuild.onRing(versionOf(2, 4));
-  for (const source of [2, 3, 4]) fake.bring(source);
+  for (const source of [2, 3, 4]) fake.complete(source);
   expect(ends).toEqual(['begin', 'end']);
 });
 
 test('after a rebuild, a ring change streams only the missing ranges', () => {
   const { fake, rebuild, ends, lacking } = rebuilding(3, 3, 2);
-  for (const source of [2, 3]) fake.bring(source);
+  for (const source of [2, 3]) fake.complete(source);
   // With four nodes, n1 owns a subset of what it owned with three.
   rebuild.onRing(versionOf(2, 4));
   expect([fake.open, ends]).toEqual([[], ['end', 'end']]);
@@ -123,14 +123,14 @@ test('after a rebuild, a ring change streams only the missing ranges', () => {
   expect([countPositions(lacking), ends.at(-1)]).toEqual([gained, 'begin']);
   const asked = fake.open.flatMap(({ arcs }) => arcs);
   expect(intersectRanges(mergeRanges(asked), before.rangesOf(1, 3))).toEqual([]);
-  for (const source of fake.sources) fake.bring(source);
+  for (const source of fake.sources) fake.complete(source);
   rebuild.onRing(new RingVersion(4, after));
   expect([fake.open, ends.slice(2)]).toEqual([[], ['begin', 'end', 'end']]);
 });
 
 test('a different version with the same epoch counts as a ring change', () => {
   const { fake, rebuild, ends } = rebuilding(4, 3, 2);
-  for (const source of [2, 3, 4]) fake.bring(source);
+  for (const source of [2, 3, 4]) fake.complete(source);
   rebuild.onRing(versionOf(1, 3));
   expect(ends).toEqual(['end', 'begin']);
 });
@@ -157,9 +157,9 @@ test('during a movement, a rebuild needs enough sources from both rings', () => 
   const { fake, rebuild, ends } = rebuilding(3, 3, 2);
   rebuild.onRing(new RingVersion(2, ringOf(SPACE, [1, 2, 3]), ringOf(SPACE, [1, 2, 4])));
   expect(fake.sources).toEqual([2, 3, 4]);
-  for (const source of [2, 3]) fake.bring(source);
+  for (const source of [2, 3]) fake.complete(source);
   expect(ends).toEqual(['begin']);
-  fake.bring(4);
+  fake.complete(4);
   expect(ends).toEqual(['begin', 'end']);
 });
 
@@ -171,7 +171,7 @@ test('a node that owns no ranges waits for a ring in which it does', () => {
   expect(lacking).toEqual([{ first: 0, last: SPACE.size - 1 }]);
   rebuild.onRing(versionOf(3, 4));
   expect(fake.sources).toEqual([1, 2, 3]);
-  for (const source of [1, 2, 3]) fake.bring(source);
+  for (const source of [1, 2, 3]) fake.complete(source);
   expect(ends).toEqual(['begin', 'begin', 'end']);
 });
 

@@ -20,7 +20,7 @@ import {
 import { StreamSessions } from '../../../../src/node/store/streaming/sessions';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { FakeHost } from '../../../support/protocol-host';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 /** The prefix of a key is its token: `7:a` is at token 7. */
 const SPACE = { size: TOKEN_COUNT, positionOf: (key: string) => parseInt(key) };
@@ -344,7 +344,7 @@ test('a stream delivers every unchanged key despite loss, duplication, delay and
       });
       expect(missing).toEqual([]);
     }),
-    { seed: 1, numRuns: tries(2000) },
+    { seed: 1, numRuns: scaledTrials(2000) },
   );
 });
 

@@ -3,7 +3,7 @@ import { CONF_BYTES_MAX, type Part, readConf } from '../../../../src/scenario/fo
 import { InputError } from '../../../../src/common/input-error';
 import { anyCharacter } from '../../../support/any-character';
 import { COURSE_SCENARIOS, shipped } from '../../../support/course-runs';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 const FILE = 'folder/some.conf';
 const KNOWN = 'MAX_NNB, SINGLE_FAILURE, DROP_MSG, MSG_DROP_PROB, CRUD_TEST';
@@ -341,7 +341,7 @@ describe('any input is either parsed or rejected with a one-line error', () => {
 
   test('random bytes', () => {
     const bytes = fc.uint8Array({ maxLength: 300, size: 'max' });
-    fc.assert(fc.property(bytes, part, isReadOrRefused), { seed: 2, numRuns: tries(1000) });
+    fc.assert(fc.property(bytes, part, isReadOrRefused), { seed: 2, numRuns: scaledTrials(1000) });
   });
 
   test('random text', () => {
@@ -349,7 +349,7 @@ describe('any input is either parsed or rejected with a one-line error', () => {
     const property = fc.property(text, part, (content, chosen) => {
       isReadOrRefused(new TextEncoder().encode(content), chosen);
     });
-    fc.assert(property, { seed: 3, numRuns: tries(1000) });
+    fc.assert(property, { seed: 3, numRuns: scaledTrials(1000) });
   });
 
   test('random sequences of tokens', () => {
@@ -372,7 +372,7 @@ describe('any input is either parsed or rejected with a one-line error', () => {
     const property = fc.property(fc.array(piece, { maxLength: 25 }), part, (pieces, chosen) => {
       isReadOrRefused(new TextEncoder().encode(pieces.join('')), chosen);
     });
-    fc.assert(property, { seed: 4, numRuns: tries(5000) });
+    fc.assert(property, { seed: 4, numRuns: scaledTrials(5000) });
   });
 
   test('a valid file with characters replaced, deleted or inserted', () => {
@@ -386,7 +386,7 @@ describe('any input is either parsed or rejected with a one-line error', () => {
       const text = good.slice(0, at) + insert + good.slice(at + remove);
       isReadOrRefused(new TextEncoder().encode(text), chosen);
     });
-    fc.assert(property, { seed: 5, numRuns: tries(2000) });
+    fc.assert(property, { seed: 5, numRuns: scaledTrials(2000) });
   });
 
   test.each([

@@ -4,8 +4,13 @@ import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../../src/scenario/model/scenario';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import type { Script } from '../../../../src/scenario/parts/workload';
-import { tries } from '../../../support/trials';
-import { LEAST, problemsIn, scenarioOf, SHIPPED_YAML } from '../../../support/yaml-files';
+import { scaledTrials } from '../../../support/trials';
+import {
+  MINIMAL_SCENARIO,
+  problemsIn,
+  scenarioOf,
+  SHIPPED_YAML,
+} from '../../../support/yaml-files';
 
 const MINORITY = SHIPPED_YAML.find(([name]) => name === 'minority.yaml')![1];
 
@@ -76,7 +81,7 @@ test('reads a complete scenario file', () => {
 });
 
 test('the name defaults to the file name', () => {
-  expect(scenarioOf(LEAST).name).toBe('x');
+  expect(scenarioOf(MINIMAL_SCENARIO).name).toBe('x');
 });
 
 test('default durations are rounded up to whole ticks', () => {
@@ -167,14 +172,14 @@ const STEPS: readonly (readonly [string, object])[] = [
 ];
 
 test.each(STEPS)('reads the step { %s }', (text, step) => {
-  expect(scenarioOf(`${LEAST}faults:\n  - { ${text} }\n`).faults).toEqual([
+  expect(scenarioOf(`${MINIMAL_SCENARIO}faults:\n  - { ${text} }\n`).faults).toEqual([
     expect.objectContaining(step),
   ]);
 });
 
 test('generated step ids do not depend on position, and duplicates get a suffix', () => {
   const ids = (...steps: string[]) =>
-    scenarioOf(`${LEAST}faults: [${steps.join(', ')}]`).faults.map(({ id }) => id);
+    scenarioOf(`${MINIMAL_SCENARIO}faults: [${steps.join(', ')}]`).faults.map(({ id }) => id);
   expect(ids('{ at: 9s, leave: n2 }', '{ at: 5s, crash: random }')).toEqual([
     'leave at 9s',
     'crash at 5s',
@@ -186,13 +191,13 @@ test('generated step ids do not depend on position, and duplicates get a suffix'
 
 test('`heal` refers to a step by id', () => {
   const faults: readonly FaultStep[] = scenarioOf(
-    `${LEAST}faults: [{ id: a, at: 5s, link: { hold: true } }, { at: 6s, heal: a }]`,
+    `${MINIMAL_SCENARIO}faults: [{ id: a, at: 5s, link: { hold: true } }, { at: 6s, heal: a }]`,
   ).faults;
   expect(faults[1]).toEqual({ id: 'heal at 6s', at: 6000, heal: 'a' });
 });
 
 test('reads expectations with and without parameters', () => {
-  const { expect: expected, expectFailure } = scenarioOf(`${LEAST}
+  const { expect: expected, expectFailure } = scenarioOf(`${MINIMAL_SCENARIO}
 workload: { operations: [{ id: o, at: 1s, operation: read, key: k }] }
 expect:
   - viewsAgree
@@ -282,7 +287,8 @@ faults:
   });
 
   test('a recurring step keeps its ranges to sample them for each occurrence', () => {
-    const steps = (text: string) => scenarioOf(`${LEAST}faults: [{ id: f, ${text} }]`).faults[0];
+    const steps = (text: string) =>
+      scenarioOf(`${MINIMAL_SCENARIO}faults: [{ id: f, ${text} }]`).faults[0];
     const often = 'every: 2s..20s, from: 1s, crash: { random: 1..2, restartAfter: 1s..90s }';
     expect(steps(often)).toEqual({
       id: 'f',
@@ -305,7 +311,9 @@ faults:
 
   test('are rejected if any combination of their values is invalid', () => {
     const latency = '{ distribution: uniform, min: 1ms..9ms, max: 8ms..20ms }';
-    const [problem] = problemsIn(`${LEAST}faults: [{ every: 5s, link: { latency: ${latency} } }]`);
+    const [problem] = problemsIn(
+      `${MINIMAL_SCENARIO}faults: [{ every: 5s, link: { latency: ${latency} } }]`,
+    );
     expect(problem).toMatch(/^x.yaml:3:10: faults\[0\]: link.delay.maxTicks: cannot be 8/);
   });
 
@@ -343,7 +351,7 @@ faults:
         .filter(([list]) => list === name)
         .map(([, item]) => item)
         .join(', ')}]`;
-    return `${LEAST}
+    return `${MINIMAL_SCENARIO}
 workload: { operations: ${listOf('operations')}, announcements: ${listOf('announcements')} }
 faults: ${listOf('faults')}
 expect: ${listOf('expect')}
@@ -371,22 +379,23 @@ expectFailure: ${listOf('expectFailure')}
         const alone = items.map((item) => itemsOf([item], seed));
         expect(itemsOf(items, seed)).toEqual(Object.assign({}, ...alone));
       }),
-      { numRuns: tries(200) },
+      { numRuns: scaledTrials(200) },
     );
   });
 
   test('items with the same name are sampled independently', () => {
-    const twins = `${LEAST}expect: [{ viewsAgree: { within: 1s..50s } }, { viewsAgree: { within: 2s..50s } }]`;
+    const twins = `${MINIMAL_SCENARIO}expect: [{ viewsAgree: { within: 1s..50s } }, { viewsAgree: { within: 2s..50s } }]`;
     const [first, second] = scenarioOf(twins).expect;
     expect(first).not.toEqual(second);
-    const steps = `${LEAST}faults: [{ at: 1s..50s, crash: n1 }, { at: 1s..50s, crash: n2 }]`;
+    const steps = `${MINIMAL_SCENARIO}faults: [{ at: 1s..50s, crash: n1 }, { at: 1s..50s, crash: n2 }]`;
     const [one, other] = scenarioOf(steps).faults as readonly { readonly at: number }[];
     expect(one!.at).not.toBe(other!.at);
   });
 
   test('rates and think times need not be a whole number of ticks', () => {
     const clients = (pace: string, seed: string) =>
-      (scenarioOf(`${LEAST}workload: { clients: 2, ${pace} }`, seed).workload as Script).clients!;
+      (scenarioOf(`${MINIMAL_SCENARIO}workload: { clients: 2, ${pace} }`, seed).workload as Script)
+        .clients!;
     expect(clients('ratePerClient: 30/s', '1').intervalTicks).toBe(1000 / 30);
     expect(clients('thinkTime: 2.5ms', '1').intervalTicks).toBe(2.5);
     fc.assert(
@@ -632,7 +641,7 @@ const WRONG: readonly (readonly [string, string])[] = [
 ];
 
 test.each(WRONG)('rejects %s', (marked, problem) => {
-  const [line] = problemsIn(`${LEAST}${marked.replace('^', '')}\n`);
+  const [line] = problemsIn(`${MINIMAL_SCENARIO}${marked.replace('^', '')}\n`);
   const place = `x.yaml:3:${marked.indexOf('^') + 1}: `;
   expect(line).toContain(problem);
   expect(line!.slice(0, place.length)).toBe(place);
@@ -721,7 +730,7 @@ test.each([
   ],
 ])('accepts { %s } with a warning', (marked, warning) => {
   const line = `faults: [{ at: 5s, ${marked} }]`;
-  const bytes = new TextEncoder().encode(`${LEAST}${line.replace('^', '')}`);
+  const bytes = new TextEncoder().encode(`${MINIMAL_SCENARIO}${line.replace('^', '')}`);
   const { scenarioFor, warnings } = readYaml('x.yaml', bytes);
   expect(scenarioFor('1').faults).toHaveLength(1);
   expect(warnings).toEqual([`x.yaml:3:${line.indexOf('^') + 1}: ${warning}`]);
@@ -738,7 +747,9 @@ test('rejects invalid UTF-8 and oversized files', () => {
 });
 
 test('accepts a byte-order mark and CRLF line endings', () => {
-  expect(scenarioOf(`\ufeff${LEAST.replaceAll('\n', '\r\n')}`)).toEqual(scenarioOf(LEAST));
+  expect(scenarioOf(`\ufeff${MINIMAL_SCENARIO.replaceAll('\n', '\r\n')}`)).toEqual(
+    scenarioOf(MINIMAL_SCENARIO),
+  );
 });
 
 test('reports all errors at once, in source order', () => {
@@ -886,7 +897,7 @@ test.each([
     'expect: [viewsAgre, viewsAgree, { viewAgree: {} }, failedRemoved]',
   ],
 ])('reports no cascading errors: %s', (_, more) => {
-  const start = more.startsWith('cluster') ? 'duration: 60s\n' : LEAST;
+  const start = more.startsWith('cluster') ? 'duration: 60s\n' : MINIMAL_SCENARIO;
   const lines = problemsIn(start + more);
   expect(lines.length).toBeGreaterThan(0);
   for (const line of lines) expect(line).toMatch(/unknown|cannot be|is missing|expected a map/);
@@ -924,7 +935,7 @@ faults:
 
 test('rejects the same check in `expect` and `expectFailure`', () => {
   const checks = '[{ messageLoad: { atMost: 5/s } }, { messageLoad: { atMost: 6/s } }]';
-  const text = `${LEAST}expect: ${checks}\nexpectFailure: [{ messageLoad: { atMost: 5/s } }]`;
+  const text = `${MINIMAL_SCENARIO}expect: ${checks}\nexpectFailure: [{ messageLoad: { atMost: 5/s } }]`;
   expect(problemsIn(text)).toEqual([
     'x.yaml:4:17: expectFailure[0]: messageLoad is listed twice with the same parameters',
   ]);
@@ -933,7 +944,9 @@ test('rejects the same check in `expect` and `expectFailure`', () => {
 test('`outcome` must name an operation, unless the course workload generates them', () => {
   const expected = 'expect: [{ outcome: { operation: reed, is: ok } }]';
   const operations = '[{ id: read, at: 1s, operation: read, key: k }]';
-  expect(problemsIn(`${LEAST}workload: { operations: ${operations} }\n${expected}`)).toEqual([
+  expect(
+    problemsIn(`${MINIMAL_SCENARIO}workload: { operations: ${operations} }\n${expected}`),
+  ).toEqual([
     'x.yaml:4:34: expect[0].outcome.operation: no operation has the id "reed", did you mean read?',
   ]);
   const course = 'tick: course\nduration: 700 ticks\ncluster: { nodes: 10, replication: {} }\n';
@@ -941,14 +954,14 @@ test('`outcome` must name an operation, unless the course workload generates the
 });
 
 test('reports at most 50 errors', () => {
-  const text = `${LEAST}${Array.from({ length: 200 }, (_, i) => `x${i}: 1\n`).join('')}`;
+  const text = `${MINIMAL_SCENARIO}${Array.from({ length: 200 }, (_, i) => `x${i}: 1\n`).join('')}`;
   const lines = problemsIn(text);
   expect(lines).toHaveLength(51);
   expect(lines.at(-1)).toBe('x.yaml: 150 more problems');
 });
 
 test('errors contain no control characters', () => {
-  const text = `${LEAST}"\\e[31m\\n": 1\nfaults: [{ at: "\\e[1m", crash: "\\r" }]`;
+  const text = `${MINIMAL_SCENARIO}"\\e[31m\\n": 1\nfaults: [{ at: "\\e[1m", crash: "\\r" }]`;
   const lines = problemsIn(text);
   expect(lines).toHaveLength(3);
   // eslint-disable-next-line no-control-regex -- control characters are what this checks for
@@ -1037,7 +1050,9 @@ describe('the store', () => {
       'workload.operations[0]: a key cannot start with U+0000, which is reserved for system records',
     ],
   ])('an operation %s is rejected: %s', (operation, problem) => {
-    expect(problemsIn(`${LEAST}workload: { operations: [${operation}] }`)[0]).toContain(problem);
+    expect(problemsIn(`${MINIMAL_SCENARIO}workload: { operations: [${operation}] }`)[0]).toContain(
+      problem,
+    );
   });
 
   test.each([
@@ -1048,14 +1063,16 @@ describe('the store', () => {
     ['key: k, quorum: 4', 'quorum: cannot be 4: expected an integer from 1 to 3'],
   ])('reports an invalid operation at its own line: %#', (words, problem) => {
     const operations = `[\n  { at: 5s, operation: read, key: a },\n  { at: 6s, operation: put, ${words} }\n ]`;
-    const [found, ...more] = problemsIn(`${LEAST}workload:\n operations: ${operations}\n`);
-    const line = LEAST.split('\n').length + 3;
+    const [found, ...more] = problemsIn(
+      `${MINIMAL_SCENARIO}workload:\n operations: ${operations}\n`,
+    );
+    const line = MINIMAL_SCENARIO.split('\n').length + 3;
     expect(found).toContain(`x.yaml:${line}:3: workload.operations[1]: ${problem}`);
     expect(more).toEqual([]);
   });
 
   test('reads TTL, timestamp and quorum options of clients and operations', () => {
-    const { workload } = scenarioOf(`${LEAST}
+    const { workload } = scenarioOf(`${MINIMAL_SCENARIO}
 workload:
   clients: 2
   thinkTime: 1s

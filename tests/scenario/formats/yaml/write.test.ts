@@ -8,7 +8,7 @@ import { EVERY_ACTION } from '../../../support/every-action';
 import { EVERY_STORE_SETTING } from '../../../support/every-store-setting';
 import { plan, PLAN_NODES, PLAN_TICKS } from '../../../support/plan-arbitraries';
 import { scenarioOf, SHIPPED_YAML } from '../../../support/yaml-files';
-import { tries } from '../../../support/trials';
+import { scaledTrials } from '../../../support/trials';
 
 function expectRoundTrip(scenario: Scenario): void {
   expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
@@ -39,7 +39,7 @@ test('any fault plan round-trips', () => {
         );
       },
     ),
-    { numRuns: tries(500) },
+    { numRuns: scaledTrials(500) },
   );
 });
 
@@ -94,7 +94,7 @@ test('any string round-trips in names, ids, keys, values and announcements', () 
         }),
       );
     }),
-    { numRuns: tries(1000) },
+    { numRuns: scaledTrials(1000) },
   );
 });
 
@@ -175,7 +175,7 @@ test('any store settings and workload round-trip', () => {
         }),
       );
     }),
-    { numRuns: tries(500) },
+    { numRuns: scaledTrials(500) },
   );
 });
 
@@ -234,6 +234,6 @@ test('any number round-trips exactly', () => {
         );
       },
     ),
-    { numRuns: tries(500) },
+    { numRuns: scaledTrials(500) },
   );
 });

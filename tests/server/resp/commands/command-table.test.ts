@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MapKeyValues } from '../../../support/map-key-values';
+import { InMemoryStore } from '../../../support/map-key-values';
 import { exchange, request, withServer } from '../../../support/resp-servers';
-import { FailingKeyValues } from '../../../support/scripted-key-values';
+import { FailingStore } from '../../../support/scripted-key-values';
 
 /** Sends inline commands on one connection and returns the replies. */
-async function answers(lines: readonly string[], store = new MapKeyValues()): Promise<string> {
+async function answers(lines: readonly string[], store = new InMemoryStore()): Promise<string> {
   let text = '';
   await withServer(store, async (port) => {
     text = await exchange(port, lines.map((line) => `${line}\r\n`).join(''));
@@ -177,7 +177,7 @@ describe('unsupported commands are rejected without side effects', () => {
 describe('keys and values', () => {
   test('values are binary-safe', async () => {
     const bytes = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       const text = await exchange(
         port,
         Buffer.concat([request('SET', 'é', bytes), request('GET', 'é')]),
@@ -196,7 +196,7 @@ describe('keys and values', () => {
     ['leading NUL', Buffer.from('\0a'), 'must not start with a NUL byte'],
     ['invalid UTF-8', Buffer.from([0x61, 0xff]), 'must be valid UTF-8'],
   ])('rejects an invalid key: %s', async (_, key, cause) => {
-    const store = new MapKeyValues();
+    const store = new InMemoryStore();
     await withServer(store, async (port) => {
       const refused = `-ERR invalid key: ${cause}\r\n`;
       expect(await exchange(port, request('GET', key))).toBe(refused);
@@ -207,7 +207,7 @@ describe('keys and values', () => {
   });
 
   test('rejects an MGET whose reply would be too large', async () => {
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       const value = request('SET', 'a', 'x'.repeat(1_048_576));
       const values = request('MGET', ...Array.from({ length: 65 }, () => 'a'));
       expect(await exchange(port, Buffer.concat([value, values]))).toBe(
@@ -218,7 +218,7 @@ describe('keys and values', () => {
   });
 
   test('accepts a key of the maximum length', async () => {
-    await withServer(new MapKeyValues(), async (port) => {
+    await withServer(new InMemoryStore(), async (port) => {
       expect(await exchange(port, request('SET', 'x'.repeat(1024), '1'))).toBe('+OK\r\n');
     });
   });
@@ -247,7 +247,7 @@ describe('errors say whether a write took effect', () => {
       'UNAVAILABLE the write had no effect for "failed1" "failed2": too few replicas',
     ],
   ])('%s', async (line, expected) => {
-    expect(await answers([line], new FailingKeyValues())).toBe(`-${expected}\r\n`);
+    expect(await answers([line], new FailingStore())).toBe(`-${expected}\r\n`);
   });
 });
 

@@ -14,7 +14,7 @@ import {
 } from '../../../../../src/node/membership/swim/table/members';
 import { SharedMembers } from '../../../../../src/node/membership/swim/table/shared-members';
 import { cluster } from '../../../../../src/scenario/builder/cluster';
-import { tries } from '../../../../support/trials';
+import { scaledTrials } from '../../../../support/trials';
 
 /** A small number, so that all views occasionally agree. */
 const NODES = 5;
@@ -84,7 +84,7 @@ test('a shared store gives each node the same view as separate stores', () => {
         expect(contents(shared!.get(each)!)).toEqual(contents(members));
       }
     }),
-    { numRuns: tries(500) },
+    { numRuns: scaledTrials(500) },
   );
 });
 
@@ -175,7 +175,7 @@ describe.each(['swim', 'lifeguard'] as const)('a run of %s', (protocol) => {
           });
           expect(together).toEqual(apart);
         }),
-        { numRuns: tries(20) },
+        { numRuns: scaledTrials(20) },
       );
     },
   );
