@@ -18,7 +18,7 @@ import { cluster } from '../src/scenario/builder/cluster';
 import { ringPlan } from '../src/scenario/model/scenario';
 import { inChild } from './child';
 import { type LongCall, NodeWorld } from './node-world';
-import { threadTimes } from './own-time';
+import { threadTimes } from './thread-times';
 import type { StoreLine } from './store';
 
 const KEYS = 1_000_000;

@@ -9,7 +9,7 @@ import type { Message } from '../src/node/message';
 import { Node, type NodeOptions, nodeMessages } from '../src/node/node';
 import { concatBytes } from '../src/node/storage/wal-format';
 import { RandomRoot } from '../src/simulation/random';
-import { threadTimes } from './own-time';
+import { threadTimes } from './thread-times';
 
 /** A call into a node that took at least `LONG_MS`. */
 export interface LongCall {

@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { RUN_FILE } from '../../src/cli/files/saved-run-file';
-import { runCli } from '../support/ask-program';
+import { runCli } from '../support/run-cli';
 import {
   type TempDirectory,
   tempDirectoryPerTest,

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCli, runCliCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/run-cli';
 import { APPLICATION, tempDirectoryPerTest, QUICK, ROOT } from '../support/cli-program';
 
 const a = tempDirectoryPerTest();

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCli, runCliCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/run-cli';
 import { tempDirectoryPerTest, QUICK, ROOT } from '../support/cli-program';
 import { scaledTrials } from '../support/trials';
 

@@ -2,7 +2,7 @@
 
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
-import type { Operation } from './linearizable';
+import type { Operation } from './linearizability-checker';
 
 export interface HistoryEntry extends Operation {
   readonly key: string;

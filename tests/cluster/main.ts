@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RandomRoot } from '../../src/simulation/random';
 import { faultSchedule } from './faults';
-import { NODES, ClusterHarness } from './trial';
+import { NODES, ClusterHarness } from './harness';
 
 const MINUTE_MS = 60_000;
 

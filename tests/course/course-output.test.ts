@@ -1,5 +1,5 @@
 import { CourseOutput } from '../../src/course/course-output';
-import { HistoryBuilder } from '../support/hand-made-events';
+import { HistoryBuilder } from '../support/history-builder';
 import { type CourseScenario, recorded, shipped } from '../support/course-runs';
 
 const STARTS = [3, 2, 1, 0, 7, 6, 5, 4, 9, 8].map(

@@ -1,6 +1,6 @@
 /** Runs the commands of each page in order, in one directory, and compares the output shown. */
 
-import { runCliCommand } from '../support/ask-program';
+import { runCliCommand } from '../support/run-cli';
 import { tempDirectoryPerTest, type Result } from '../support/cli-program';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
 

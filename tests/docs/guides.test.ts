@@ -1,4 +1,4 @@
-import { runCli, runCliCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf, readDocument } from '../support/documents';
 

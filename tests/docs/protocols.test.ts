@@ -1,11 +1,11 @@
-import { runCli, runCliCommand } from '../support/ask-program';
+import { runCli, runCliCommand } from '../support/run-cli';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTables } from '../../scripts/protocol-docs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
 import { fileKeyOf } from '../../src/scenario/builder/membership';
 import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
-import { BEATS, BLOCKS, withPeriodStatement } from '../support/users-protocols';
+import { BEATS, BLOCKS, withPeriodStatement } from '../support/custom-protocol';
 import { problemsIn } from '../support/yaml-files';
 
 const a = tempDirectoryPerTest();

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { runCliOnTerminal } from '../support/ask-program';
+import { runCliOnTerminal } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
   codeBlocksOf,

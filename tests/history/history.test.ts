@@ -9,7 +9,7 @@ import {
   simulation,
 } from '../../src/index';
 import { History } from '../../src/history/history';
-import { HistoryBuilder } from '../support/hand-made-events';
+import { HistoryBuilder } from '../support/history-builder';
 
 const SCENARIO = cluster({
   nodes: 6,

@@ -10,7 +10,7 @@ import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
 import { Cluster } from '../support/protocol-cluster';
 import { ringMessages } from '../../src/node/ring/ring-messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
-import { FakeHost } from '../support/protocol-host';
+import { FakeHost } from '../support/fake-host';
 import { courseRing } from '../support/course-plan';
 
 const RING = { settings: COURSE_RING, initial: courseRing([]) };

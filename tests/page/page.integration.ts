@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { runCli } from '../support/ask-program';
+import { runCli } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 

@@ -11,7 +11,7 @@ import type { Version } from '../../src/node/store/record';
 import type { StoreOptions } from '../../src/node/store/store';
 import type { OperationResponse, Operation } from '../../src/node/store/messages';
 import { cluster } from '../../src/scenario/builder/cluster';
-import { FakeWorld } from './protocol-world';
+import { FakeWorld } from './fake-world';
 
 const CLIENT = 1000;
 /** The wall clock at tick 0, large enough for the clock to step backward. */

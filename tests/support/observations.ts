@@ -6,7 +6,7 @@ import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
 import type { ObservedRun } from '../../src/jest/observation';
 import { cluster } from '../../src/scenario/builder/cluster';
-import { HistoryBuilder } from './hand-made-events';
+import { HistoryBuilder } from './history-builder';
 
 export const SEED = '7';
 

@@ -10,7 +10,7 @@ import { Store, type StoreOptions } from '../../src/node/store/store';
 import type { StoreCompletedEvent } from '../../src/node/store/events';
 import type { Operation, OperationName, OperationOptions } from '../../src/node/store/messages';
 import { placedVersion } from './placed-ring';
-import { FakeWorld } from './protocol-world';
+import { FakeWorld } from './fake-world';
 import { StoreNode } from './store-node';
 
 export interface StoreSetting {

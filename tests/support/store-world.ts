@@ -9,8 +9,8 @@ import { TokenRing } from '../../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../../src/node/store/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
 import { type StabilizationMessage, storeMessages } from '../../src/node/store/messages';
-import { completeDisk } from './protocol-host';
-import { FakeWorld } from './protocol-world';
+import { completeDisk } from './fake-host';
+import { FakeWorld } from './fake-world';
 import { StoreNode } from './store-node';
 
 const OPTIONS: StoreOptions = {

@@ -22,7 +22,7 @@ import { RangeStreamer } from '../../../src/node/store/streaming/range-streamer'
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
-import { patchMethod } from '../../support/bend';
+import { patchMethod } from '../../support/patch-method';
 
 const INVARIANTS = [
   'readsWereWritten',

@@ -4,7 +4,7 @@ import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
 import { WalStorage } from '../../../src/node/storage/wal-storage';
 import { Replica } from '../../../src/node/store/replica/replica';
-import { patchMethod } from '../../support/bend';
+import { patchMethod } from '../../support/patch-method';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';

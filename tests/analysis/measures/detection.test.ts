@@ -1,5 +1,5 @@
 import { DetectionTracker, type MeasuredFailure } from '../../../src/analysis/measures/detection';
-import { HistoryBuilder } from '../../support/hand-made-events';
+import { HistoryBuilder } from '../../support/history-builder';
 
 function story(followedMax?: number): HistoryBuilder<DetectionTracker> {
   return new HistoryBuilder(new DetectionTracker(followedMax));

@@ -1,5 +1,5 @@
 import { computeMessageLoad, UpTime } from '../../../src/analysis/measures/message-load';
-import { HistoryBuilder } from '../../support/hand-made-events';
+import { HistoryBuilder } from '../../support/history-builder';
 
 test('node time counts only while a node is up', () => {
   const trace = new HistoryBuilder(new UpTime()).starts(1, 2).at(10).crashes(2).at(15).starts(3);

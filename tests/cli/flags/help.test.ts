@@ -1,4 +1,4 @@
-import { runCli, runCliOnTerminal } from '../../support/ask-program';
+import { runCli, runCliOnTerminal } from '../../support/run-cli';
 import { TempDirectory } from '../../support/cli-program';
 
 const here = new TempDirectory();

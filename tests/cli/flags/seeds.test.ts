@@ -1,5 +1,5 @@
 import { escapeControlCharacters } from '../../../src/common/input-error';
-import { runCli, runCliCommand } from '../../support/ask-program';
+import { runCli, runCliCommand } from '../../support/run-cli';
 import { tempDirectoryPerTest, type Result, SHORT } from '../../support/cli-program';
 
 const a = tempDirectoryPerTest();

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { Progress, printLine, warn } from '../../../src/cli/terminal/terminal';
-import { runCli, runCliOnTerminal } from '../../support/ask-program';
+import { runCli, runCliOnTerminal } from '../../support/run-cli';
 import { tempDirectoryPerTest, QUICK, SHORT } from '../../support/cli-program';
 
 const a = tempDirectoryPerTest();

@@ -1,4 +1,4 @@
-import '../../support/as-application';
+import '../../support/set-program-name';
 import { spawnSync } from 'node:child_process';
 import { wrapTerminalLine } from '../../../src/cli/terminal/word-wrap';
 import { quoteShellArg } from '../../../src/io/shell-quote';

@@ -5,7 +5,7 @@ import {
   type DetectedScenario,
 } from '../../../src/course/grade/detect-scenario';
 import { entry } from '../../support/course-logs';
-import { REFERENCE_LOGS, REFERENCE_NAMES } from './written-logs';
+import { REFERENCE_LOGS, REFERENCE_NAMES } from './reference-logs';
 
 function detect(texts: readonly string[], named?: CourseName): DetectedScenario | undefined {
   const detector = new ScenarioDetector();

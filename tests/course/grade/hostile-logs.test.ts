@@ -9,7 +9,7 @@ import {
 import { DbgLogReader } from '../../../src/course/dbg-log-reader';
 import { addressOf, entry } from '../../support/course-logs';
 import { scaledTrials } from '../../support/trials';
-import { MINIMAL_LOGS, fileOf, REFERENCE_LOGS, REFERENCE_NAMES } from './written-logs';
+import { MINIMAL_LOGS, fileOf, REFERENCE_LOGS, REFERENCE_NAMES } from './reference-logs';
 
 function graderOf(name: CourseName): Grader {
   return new Grader({ rubric: COURSE_RUBRICS[name], cluster: { nodes: COURSE_NODES } });

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import { fileOf, REFERENCE_LOGS } from './written-logs';
+import { fileOf, REFERENCE_LOGS } from './reference-logs';
 
 const a = tempDirectoryPerTest();
 const TIMEOUT_MS = 10 * 60_000;

@@ -6,7 +6,7 @@ import { COURSE_RING } from '../../../src/node/ring/ring-settings';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
-import { FakeHost } from '../../support/protocol-host';
+import { FakeHost } from '../../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
 type Change = readonly [member: number, incarnation: number | undefined];

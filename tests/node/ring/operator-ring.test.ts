@@ -5,7 +5,7 @@ import { firstState, type RingState } from '../../../src/node/ring/consensus/rin
 import type { PersistedRing } from '../../../src/node/ring/consensus/persisted-ring';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { courseRing } from '../../support/course-plan';
-import { FakeHost } from '../../support/protocol-host';
+import { FakeHost } from '../../support/fake-host';
 
 const INITIAL = courseRing([3, 1, 2]);
 const FIRST = firstState(INITIAL);

@@ -5,7 +5,7 @@ import {
   scanMessages,
 } from '../../../src/node/router/cluster-scan';
 import type { ScannedKey } from '../../../src/node/store/store';
-import { FakeHost } from '../../support/protocol-host';
+import { FakeHost } from '../../support/fake-host';
 
 type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding'>>;
 

@@ -2,7 +2,7 @@ import { RequestRouter, type RoutedResult } from '../../../src/node/router/reque
 import { operationOptions } from '../../../src/node/store/operation-options';
 import { NO_VERSION } from '../../../src/node/store/record';
 import type { OperationResponse, Operation, OperationName } from '../../../src/node/store/messages';
-import { FakeHost } from '../../support/protocol-host';
+import { FakeHost } from '../../support/fake-host';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;
 

@@ -4,7 +4,7 @@ import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
 import { tombstone } from '../../../src/node/store/record';
 import { recordOf } from './machine';
 import { expectBoundedDiskUse, MeasuredMachine, VALUE } from './measured-machine';
-import { logBytes } from './whole-files';
+import { logBytes } from './file-fixtures';
 
 test('1 MiB of live data stays within the bound during 80 MiB of writes', () => {
   expectBoundedDiskUse(1, 80);

@@ -2,7 +2,7 @@
 
 import { recordOf } from './machine';
 import { expectBoundedDiskUse } from './measured-machine';
-import { logBytes, recover, snapshotBytes } from './whole-files';
+import { logBytes, recover, snapshotBytes } from './file-fixtures';
 
 /** Nine entries of about 1 MiB each, numbered from `first`. */
 function largeEntries(first: number) {

@@ -8,7 +8,7 @@ import type { StoredRecord } from '../../../src/node/store/record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
-import { Aborted, FakeHost } from '../../support/protocol-host';
+import { Aborted, FakeHost } from '../../support/fake-host';
 
 export type Records = ReadonlyMap<string, StoredRecord>;
 

@@ -1,7 +1,7 @@
 import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
 import { concatBytes, type WalEntry } from '../../../src/node/storage/wal-format';
 import { recordOf } from './machine';
-import { logBytes, recover, snapshotBytes } from './whole-files';
+import { logBytes, recover, snapshotBytes } from './file-fixtures';
 
 function put(number: number, key: string): WalEntry {
   return { number, key, record: recordOf(number) };

@@ -9,7 +9,7 @@ import {
 } from '../../../src/node/store/identity-record';
 import type { SimulatedDisk } from '../../../src/simulation/disk';
 import { recordOf, StorageMachine, withRandomStreams } from './machine';
-import { diskWith, logBytes, runTask, snapshotBytes } from './whole-files';
+import { diskWith, logBytes, runTask, snapshotBytes } from './file-fixtures';
 
 const valued = (value: string) => ({ ...recordOf(1), value });
 const put = (number: number, key: string, value = 'v'): WalEntry => ({

@@ -6,7 +6,7 @@ import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/store/record';
 import { anyText, anyVersion, recordOf } from '../../support/protocol-arbitraries';
 import { scaledTrials } from '../../support/trials';
 import { recordOf as numbered } from './machine';
-import { logBytes, readLog, readSnapshot, snapshotBytes } from './whole-files';
+import { logBytes, readLog, readSnapshot, snapshotBytes } from './file-fixtures';
 
 const record = fc.option(recordOf(anyVersion), { nil: undefined });
 const entries = fc

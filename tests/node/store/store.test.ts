@@ -4,7 +4,7 @@ import { RingVersion } from '../../../src/node/ring/ring-version';
 import { Store, type StoreDependencies } from '../../../src/node/store/store';
 import type { Operation } from '../../../src/node/store/messages';
 import { placedVersion } from '../../support/placed-ring';
-import { completeDisk, FakeHost } from '../../support/protocol-host';
+import { completeDisk, FakeHost } from '../../support/fake-host';
 import { StoreClients } from '../../support/store-clients';
 
 const OPTIONS = {

@@ -1,6 +1,6 @@
 import { minimalYaml } from '../../../src/search/shrink/default-settings';
 import { unmet } from '../../support/shipped-runs';
-import { shrinkFailure } from '../../support/smallest-failures';
+import { shrinkFailure } from '../../support/shrink-helpers';
 import { scenarioOf, SHIPPED_TWINS } from '../../support/yaml-files';
 
 const MINORITY = SHIPPED_TWINS.find(([file]) => file === 'twins/minority.yaml')![1];

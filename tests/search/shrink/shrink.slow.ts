@@ -1,11 +1,7 @@
 import { minimalYaml } from '../../../src/search/shrink/default-settings';
 import { ANOMALIES } from '../../support/anomalies';
 import { unmet } from '../../support/shipped-runs';
-import {
-  shrinkFailure,
-  removableParts,
-  withGeneratedFaults,
-} from '../../support/smallest-failures';
+import { shrinkFailure, removableParts, withGeneratedFaults } from '../../support/shrink-helpers';
 import { scenarioOf, SHIPPED_TWINS } from '../../support/yaml-files';
 
 const SEEDS = ['1', '2', '3'];

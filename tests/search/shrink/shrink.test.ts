@@ -1,10 +1,6 @@
 import { cluster, membershipProtocol } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
-import {
-  shrinkFailure,
-  removableParts,
-  withGeneratedFaults,
-} from '../../support/smallest-failures';
+import { shrinkFailure, removableParts, withGeneratedFaults } from '../../support/shrink-helpers';
 import { scenarioOf } from '../../support/yaml-files';
 import { trialSeeds } from '../../support/trials';
 import { unmet } from '../../support/shipped-runs';

@@ -3,7 +3,7 @@ import { generateLoad, type LoadOptions } from '../../../src/server/client/load-
 import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { freePort } from '../../support/free-port';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import { withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
 import { ReplyParser } from '../../../src/server/client/reply-parser';
 import { ProtocolError } from '../../../src/server/resp/request-parser';
-import { splitBytes, splitPoints } from '../../support/cut-bytes';
+import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { scaledTrials } from '../../support/trials';
 
 /** Every reply in the chunks, and the error that ended them, if any. */

@@ -1,6 +1,6 @@
 import { RespClient } from '../../../src/server/client/resp-client';
 import { freePort } from '../../support/free-port';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import { withStubServer, withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';

@@ -8,7 +8,7 @@ import { MAGIC_BYTES } from '../../../src/server/net/handshake';
 import { readSettings } from '../../../src/server/config/settings';
 import { PendingConnections } from '../../../src/server/net/pending-connections';
 import { NODE_TLS, UNTRUSTED_TLS } from '../../support/certificates';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 import { openConnection, readUntilClose, withServer } from '../../support/resp-servers';
 

@@ -2,7 +2,7 @@
 
 import Redis from 'ioredis';
 import { createClient } from 'redis';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import { withServer } from '../../support/resp-servers';
 
 const HOST = '127.0.0.1';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
 import type { StoreResult } from '../../../src/server/key-value-store';
 import { RespServer } from '../../../src/server/resp/resp-server';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import {
   openConnection,
   exchange,
@@ -10,7 +10,7 @@ import {
   readUntilClose,
   withServer,
 } from '../../support/resp-servers';
-import { BlockingStore } from '../../support/scripted-key-values';
+import { BlockingStore } from '../../support/stub-stores';
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));

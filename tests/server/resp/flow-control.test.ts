@@ -4,9 +4,9 @@ import { type Duplex, duplexPair } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type RespOptions, RespServer } from '../../../src/server/resp/resp-server';
-import { InMemoryStore } from '../../support/map-key-values';
+import { InMemoryStore } from '../../support/in-memory-store';
 import { request } from '../../support/resp-servers';
-import { BlockingStore } from '../../support/scripted-key-values';
+import { BlockingStore } from '../../support/stub-stores';
 
 const MIB = 1_048_576;
 const LARGE = 'x'.repeat(MIB);

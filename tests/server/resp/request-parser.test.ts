@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { ProtocolError, RequestParser } from '../../../src/server/resp/request-parser';
-import { splitBytes, splitPoints } from '../../support/cut-bytes';
+import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { liveBytes } from '../../support/heap';
 import { request } from '../../support/resp-servers';
 import { scaledTrials } from '../../support/trials';

@@ -3,7 +3,7 @@ import {
   disseminationTime,
 } from '../../../../src/analysis/checks/membership/detection-time';
 import { DetectionTracker } from '../../../../src/analysis/measures/detection';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 /** n3 fails at tick 100. n1 and n2 suspect it 5 and 6 ticks later. */
 function failing(): HistoryBuilder<DetectionTracker> {

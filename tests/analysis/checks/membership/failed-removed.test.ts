@@ -1,7 +1,7 @@
 import { failedRemoved } from '../../../../src/analysis/checks/membership/failed-removed';
 import type { Verdict } from '../../../../src/history/verdict';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 const SETTLE = 50;
 

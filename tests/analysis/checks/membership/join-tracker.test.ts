@@ -1,5 +1,5 @@
 import { JoinTracker } from '../../../../src/analysis/checks/membership/join-tracker';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 function story(subject: number): HistoryBuilder<JoinTracker> {
   return new HistoryBuilder(new JoinTracker(subject));

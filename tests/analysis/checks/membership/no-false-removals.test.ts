@@ -1,6 +1,6 @@
 import { noFalseRemovals } from '../../../../src/analysis/checks/membership/no-false-removals';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 test('passes if only failed nodes were removed', () => {
   const story = new HistoryBuilder(new ViewTracker())

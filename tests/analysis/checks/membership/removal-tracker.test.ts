@@ -1,5 +1,5 @@
 import { RemovalTracker } from '../../../../src/analysis/checks/membership/removal-tracker';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 function story(subject: number): HistoryBuilder<RemovalTracker> {
   return new HistoryBuilder(new RemovalTracker(subject));

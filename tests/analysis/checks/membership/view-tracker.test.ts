@@ -1,5 +1,5 @@
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 function members(views: ViewTracker, node: number): number[] {
   return [...views.boots.get(node)!.view.keys()].sort((a, b) => a - b);

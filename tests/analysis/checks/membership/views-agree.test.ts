@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../../src/history/verdict';
 import { ViewTracker } from '../../../../src/analysis/checks/membership/view-tracker';
 import { viewsAgree } from '../../../../src/analysis/checks/membership/views-agree';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 const SETTLE = 50;
 

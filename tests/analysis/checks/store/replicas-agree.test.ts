@@ -4,7 +4,7 @@ import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-ag
 import type { Verdict } from '../../../../src/history/verdict';
 import type { EventSink, EventView } from '../../../../src/node/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 
 const SETTLE = 50;
 

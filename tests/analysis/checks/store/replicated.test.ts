@@ -2,7 +2,7 @@ import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica
 import { replicated } from '../../../../src/analysis/checks/store/replicated';
 import type { Verdict } from '../../../../src/history/verdict';
 import type { EventView } from '../../../../src/node/events';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
 
 const SETTLE = 50;

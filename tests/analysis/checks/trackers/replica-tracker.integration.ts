@@ -2,7 +2,11 @@
 
 import '../../../../src/jest';
 import type { ClusterOptions } from '../../../../src/index';
-import { busyScenario, RETRYING_CLIENTS, replicaSnapshots } from '../../../support/held-copies';
+import {
+  busyScenario,
+  RETRYING_CLIENTS,
+  replicaSnapshots,
+} from '../../../support/replica-snapshots';
 import { scaledTrials } from '../../../support/trials';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../../../support/yaml-files';
 

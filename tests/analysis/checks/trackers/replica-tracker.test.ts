@@ -1,6 +1,6 @@
 import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
 import { NO_VERSION } from '../../../../src/node/store/record';
-import { HistoryBuilder } from '../../../support/hand-made-events';
+import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
 
 /** With five nodes, the replicas of `k` are n3, n4 and n5. Without n3, they are n4, n5 and n1. */

@@ -7,8 +7,8 @@ import {
   REFERENCE_LOGS,
   REFERENCE_NAMES,
   type ReferenceName,
-} from '../../../course/grade/written-logs';
-import { runCli, runCliCommand } from '../../../support/ask-program';
+} from '../../../course/grade/reference-logs';
+import { runCli, runCliCommand } from '../../../support/run-cli';
 import {
   type TempDirectory,
   tempDirectoryPerTest,

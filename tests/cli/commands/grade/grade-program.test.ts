@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
-import { runCli, runCliCommand, captureOutput } from '../../../support/ask-program';
+import { runCli, runCliCommand, captureOutput } from '../../../support/run-cli';
 import {
   APPLICATION,
   ENVIRONMENT,
@@ -14,7 +14,7 @@ import {
 import { gradeProgramCommand } from '../../../../src/cli/commands/grade/grade-program';
 import { runRoundRobin, ScenarioRuns } from '../../../../src/cli/commands/grade/program-runs';
 import { readCourseScenarios } from '../../../../src/cli/files/scenario-file';
-import { fileOf, REFERENCE_LOGS, type ReferenceName } from '../../../course/grade/written-logs';
+import { fileOf, REFERENCE_LOGS, type ReferenceName } from '../../../course/grade/reference-logs';
 
 /** A clock that advances only when it is waited for. */
 const mockClock = { now: 0, waits: [] as number[] };

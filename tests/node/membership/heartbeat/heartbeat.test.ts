@@ -14,8 +14,8 @@ import type { MembershipEvent } from '../../../../src/node/membership/membership
 import type { Message } from '../../../../src/node/message';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { rowsOf } from '../../../support/protocol-arbitraries';
-import type { Sent } from '../../../support/protocol-host';
-import { FakeWorld } from '../../../support/protocol-world';
+import type { Sent } from '../../../support/fake-host';
+import { FakeWorld } from '../../../support/fake-world';
 
 const TFAIL = 5;
 const TREMOVE = 20;

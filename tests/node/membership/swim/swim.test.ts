@@ -10,7 +10,7 @@ import {
   SWIM,
   type SwimOptions,
 } from '../../../../src/node/membership/swim/swim-options';
-import { FakeHost, type Sent } from '../../../support/protocol-host';
+import { FakeHost, type Sent } from '../../../support/fake-host';
 import { listOf, repacked, updatesOf } from '../../../support/swim-updates';
 
 const INTERVAL = 1000;

@@ -16,7 +16,7 @@ import type {
 } from '../../../../src/node/store/messages';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
-import { FakeHost, type Timer } from '../../../support/protocol-host';
+import { FakeHost, type Timer } from '../../../support/fake-host';
 
 const OPTIONS: CoordinatorOptions = {
   replicas: 3,

@@ -4,7 +4,7 @@ import type { StoreCompletedEvent } from '../../../../src/node/store/events';
 import type { Operation, Reason, ReplicaReply } from '../../../../src/node/store/messages';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
-import { FakeHost } from '../../../support/protocol-host';
+import { FakeHost } from '../../../support/fake-host';
 
 const REPLICAS = [11, 12, 13];
 const RING = placedVersion(

@@ -13,7 +13,7 @@ import type {
 } from '../../../../src/node/store/messages';
 import { MemoryStorage } from '../../../../src/node/storage/memory-storage';
 import { utf8Length } from '../../../../src/node/utf8';
-import { completeDisk, FakeHost } from '../../../support/protocol-host';
+import { completeDisk, FakeHost } from '../../../support/fake-host';
 
 const HOME = 9;
 const COORDINATOR = 8;

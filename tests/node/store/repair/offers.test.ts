@@ -2,7 +2,7 @@ import type { KeyVersion } from '../../../../src/node/store/messages';
 import { RecordExchange } from '../../../../src/node/store/repair/record-exchange';
 import { Offers } from '../../../../src/node/store/repair/offers';
 import type { Replica } from '../../../../src/node/store/replica/replica';
-import { FakeHost } from '../../../support/protocol-host';
+import { FakeHost } from '../../../support/fake-host';
 
 const RETRY = 5;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };

@@ -4,7 +4,7 @@ import type { Message } from '../../../../src/node/message';
 import type { RingVersion } from '../../../../src/node/ring/ring-version';
 import { storeMessages } from '../../../../src/node/store/messages';
 import { RandomRoot } from '../../../../src/simulation/random';
-import type { Sent } from '../../../support/protocol-host';
+import type { Sent } from '../../../support/fake-host';
 import { keyOf, recordOf, SIXTEENTHS, Stores } from '../../../support/store-world';
 
 const KEYS = Array.from({ length: 100 }, (_, i) => `key ${i}`);

@@ -1,7 +1,7 @@
 import { ExpiryScheduler } from '../../../../src/node/store/replica/expiry';
 import type { StoredRecord } from '../../../../src/node/store/record';
 import { unguardedClock } from '../../../../src/node/store/wall-clock';
-import { FakeHost } from '../../../support/protocol-host';
+import { FakeHost } from '../../../support/fake-host';
 
 function valueOf(timestamp: number, expiresAt?: number): StoredRecord {
   const version = { timestamp, storageId: 1, counter: 1 };

@@ -20,7 +20,7 @@ import type {
   ReplicaRequest,
 } from '../../../../src/node/store/messages';
 import { closeVersion } from '../../../support/protocol-arbitraries';
-import { completeDisk, FakeHost } from '../../../support/protocol-host';
+import { completeDisk, FakeHost } from '../../../support/fake-host';
 import { scaledTrials } from '../../../support/trials';
 
 const COORDINATOR = 8;

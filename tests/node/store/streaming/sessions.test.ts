@@ -19,7 +19,7 @@ import {
 } from '../../../../src/node/store/messages';
 import { StreamSessions } from '../../../../src/node/store/streaming/sessions';
 import { RandomRoot } from '../../../../src/simulation/random';
-import { FakeHost } from '../../../support/protocol-host';
+import { FakeHost } from '../../../support/fake-host';
 import { scaledTrials } from '../../../support/trials';
 
 /** The prefix of a key is its token: `7:a` is at token 7. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { InMemoryStore } from '../../../support/map-key-values';
+import { InMemoryStore } from '../../../support/in-memory-store';
 import { exchange, request, withServer } from '../../../support/resp-servers';
-import { FailingStore } from '../../../support/scripted-key-values';
+import { FailingStore } from '../../../support/stub-stores';
 
 /** Sends inline commands on one connection and returns the replies. */
 async function answers(lines: readonly string[], store = new InMemoryStore()): Promise<string> {

@@ -1,0 +1,82 @@
+import { mkdirSync, readFileSync } from 'node:fs';
+import { runCliCommand } from '../../support/run-cli';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { call, until } from '../../support/node-client';
+import { RealNodes } from '../../support/real-nodes';
+
+const REPORT = './Application salvage --data-dir data/1';
+const SALVAGE = `${REPORT} --yes`;
+
+const a = tempDirectoryPerTest();
+let nodes: RealNodes;
+beforeEach(() => {
+  nodes = new RealNodes();
+});
+afterEach(() => nodes.end());
+
+const start = () => nodes.start(1, { directory: a.here.at('data/1') });
+const port = () => nodes.ports.at(-1)!;
+const files = () =>
+  Object.fromEntries(
+    a.here.list('data/1').map((name) => [name, readFileSync(a.here.at('data/1', name))]),
+  );
+
+/** Stores a, b and c, then damages the write of b. Returns the damaged WAL. */
+async function damageNode(): Promise<Buffer> {
+  await start();
+  for (const key of ['a', 'b', 'c']) await call(port(), 'SET', key, `value ${key}`);
+  await nodes.stop();
+  const log = files()['log']!;
+  log[log.indexOf('value b')]! ^= 1;
+  a.here.write('data/1/log', log);
+  return log;
+}
+
+test.each([0, 2])(
+  'a damaged node serves again, after %i starts with the damage',
+  async (starts) => {
+    const log = await damageNode();
+    for (let i = 0; i < starts; i++) {
+      expect((await start()).healthProblem()).toContain('salvage');
+      await nodes.stop();
+    }
+    const before = files();
+    const report = await runCliCommand(a.here, REPORT);
+    expect(report.code).toBe(2);
+    expect(report.stdout).toMatch(/bytes damaged\nKeys that can be recovered: 2\n.* will be lost/);
+    expect(files()).toEqual(before);
+
+    expect(await runCliCommand(a.here, SALVAGE)).toMatchObject({ code: 0, stderr: '' });
+    expect(Object.values(files())).toContainEqual(log);
+    expect((await start()).healthProblem()).toBeUndefined();
+    expect(await call(port(), 'MGET', 'a', 'b', 'c')).toEqual(['value a', null, 'value c']);
+    expect(await call(port(), 'SET', 'b', 'new')).toBe('OK');
+    await nodes.stop();
+
+    const after = files();
+    expect((await runCliCommand(a.here, SALVAGE)).stdout).toContain('Nothing was changed');
+    expect(files()).toEqual(after);
+  },
+);
+
+test('a missing directory, a running node and a node with peers are rejected', async () => {
+  const expectRejected = async (reason: string) => {
+    const { code, stderr } = await runCliCommand(a.here, SALVAGE);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
+  };
+  await expectRejected('node.json');
+  expect(a.here.list()).toEqual([]);
+  const first = await start();
+  await expectRejected('another process');
+  await nodes.start(2);
+  await until(() => first.status().members.length === 2);
+  await nodes.stop();
+  await expectRejected('rebuild');
+});
+
+test('a disk error is reported with its file and code', async () => {
+  await damageNode();
+  mkdirSync(a.here.at('data/1/snapshot.new'));
+  const { code, stderr } = await runCliCommand(a.here, SALVAGE);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/snapshot\.new: .* EISDIR/)]);
+});

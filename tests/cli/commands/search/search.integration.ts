@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runCli, runCliCommand } from '../../../support/run-cli';
+import { tempDirectoryPerTest, type Result, ROOT } from '../../../support/cli-program';
+import { withPeriodStatement } from '../../../support/custom-protocol';
+
+const a = tempDirectoryPerTest();
+
+/** With this loss rate, about half of the seeds cause a false removal. */
+const FLAKY = `name: five nodes
+duration: 20s
+cluster: { nodes: 5, membership: { protocol: heartbeat, fail: 3s, remove: 4s } }
+network: { loss: 50% }
+expect: [viewsAgree, noFalseRemovals]
+`;
+
+function search(...args: string[]): Promise<Result> {
+  a.here.write('flaky.yaml', FLAKY);
+  return runCli(a.here, 'search', ...args);
+}
+
+interface Found {
+  readonly runs: number;
+  readonly failures: readonly { readonly runs: number; readonly seed: number }[];
+}
+
+/** Worker threads need the bundle, so these tests spawn the CLI. */
+describe('with worker threads', () => {
+  test('the report does not depend on the number of threads', async () => {
+    const alone = await search('flaky.yaml', '--seeds', '30');
+    expect(a.here.run('search', 'flaky.yaml', '--seeds', '30', '--jobs', '3')).toEqual(alone);
+  });
+
+  test('the report is the same when many seeds run on a single worker', async () => {
+    const args = ['flaky.yaml', '--seeds', '100', '--jobs', '1'];
+    const alone = await search(...args);
+    expect(a.here.run('search', ...args)).toEqual(alone);
+  });
+
+  test('Ctrl-C saves partial results, and --resume completes the search', () => {
+    const { here } = a;
+    const once = `const { existsSync, writeFileSync } = require('node:fs');
+    if (this.host.self === 1 && !existsSync('interrupted')) {
+      writeFileSync('interrupted', '');
+      process.kill(process.pid, 'SIGINT');
+    }`;
+    here.write('mine.js', withPeriodStatement(once));
+    here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
+    const args = ['search', 'mine.yaml', '--seeds', '60', '--protocol', './mine.js'];
+    const cut = here.run(...args, '--jobs', '2', '--out', 'found.json');
+    expect({ code: cut.code, stderr: cut.stderr }).toEqual({ code: 130, stderr: '' });
+    const [, next = ''] =
+      /Interrupted with \d+ seeds left\. To resume: (.+)$/.exec(cut.lastLine) ?? [];
+    const resumed = here.shell(`${next} --json`);
+    expect(resumed).toEqual(here.run(...args, '--json'));
+    expect((resumed.json() as Found).runs).toBe(60);
+  });
+});
+
+test('the search example in the docs matches the real output', async () => {
+  const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');
+  const [, command = '', shown = ''] =
+    /^\$ (\.\/Application search .+)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
+  expect((await runCliCommand(a.here, command)).stdout).toBe(shown);
+});

@@ -1,0 +1,60 @@
+import { runCli } from '../../../support/run-cli';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { NODE_TLS, UNTRUSTED_TLS } from '../../../support/certificates';
+
+// Every case must fail validation. With the node mocked, a case that passes cannot open a socket.
+jest.mock('../../../../src/server/running-node', () => ({}));
+
+const a = tempDirectoryPerTest();
+const NODE = ['serve', '--node-id', 'node1', '--port', '7001', '--data-dir', 'data'];
+
+beforeEach(() => {
+  const { here } = a;
+  here.write('empty', '\n');
+  here.write('password', 'client password\n');
+  here.write('short', 'secret\n');
+  here.write('secret', 'a secret of enough characters\n');
+  here.write('cert.pem', NODE_TLS.cert.toString());
+  here.write('key.pem', UNTRUSTED_TLS.key.toString());
+  here.write('nodes.yaml', 'cluster: { nodes: 3 }');
+});
+
+test.each([
+  ['--host 0.0.0.0 --advertise a:1', 'accepts remote connections, so it requires --password-file'],
+  [
+    '--host 10.0.0.1 --password-file password',
+    'requires --password-file (for clients) and --secret-file (for nodes)',
+  ],
+  ['--host 0.0.0.0', 'is a wildcard address; add --advertise host:port'],
+  ['--advertise node1', '--advertise: must be host:port, got "node1"'],
+  ['--join localhost:99999', '--join: must be a port from 1 to 65535, got "99999"'],
+  ['--password-file empty', '--password-file empty: is empty'],
+  ['--password-file nothing', 'nothing:1:1: cannot be read'],
+  ['--secret-file short', 'cluster secret: must have at least 16 characters'],
+  ['--tls-cert cert.pem', 'TLS: requires both --tls-cert and --tls-key'],
+  ['--tls-cert cert.pem --tls-key key.pem', 'cannot be used: '],
+  [
+    '--tls-cert cert.pem --tls-key secret',
+    'secret: does not contain a PEM-encoded certificate or key',
+  ],
+  ['--config nodes.yaml', 'nodes.yaml:1:12: cluster.nodes: applies only to simulations'],
+  ['--bootstrap-expect 3', 'requires --join with the address of every founding node'],
+  ['--bootstrap-expect three', 'must be a number of nodes'],
+  ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
+  ['--log loud', '--log: invalid value "loud": expected one of text, json, words'],
+])('rejects %s with a one-line error', async (flags, problem) => {
+  const { code, stdout, stderr } = await runCli(a.here, ...NODE, ...flags.split(' '));
+  expect(stderr).toContain(problem);
+  expect(stderr).toMatch(/^[^\n]+\n$/);
+  expect([code, stdout]).toEqual([2, '']);
+  expect(a.here.list()).not.toContain('data');
+});
+
+test('rejects an id with a space before it creates the directory', async () => {
+  const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, 'far west'));
+  expect(stderr).toBe(
+    '--node-id: must be 1 to 253 characters without spaces, such as a hostname\n',
+  );
+  expect([code, stdout]).toEqual([2, '']);
+  expect(a.here.list()).not.toContain('data');
+});

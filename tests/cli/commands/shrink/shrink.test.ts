@@ -1,0 +1,57 @@
+import { mkdirSync } from 'node:fs';
+import { runCli, runCliCommand } from '../../../support/run-cli';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+
+const a = tempDirectoryPerTest();
+const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';
+const FILES = ['shrunk.html', 'shrunk.svg', 'shrunk.test.js', 'shrunk.txt', 'shrunk.yaml'];
+
+test('shrink writes a minimal, runnable scenario and an explanation of its failure', async () => {
+  const { here } = a;
+  await runCli(here, 'run', STALE, '--seed', '7', '--save', 'kept');
+  const { code, stderr, stdout } = await runCli(here, 'shrink', 'kept', '--out', 'least');
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  expect(stdout).toContain(
+    '\nDone: reduced 2 steps, 3 operations and 3 nodes to 1 step, 3 operations',
+  );
+  expect(here.list('least')).toEqual(FILES);
+  const text = here.read('least/shrunk.yaml');
+  expect(text).toMatch(/^# acknowledgedWritesSurvive fails with --seed 7\n/);
+  expect(stdout).toContain(text.slice(text.indexOf('\n') + 1));
+  expect(here.read('least/shrunk.txt')).toMatch(
+    /acknowledgedWritesSurvive: failed as expected: a read of "cart"/,
+  );
+  const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
+  expect(again).toBe('./Application run least/shrunk.yaml --seed 7 --no-logs');
+  expect((await runCliCommand(here, again)).code).toBe(0);
+});
+
+test('shrink removes a stale diagram if the new failure has none', async () => {
+  const { here } = a;
+  mkdirSync(here.at('shrunk'));
+  here.write('shrunk/shrunk.svg', 'from an earlier failure');
+  here.write(
+    'x.yaml',
+    'duration: 9s\ncluster: { nodes: 2 }\nexpect: [{ messageLoad: { atMost: 1/10s } }]\n',
+  );
+  expect((await runCli(here, 'shrink', 'x.yaml')).code).toBe(0);
+  expect(here.list('shrunk')).toEqual(FILES.filter((name) => name !== 'shrunk.svg'));
+});
+
+test.each<[string, string[], RegExp]>([
+  ['a scenario that passes', ['good.yaml'], /^good.yaml: does not fail with seed 1: /],
+  [
+    'a .conf file',
+    ['testcases/read.conf'],
+    /^testcases\/read.conf: shrink takes .yaml scenarios; /,
+  ],
+  ['a missing file', ['kept'], /^kept:1:1: cannot be read: no such file or directory$/],
+  ['two runs', ['good.yaml', 'good.yaml'], /shrink takes one run at a time$/],
+  ['a file as --out', ['good.yaml', '--out', 'good.yaml'], /^--out good.yaml: cannot be written: /],
+])('shrink rejects %s in one line', async (_, words, problem) => {
+  const { here } = a;
+  here.write('good.yaml', 'duration: 5s\ncluster: { nodes: 2 }\nexpect: [noFalseRemovals]\n');
+  const { code, stderr } = await runCli(here, 'shrink', ...words);
+  expect(code).toBe(2);
+  expect(stderr.trimEnd()).toMatch(problem);
+});

@@ -1,0 +1,347 @@
+import { runCli, runCliCommand } from '../support/run-cli';
+import { Application } from '../../src/experiment/application';
+import { advance } from '../../src/cli/workers/advance';
+import { loadProtocols } from '../../src/cli/flags/protocol-module';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import {
+  BEATS,
+  patchedProtocol,
+  withPeriodStatement,
+  BOOT_TRACKER,
+  TRACKING_BOOTS,
+} from '../support/custom-protocol';
+
+const a = tempDirectoryPerTest();
+
+const SCENARIO = `
+duration: 30s
+cluster: { nodes: 4, membership: { protocol: beats, period: 500ms } }
+faults: [{ at: 8s, crash: { nodes: n3, restartAfter: 2s } }]
+expect: [viewsAgree, noFalseRemovals]
+`;
+const FAILING = `
+duration: 20s
+cluster: { nodes: 4, membership: { protocol: beats, period: 500ms } }
+network: { loss: 60% }
+faults: [{ at: 8s, pause: { nodes: n2, for: 9s } }]
+expect: [noFalseRemovals]
+`;
+const MINE = ['--protocol', './mine.js'];
+
+beforeEach(() => {
+  a.here.write('x.yaml', SCENARIO);
+  a.here.write('mine.js', BEATS);
+});
+
+/** Runs the CLI with `module` as the custom protocol. */
+function askWith(module: string, ...args: string[]) {
+  a.here.write('mine.js', module);
+  return runCli(a.here, ...args, ...MINE);
+}
+
+describe('a custom protocol', () => {
+  test('runs, and appears in the replay command', async () => {
+    const { code, lastLine, fingerprint, replay } = await runCli(a.here, 'run', 'x.yaml', ...MINE);
+    expect([code, lastLine]).toEqual([0, expect.stringContaining('x met all 2 expectations')]);
+    expect(replay).toBe('./Application run x.yaml --seed 1 --protocol ./mine.js');
+    expect((await runCliCommand(a.here, replay)).fingerprint).toBe(fingerprint);
+  });
+
+  test('has its messages counted by kind', async () => {
+    const { stdout } = await runCli(a.here, 'run', 'x.yaml', '--json', ...MINE);
+    const { measures } = JSON.parse(stdout) as { measures: { load: { kinds: object[] } } };
+    expect(measures.load.kinds).toContainEqual(expect.objectContaining({ kind: 'here' }));
+  });
+
+  test('is saved by name, and is required to replay or explain the run', async () => {
+    await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
+    const replayed = await runCli(a.here, 'replay', 'kept', ...MINE);
+    expect([replayed.code, replayed.lastLine]).toEqual([
+      0,
+      'The replay is identical to the saved run. Rerun: ./Application replay kept --protocol ./mine.js',
+    ]);
+    const explained = await runCli(a.here, 'explain', 'kept', '--check', 'viewsAgree', ...MINE);
+    expect([explained.code, explained.stderr]).toEqual([0, '']);
+    const without = await runCli(a.here, 'replay', 'kept');
+    expect([without.code, without.stderr]).toEqual([2, expect.stringContaining('beats')]);
+  });
+
+  test('is shrunk by search when it throws', async () => {
+    a.here.write('x.yaml', FAILING);
+    const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");
+    const { stdout } = await askWith(module, 'search', 'x.yaml', '--seeds', '2', '--out', 'found');
+    const [, again = ''] = /Minimal reproduction: (.*)\n/.exec(stdout)!;
+    expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml --seed 1 /);
+    expect(a.here.read('found/1-crash/shrunk.txt')).toContain('The run crashed: Error: too many');
+    expect((await runCliCommand(a.here, again)).stderr).toContain('Error: too many');
+  });
+
+  test('has its parameters validated', async () => {
+    expect((await runCli(a.here, 'validate', 'x.yaml', ...MINE)).code).toBe(0);
+    a.here.write('x.yaml', SCENARIO.replace('period:', 'perod:'));
+    const { code, stderr } = await runCli(a.here, 'validate', 'x.yaml', ...MINE);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('did you mean period?')]);
+  });
+
+  test('can be compared with a built-in protocol', async () => {
+    const vary = ['--vary', 'cluster.membership=beats,swim', '--seeds', '2', '--csv'];
+    a.here.write('x.yaml', SCENARIO.replace(', period: 500ms', ''));
+    const { code, stdout, stderr } = await runCli(a.here, 'compare', 'x.yaml', ...vary, ...MINE);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(stdout).toMatch(/^messages of here,.*,beats,2,/m);
+  });
+
+  test('is unknown without --protocol', async () => {
+    const { code, stderr } = await runCli(a.here, 'run', 'x.yaml');
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^x\.yaml:3:\d+: .*heartbeat/)]);
+  });
+});
+
+test('each run reloads the module and its dependencies', () => {
+  a.here.write('mine.js', TRACKING_BOOTS);
+  a.here.write('lives.js', BOOT_TRACKER);
+  const { code, stderr } = a.here.run('run', 'x.yaml', '--seeds', '3', '--quiet', ...MINE);
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+});
+
+test("SIGINT during a custom protocol's handler exits with 130 and removes temporary files", () => {
+  const { here } = a;
+  here.write('mine.js', withPeriodStatement("process.kill(process.pid, 'SIGINT');"));
+  here.write('short.yaml', 'duration: 60s\ncluster: { nodes: 20, membership: beats }\n');
+  expect(here.run('short.yaml', '--protocol', './mine.js')).toMatchObject({
+    code: 130,
+    stderr: '',
+  });
+  expect(here.list()).toEqual(['mine.js', 'short.yaml', 'x.yaml']);
+});
+
+describe('an invalid module', () => {
+  test.each([
+    ['null.x;', /^\.\/mine\.js: cannot be loaded: TypeError: .*null/],
+    ['module.exports = 7;', /^\.\/mine\.js: a protocol must be an object$/],
+    [
+      patchedProtocol("name: 'beats'", "name: 'swim'"),
+      /^\.\/mine\.js: name: a protocol named swim already exists$/,
+    ],
+    [patchedProtocol("name: 'beats'", "name: ''"), /^\.\/mine\.js: name: must start with a letter/],
+    [
+      patchedProtocol('number: 224', 'number: 24'),
+      /messages\.here\.number: cannot be 24: .* from 224 to 255/,
+    ],
+    [
+      patchedProtocol('number: 225', 'number: 224'),
+      /messages\.over\.number: cannot be 224: expected a unique integer from 224 to 255$/,
+    ],
+    [
+      patchedProtocol('here: {', 'gossip: {'),
+      /messages\.gossip: a built-in message already has this name$/,
+    ],
+    [
+      patchedProtocol('incarnation: fields.counter', "incarnation: 'u32'"),
+      /incarnation: must be a field type/,
+    ],
+    [
+      patchedProtocol("default: '5s'", "default: '0s'"),
+      /parameters\.failTicks\.default: cannot be 0/,
+    ],
+    [
+      patchedProtocol("default: '5s'", "default: 'soon'"),
+      /parameters\.failTicks\.default: cannot be NaN/,
+    ],
+    [
+      patchedProtocol("kind: 'time', min: 1, default: '5s'", "kind: 'age'"),
+      /failTicks\.kind: must be one of/,
+    ],
+    [
+      patchedProtocol('periodTicks: { what', 'fanOut: { what'),
+      /fanOut: conflicts with the `fanOut` parameter of heartbeat, which has a different kind/,
+    ],
+    [patchedProtocol('create: (host', 'made: (host'), /^\.\/mine\.js: create: must be a function$/],
+    [
+      patchedProtocol('2 * periodTicks', 'NaN'),
+      /noticeTicks: returned NaN: expected a non-negative integer number of ticks/,
+    ],
+    [
+      patchedProtocol('2 * periodTicks', 'never'),
+      /noticeTicks: threw ReferenceError: never is not defined/,
+    ],
+  ])('is rejected: %#', async (module, problem) => {
+    const { code, stdout, stderr } = await askWith(module, 'run', 'x.yaml');
+    expect({ code, stdout }).toEqual({
+      code: 2,
+      stdout: expect.stringMatching(/^(x: .*\n)?$/) as string,
+    });
+    expect(stderr).toMatch(new RegExp(problem.source, 'm'));
+    expect(stderr.split('\n')).toHaveLength(2);
+  });
+
+  test('is rejected if it is missing or a directory', async () => {
+    const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--protocol', './none.js');
+    expect([code, stderr]).toEqual([2, './none.js: cannot be loaded: no such file or directory\n']);
+    const folder = await runCli(a.here, 'run', 'x.yaml', '--protocol', './testcases');
+    expect(folder.stderr).toBe('./testcases: cannot be loaded: is a directory, not a module\n');
+  });
+});
+
+describe('a module that violates the protocol contract', () => {
+  /** Title, module source, expected error, and the event that was being handled. */
+  const broken: readonly (readonly [string, string, RegExp, RegExp])[] = [
+    ['throws', withPeriodStatement('null.x;'), /TypeError: .* \(mine\.js:\d+:\d+\)/, /n\d started/],
+    [
+      'throws a value that is not an Error',
+      withPeriodStatement("throw 'x';"),
+      /threw x/,
+      /n\d started/,
+    ],
+    [
+      'reads the clock',
+      withPeriodStatement('Date.now();'),
+      /Date\.now was used .* by Beats/,
+      /started/,
+    ],
+    [
+      'calls Math.random',
+      withPeriodStatement('Math.random();'),
+      /Math\.random was used/,
+      /started/,
+    ],
+    ['sets a timer', withPeriodStatement('setTimeout(() => 0);'), /setTimeout was used/, /started/],
+    [
+      'creates a promise',
+      withPeriodStatement('Promise.resolve();'),
+      /Promise\.resolve was used/,
+      /started/,
+    ],
+    [
+      'awaits',
+      withPeriodStatement('(async () => await null)();'),
+      /must be synchronous, but created a promise/,
+      /started/,
+    ],
+    [
+      'is async',
+      patchedProtocol('  onTimer() {', '  async onTimer() {'),
+      /onTimer returned a promise/,
+      /timer/,
+    ],
+    [
+      'returns nothing from onMessage',
+      patchedProtocol('return true;', 'return;'),
+      /onMessage returned undefined/,
+      /here from/,
+    ],
+    [
+      'mutates a message it sent',
+      patchedProtocol(
+        '{ incarnation: this.incarnation, contacts });',
+        '{ incarnation: this.incarnation, contacts });\n    contacts.push(1);',
+      ),
+      /a here message was changed after it was sent/,
+      /n\d started/,
+    ],
+    [
+      'mutates a message it received',
+      patchedProtocol(
+        'this.hear(from, incarnation, other);',
+        'contacts.pop(); this.hear(from, incarnation, other);',
+      ),
+      /a here message was changed after it was sent/,
+      /n\d received here from n\d/,
+    ],
+    [
+      'mutates a sent message in a later event',
+      patchedProtocol(
+        'this.host.send(to, { kind, ...content })',
+        'this.host.send(to, (this.kept ??= { kind, ...content }))',
+        withPeriodStatement('this.kept?.contacts.push(9);'),
+      ),
+      /a here message was changed after it was sent/,
+      /n\d ran its timer period/,
+    ],
+    [
+      'records an unknown event kind',
+      patchedProtocol("this.tell('joined', host", "this.tell('gone', host"),
+      /kind gone is not/,
+      /started/,
+    ],
+  ];
+
+  test.each(broken)('%s', async (_, module, problem, handled) => {
+    const { code, stderr } = await askWith(module, 'run', 'x.yaml');
+    expect(code).toBe(2);
+    const line = `^\\./mine\\.js: .*${problem.source}.*, in event \\d+: .*${handled.source}.*, tick \\d+\\n$`;
+    expect(stderr).toMatch(new RegExp(line));
+    // The leak guard has restored the globals.
+    expect([typeof Date.now(), typeof Math.random()]).toEqual(['number', 'number']);
+  });
+
+  test('loops forever', async () => {
+    a.here.write('mine.js', withPeriodStatement('for (;;);'));
+    const protocols = await loadProtocols(a.here.at('mine.js'));
+    const text = new TextEncoder().encode(SCENARIO);
+    const scenario = readYaml('x.yaml', text, [], protocols).scenarioFor('1');
+    const application = new Application(scenario, '1');
+    await expect(advance(application, Infinity, 50)).rejects.toThrow(
+      /mine\.js: timed out after 0\.05 s, in event \d+: n4 started, boot 1, tick 0$/,
+    );
+    expect(typeof Date.now()).toBe('number');
+  });
+});
+
+describe('conformance', () => {
+  test('prints one line per case and a verdict', async () => {
+    const { code, lines } = await runCli(a.here, 'conformance', 'swim', '--seeds', '1');
+    expect(code).toBe(0);
+    expect(lines[0]).toBe('Conformance of swim: 21 cases, 1 seed each');
+    expect(lines[1]).toBe('passed    join: late nodes join');
+    const again = 'Rerun: ./Application conformance swim --seeds 1';
+    expect([lines.length, lines.at(-1)]).toEqual([23, `swim passes all 21 cases. ${again}`]);
+  });
+
+  test('prints each failed case with its replay command', async () => {
+    const module = patchedProtocol("case 'over':", "case 'never':");
+    const args = ['conformance', '--seeds', '3..4', '--case', 'pause-long'];
+    const { code, lines, replay } = await askWith(module, ...args);
+    expect(code).toBe(1);
+    expect(lines[1]).toMatch(
+      /^failed {4}pause-long: .* \(2 of 2 runs\)\. viewsAgree: n1's view lacks n3/,
+    );
+    expect(replay).toBe(
+      './Application conformance --protocol ./mine.js --case pause-long --seeds 3..3',
+    );
+    const again = await runCliCommand(a.here, replay);
+    expect([again.code, again.lines[1]]).toEqual([1, expect.stringMatching(/^failed/)]);
+  });
+
+  test('reports the event in which a module violates the contract', async () => {
+    const args = ['conformance', '--seeds', '1', '--case', 'join', '--json'];
+    const { code, stdout } = await askWith(withPeriodStatement('null.x;'), ...args);
+    expect(code).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject({
+      protocol: 'beats',
+      cases: [
+        {
+          result: 'fail',
+          failing: [
+            {
+              seed: '1',
+              unmet: [{ check: 'contract', reason: expect.stringContaining('in event') as string }],
+            },
+          ],
+        },
+      ],
+    });
+  });
+
+  test.each([
+    [['conformance'], 'no protocol given'],
+    [['conformance', 'swin'], 'swin: unknown protocol: did you mean swim?'],
+    [['conformance', 'swim', 'phi'], 'one protocol at a time'],
+    [['conformance', 'swim', '--case', 'jion'], 'unknown case "jion", did you mean join?'],
+    [['conformance', 'swim', '--seeds', '0'], '--seeds'],
+  ])('rejects %j', async (args, problem) => {
+    const { code, stderr } = await runCli(a.here, ...args);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(problem)]);
+  });
+});
