@@ -110,7 +110,7 @@ export class NodeProcess {
       if (this.unexpectedExit !== undefined) throw new Error(`${this.id} ${this.unexpectedExit}`);
       if (performance.now() > deadline)
         throw new Error(
-          `timed out waiting for /healthz of ${this.id} to match ${String(health)}; last response: "${text}"`,
+          `timed out waiting for /healthz of ${this.id} to match ${String(pattern)}; last response: "${text}"`,
         );
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }

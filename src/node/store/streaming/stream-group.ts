@@ -38,7 +38,7 @@ export function groupBySource(
     groups.set(name, group);
     group.ranges.push(piece);
   }
-  return [...groups.values()].map(({ from, ranges }) => ({ ...from, arcs: mergeRanges(ranges) }));
+  return [...groups.values()].map(({ from, ranges }) => ({ ...from, ranges: mergeRanges(ranges) }));
 }
 
 /**
