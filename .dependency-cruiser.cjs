@@ -29,7 +29,7 @@ const SCENARIO_LAYERS = [
 const HOST = 'node/(host|message|address|fields|events|fingerprint)\\.ts$';
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(cli/main|index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';
+  '^src/(cli/(course-)?main|index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {

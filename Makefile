@@ -7,7 +7,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 
 .PHONY: build run test test-integration lint api schema docs site bench bench-cluster bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
-BUNDLES := dist/ringsim.js dist/index.js dist/jest.js dist/vitest.mjs dist/page/page.js
+BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/jest.js dist/vitest.mjs dist/page/page.js
 build: $(BUNDLES) dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
@@ -27,10 +27,14 @@ METAFILE = --metafile=dist/meta/$(@F).json
 # Loaded only by commands that read YAML.
 LAZY := --external:yaml --external:zod
 
+CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client)
+
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
-	$(BUNDLE) src/cli/main.ts --minify-whitespace --banner:js='#!/usr/bin/env node' \
-	  --external:yargs --external:chalk --external:string-width --external:cli-progress \
-	  --external:prom-client $(LAZY) $(METAFILE) --outfile=$@
+	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
+
+# This bundle runs only .conf files, so it omits the YAML reader.
+dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
+	$(BUNDLE) src/cli/course-main.ts $(CLI) --external:'*/formats/yaml/read' $(METAFILE) --outfile=$@
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@

@@ -31,6 +31,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'CONTRIBUTING.md',
     'LICENSE',
     'README.md',
+    'dist/course.js',
     'dist/index.js',
     'dist/jest.js',
     'dist/licences.txt',

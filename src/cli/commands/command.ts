@@ -26,6 +26,12 @@ export interface Command {
   readonly addTo: (parser: Argv, names: string[], onEnd: (exitCode: number) => void) => void;
 }
 
+/** Commands that the help lists under one heading. */
+export interface CommandGroup {
+  readonly title: string;
+  readonly commands: readonly Command[];
+}
+
 export function command<Flags>(definition: CommandDefinition<Flags>): Command {
   const { describe, flags, run, words } = definition;
   return {

@@ -3,17 +3,11 @@
  * it wraps examples so that they can no longer be pasted into a shell.
  */
 
-import type { Command } from '../commands/command';
+import type { Command, CommandGroup } from '../commands/command';
 import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
 import { wrapTerminalLine } from '../terminal/word-wrap';
 import { PROGRAM } from '../process/program-name';
 import { stdoutColumns } from '../terminal/terminal';
-
-/** Commands that the top-level help lists under one heading. */
-export interface CommandGroup {
-  readonly title: string;
-  readonly commands: readonly Command[];
-}
 
 type Row = readonly [term: string, description: string];
 

@@ -1,61 +1,34 @@
-/** Lists the commands, parses the arguments with yargs and reports usage errors. */
+/** Parses the arguments with yargs, runs the command and reports usage errors. */
 
 import { existsSync } from 'node:fs';
 import yargs from 'yargs';
 import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
-import type { Command } from '../commands/command';
-import { cluster } from '../commands/cluster/cluster';
-import { compare } from '../commands/compare/compare';
-import { conformance } from '../commands/conformance';
-import { createCompletionCommand } from '../commands/completion/completion';
-import { type Declarations, readDeclarations, findFlag } from './declared-flags';
-import { diff } from '../commands/diff';
-import { explain } from '../commands/explain/explain';
-import { toUsageError } from './usage-errors';
-import { fork } from '../commands/fork';
-import { grade } from '../commands/grade/grade';
-import { type CommandGroup, formatCommandHelp, formatProgramHelp } from './help';
-import { init } from '../commands/init';
-import { kv } from '../commands/kv/kv';
-import { load } from '../commands/load';
-import { locate } from '../commands/locate';
-import { log } from '../commands/log/log';
-import { owners } from '../commands/owners/owners';
-import { PROGRAM, VERSION } from '../process/program-name';
-import { replay } from '../commands/replay';
-import { ring } from '../commands/ring/ring';
-import { run } from '../commands/run/run';
+import { COMMAND_NAMES, loadCommand, loadCommandGroups } from '../commands/registry';
 import { formatCommand } from '../files/scenario-file';
-import { salvage } from '../commands/salvage';
-import { schema } from '../commands/schema';
-import { search } from '../commands/search/search';
-import { serve } from '../commands/serve/serve';
-import { shrink } from '../commands/shrink/shrink';
+import { PROGRAM, VERSION } from '../process/program-name';
 import { print } from '../terminal/terminal';
-import { validate } from '../commands/validate';
-import { view } from '../commands/view';
+import { type Declarations, readDeclarations, findFlag } from './declared-flags';
+import { formatCommandHelp, formatProgramHelp } from './help';
+import { toUsageError } from './usage-errors';
 
-const GROUPS: readonly CommandGroup[] = [
-  { title: 'Run and grade', commands: [run, grade, log, compare, conformance] },
-  { title: 'Find and explain failures', commands: [search, shrink, explain, view, replay, diff] },
-  { title: 'Scenarios and the ring', commands: [init, validate, schema, ring, locate] },
-  { title: 'Real cluster', commands: [serve, cluster, kv, owners, load, salvage, fork] },
-  { title: 'Shell', commands: [createCompletionCommand(() => COMMANDS)] },
-];
-const COMMANDS: readonly Command[] = GROUPS.flatMap(({ commands }) => commands);
-const NAMES = COMMANDS.map(({ name }) => name);
+const DEFAULT_COMMAND = 'run';
 
 /** Runs the command named by the arguments and returns its exit code. */
 export async function parseArguments(args: string[]): Promise<number> {
   rejectMisspelledCommand(args[0] ?? '');
-  const named = findCommand(args);
+  const name = args.find((word) => COMMAND_NAMES.includes(word));
+  const command = await loadCommand(name ?? DEFAULT_COMMAND);
   if (isHelpRequested(args)) {
-    print(named === undefined ? formatProgramHelp(GROUPS, run) : formatCommandHelp(named));
+    print(
+      name === undefined
+        ? formatProgramHelp(await loadCommandGroups(), command)
+        : formatCommandHelp(command),
+    );
     return 0;
   }
   rejectMisplacedCommand(args);
-  const declared = readDeclarations(named ?? run);
+  const declared = readDeclarations(command);
   let exitCode = 0;
   const parser = yargs(args)
     .scriptName(PROGRAM)
@@ -78,10 +51,12 @@ export async function parseArguments(args: string[]): Promise<number> {
       if (error instanceof InputError) throw error;
       throw toUsageError((message ?? String(error)).split('\n').join(' '), declared);
     });
-  for (const command of COMMANDS) {
-    // `$0` makes `run` the default command.
-    const names = command === run ? [command.name, '$0'] : [command.name];
-    command.addTo(parser, names, (code) => {
+  // Unless a command name comes first, it may be a flag's value or a file for the default command.
+  const candidates = name === args[0] ? [name!] : [DEFAULT_COMMAND, ...args];
+  for (const each of COMMAND_NAMES.filter((known) => candidates.includes(known))) {
+    // `$0` makes a command the default.
+    const names = each === DEFAULT_COMMAND ? [each, '$0'] : [each];
+    (await loadCommand(each)).addTo(parser, names, (code) => {
       exitCode = code;
     });
   }
@@ -91,27 +66,23 @@ export async function parseArguments(args: string[]): Promise<number> {
 
 /** Rejects a misspelled command, which would otherwise be treated as a scenario file. */
 function rejectMisspelledCommand(word: string): void {
-  const suggestion = nearestWord(word, NAMES);
+  const suggestion = nearestWord(word, COMMAND_NAMES);
   if (suggestion === undefined || suggestion === word || existsSync(word)) return;
   throw new InputError(word, `no such command or file; did you mean ${suggestion}?`);
 }
 
 /** Rejects a command that follows a file name, which would otherwise be treated as another file. */
 function rejectMisplacedCommand([first = '', second = '']: readonly string[]): void {
-  if (first.startsWith('-') || NAMES.includes(first) || !NAMES.includes(second)) return;
+  if (first.startsWith('-') || COMMAND_NAMES.includes(first) || !COMMAND_NAMES.includes(second))
+    return;
   if (existsSync(second)) return;
   throw new InputError(second, `the command must come first: ${formatCommand(second, first)}`);
-}
-
-function findCommand(args: readonly string[]): Command | undefined {
-  const name = args.find((word) => NAMES.includes(word));
-  return COMMANDS.find((known) => known.name === name);
 }
 
 /** True for `--help` anywhere before `--`, and for `help [COMMAND]` and `COMMAND help`. */
 function isHelpRequested(args: readonly string[]): boolean {
   const [first = '', second] = args;
-  if ((NAMES.includes(first) ? second : first) === 'help') return true;
+  if ((COMMAND_NAMES.includes(first) ? second : first) === 'help') return true;
   return args.find((word) => word === '--help' || word === '--') === '--help';
 }
 

@@ -1,7 +1,13 @@
 /** `completion`: prints a shell completion script. */
 
 import type { Argv } from 'yargs';
-import { type Command, command, requirePositionals, collectPositionals } from '../command';
+import {
+  type Command,
+  type CommandGroup,
+  command,
+  requirePositionals,
+  collectPositionals,
+} from '../command';
 import { COMPLETION_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../../../common/input-error';
 import { PROGRAM } from '../../process/program-name';
@@ -10,13 +16,15 @@ import { PROGRAM } from '../../process/program-name';
  * Creates the `completion` command.
  * @param commands returns all commands, including this one, with the default command first
  */
-export function createCompletionCommand(commands: () => readonly Command[]): Command {
+export function createCompletionCommand(
+  loadGroups: () => Promise<readonly CommandGroup[]>,
+): Command {
   return command({
     name: 'completion',
     words: '[shell]',
     describe: 'Print a completion script for bash or zsh',
     flags: completionFlags,
-    run: ({ shell, _: rest }) => {
+    run: async ({ shell, _: rest }) => {
       const given = shell === undefined ? [] : [shell];
       const example = `${PROGRAM} completion bash`;
       const [name, ...more] = requirePositionals(
@@ -28,7 +36,8 @@ export function createCompletionCommand(commands: () => readonly Command[]): Com
       if (known === undefined || more.length > 0) {
         throw new InputError(PROGRAM, `completion takes one shell, bash or zsh: ${example}`);
       }
-      process.stdout.write(completionScript(known, commands()));
+      const commands = (await loadGroups()).flatMap((group) => group.commands);
+      process.stdout.write(completionScript(known, commands));
       return 0;
     },
   });

@@ -1,0 +1,30 @@
+/**
+ * Entry point for `./Application FILE.conf...` without flags, which the course's graders run many
+ * times. Its bundle omits the argument parser and all other commands, so that it starts faster.
+ */
+
+import { DEFAULT_SEED } from '../io/default-seed';
+import { PROTOCOLS } from '../node/membership/protocols';
+import { runCommand, SAVE_NOTHING } from './commands/run/run';
+import { runForExitCode } from './exit-code';
+import { handleWriteErrors } from './terminal/terminal';
+
+function runFiles(files: string[]): Promise<number> {
+  return runCommand({
+    files,
+    seed: DEFAULT_SEED,
+    seeds: undefined,
+    part: undefined,
+    out: '.',
+    quiet: false,
+    json: false,
+    protocol: undefined,
+    protocols: PROTOCOLS,
+    saveOptions: SAVE_NOTHING,
+  });
+}
+
+handleWriteErrors();
+void runForExitCode(process.argv.slice(2), runFiles).then((code) => {
+  process.exitCode = code;
+});

@@ -1,0 +1,37 @@
+/** Reports the errors of a command and maps them to exit codes. */
+
+import { InputError, escapeControlCharacters } from '../common/input-error';
+import { detectShell } from '../io/detect-shell';
+import { warn } from './terminal/terminal';
+
+const BAD_INPUT = 2;
+const INTERNAL_ERROR = 70;
+
+/** Runs `action` for the given command-line arguments, and returns the exit code. */
+export async function runForExitCode(
+  args: string[],
+  action: (args: string[]) => Promise<number>,
+): Promise<number> {
+  try {
+    rejectUnquotableArguments(args);
+    return await action(args);
+  } catch (error) {
+    if (error instanceof InputError) {
+      for (const line of error.message.split('\n')) warn(line);
+      return BAD_INPUT;
+    }
+    const message = error instanceof Error ? error.message : String(error);
+    warn(`ringsim: internal error, please report it with this command: ${message}`);
+    return INTERNAL_ERROR;
+  }
+}
+
+/** Printed replay commands repeat the arguments, and cmd.exe cannot quote control characters. */
+function rejectUnquotableArguments(args: readonly string[]): void {
+  const word = args.find((each) => escapeControlCharacters(each) !== each);
+  if (word === undefined || detectShell() !== 'cmd') return;
+  throw new InputError(
+    word,
+    'contains control characters, which cmd.exe cannot quote: use PowerShell',
+  );
+}
