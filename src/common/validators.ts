@@ -161,6 +161,8 @@ function reject(place: ErrorLocation, value: unknown, allowed: string): never {
 function summarize(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
+  // JSON would print NaN and Infinity as null.
+  if (typeof value === 'number') return String(value);
   const json = JSON.stringify(value);
   return json.length > SHOWN_MAX ? `${json.slice(0, SHOWN_MAX)}...` : json;
 }

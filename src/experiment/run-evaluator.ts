@@ -36,7 +36,7 @@ export interface RunEvaluation {
    * is undecided, and otherwise `good`.
    */
   readonly result: 'good' | 'short' | 'unknown';
-  /** A phrase such as `earned all 3 points` or `met all 2 expectations`. */
+  /** A phrase such as `earned all 3 points` or `met all 3 expectations`. */
   readonly summary: string;
   readonly unmet: readonly UnmetExpectation[];
 }
@@ -157,6 +157,7 @@ function describeCounts(all: number, failed: number, open: number): string {
   const undecided = `${open} ${open === 1 ? 'is' : 'are'} undecided`;
   if (failed > 0) return `failed ${share(failed)}${open > 0 ? `, and ${undecided}` : ''}`;
   if (open > 0) return `left ${share(open)} undecided`;
+  if (all === 2) return 'met both expectations';
   return `met ${all === 1 ? 'its expectation' : `all ${all} expectations`}`;
 }
 

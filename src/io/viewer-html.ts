@@ -15,7 +15,8 @@ export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
  */
 export function readViewerAsset(name: string): string {
   const directory = join(PACKAGE_ROOT, 'dist', 'page');
-  if (!existsSync(directory)) throw new InputError(directory, 'not built yet: run make');
+  if (!existsSync(directory))
+    throw new InputError(directory, 'the viewer has not been built; run make');
   return readFileSync(join(directory, name), 'utf8');
 }
 

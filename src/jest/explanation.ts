@@ -44,8 +44,8 @@ function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolea
   const commandWith = (value: string) =>
     testCommand({ [VARIABLE]: value, ...seedVariable(run.seed, running) }, running);
   const isShown = whyNotShown(run.scenario) === undefined;
-  if (!isExplained) return isShown ? [`View in a browser: ${commandWith(PAGE)}`] : [];
-  const page = `View in a browser: run the same command with ${VARIABLE}=${PAGE}`;
+  if (!isExplained) return isShown ? [`View: ${commandWith(PAGE)}`] : [];
+  const page = `View: run the same command with ${VARIABLE}=${PAGE}`;
   return [`Explain: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
 }
 

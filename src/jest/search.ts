@@ -44,7 +44,7 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
         `test.search requires a scenario with checks, but ${name} has no expect or expectFailure`,
       );
     }
-    add(`${name}: no seed fails`, () => {
+    add(`${name}: meets its expectations with every seed`, () => {
       const finding = new ResultAccumulator();
       for (const seed of list) {
         withReplay(

@@ -201,7 +201,7 @@ test.each([
   [['grade', '--sed', '4'], 'did you mean --seeds?'],
   [['locate', 'x', '--scenari', 'y'], 'did you mean --scenario?'],
   [['log', 'x', '--al'], 'did you mean --all?'],
-  [['completion', 'bash', '--seed', '1'], '--help lists the options'],
+  [['completion', 'bash', '--seed', '1'], 'use --help to list the options'],
 ])('suggests only flags of the given command: %j', async (args, hint) => {
   expect((await expectRejected(a.here, ...args)).stderr).toContain(hint);
 });

@@ -43,7 +43,7 @@ function askWith(module: string, ...args: string[]) {
 describe('a custom protocol', () => {
   test('runs, and appears in the replay command', async () => {
     const { code, lastLine, fingerprint, replay } = await runCli(a.here, 'run', 'x.yaml', ...MINE);
-    expect([code, lastLine]).toEqual([0, expect.stringContaining('x met all 2 expectations')]);
+    expect([code, lastLine]).toEqual([0, expect.stringContaining('x met both expectations')]);
     expect(replay).toBe('./Application run x.yaml --seed 1 --protocol ./mine.js');
     expect((await runCliCommand(a.here, replay)).fingerprint).toBe(fingerprint);
   });
@@ -71,7 +71,7 @@ describe('a custom protocol', () => {
     a.here.write('x.yaml', FAILING);
     const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");
     const { stdout } = await askWith(module, 'search', 'x.yaml', '--seeds', '2', '--out', 'found');
-    const [, again = ''] = /Minimal reproduction: (.*)\n/.exec(stdout)!;
+    const [, again = ''] = /Shrink: (.*)\n/.exec(stdout)!;
     expect(again).toMatch(/^\.\/Application run found\/1-crash\/shrunk\.yaml --seed 1 /);
     expect(a.here.read('found/1-crash/shrunk.txt')).toContain('The run crashed: Error: too many');
     expect((await runCliCommand(a.here, again)).stderr).toContain('Error: too many');
@@ -216,7 +216,7 @@ describe('a module that violates the protocol contract', () => {
     [
       'awaits',
       withPeriodStatement('(async () => await null)();'),
-      /must be synchronous, but created a promise/,
+      /must be synchronous, but it created a promise/,
       /started/,
     ],
     [

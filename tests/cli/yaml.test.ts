@@ -27,7 +27,7 @@ expect: [viewsAgree, { outcome: { operation: o, is: ok } }]`,
   const header = ['small: 3 nodes, membership and store, seed 1', 'asked', ''];
   expect(lines.slice(0, 3)).toEqual(header);
   const replay = './Application run x.yaml --seed 1';
-  expect(lastLine).toBe(`small met all 2 expectations. Replay: ${replay}`);
+  expect(lastLine).toBe(`small met both expectations. Replay: ${replay}`);
   expect((await runCliCommand(here, replay)).fingerprint).toBe(fingerprint);
   // msgcount.log is not written, because it would have an entry per node per millisecond.
   expect(here.list()).toEqual(['dbg.log', 'stats.log', 'x.yaml']);
@@ -127,7 +127,7 @@ test('--seeds reports the first failing seed and its check', async () => {
     'viewsAgree passed unexpectedly in 2 of 2 runs of x, first with seed 1: ' +
       'the views of all 3 live nodes agree',
     '  Replay: ./Application run x.yaml --seed 1 --no-logs',
-    'To view the first failure: ./Application view x.yaml --seed 1',
+    'View the first failure: ./Application view x.yaml --seed 1',
   ]);
   expect(lines.at(-1)).toMatch(/^2 of 2 runs failed\. Replay the first: /);
 });
@@ -137,7 +137,7 @@ test('a failed check prints the explain command', async () => {
   const split = 'testcases/anomalies/S19-permanent-split.fault.yaml';
   const { code, lines } = await runCli(here, split, '--seed', '3');
   expect(code).toBe(1);
-  const [, command] = /^To see why: (.*)$/.exec(lines.at(-2)!) ?? [];
+  const [, command] = /^Explain: (.*)$/.exec(lines.at(-2)!) ?? [];
   expect(command).toBe(`./Application explain ${split} --seed 3 --check viewsAgree`);
   const explained = await runCliCommand(here, command!);
   expect([explained.code, explained.firstLine]).toEqual([
@@ -145,7 +145,7 @@ test('a failed check prints the explain command', async () => {
     expect.stringContaining('Explaining viewsAgree of'),
   ]);
   const good = await runCli(here, split.replace('fault', 'cure'));
-  expect(good.stdout).not.toContain('To see why');
+  expect(good.stdout).not.toContain('Explain');
 });
 
 test('the seed picks a value from a range, deterministically', async () => {

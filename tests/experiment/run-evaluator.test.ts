@@ -16,7 +16,7 @@ function verdictLine(expect: Expectation[], expectFailure: Expectation[]): strin
 
 test('a failed check under expectFailure is reported as "failed as expected"', () => {
   expect(verdictLine([PASSES], [FAILS])).toBe(
-    'met all 2 expectations; messageLoad failed as expected',
+    'met both expectations; messageLoad failed as expected',
   );
 });
 

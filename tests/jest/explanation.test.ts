@@ -41,7 +41,7 @@ test('a failure ends with commands to explain and view the run', () => {
   const test = '^a failure ends with commands to explain and view the run$';
   expect(lines).toEqual([
     `Explain: RINGSIM_EXPLAIN=yes npx jest tests/jest/explanation.test.ts -t '${test}'`,
-    'View in a browser: run the same command with RINGSIM_EXPLAIN=run.html',
+    'View: run the same command with RINGSIM_EXPLAIN=run.html',
   ]);
 });
 
@@ -75,7 +75,7 @@ test('a failure with nothing to explain still offers the viewer', () => {
   for (const fail of failures) {
     const [before, last] = lastLines(fail, 2);
     expect(before).toBe('');
-    expect(last).toMatch(/^View in a browser: RINGSIM_EXPLAIN=run.html npx jest /);
+    expect(last).toMatch(/^View: RINGSIM_EXPLAIN=run.html npx jest /);
   }
 });
 

@@ -28,7 +28,10 @@ test('test.search passes if every seed meets the expectations', () => {
     seeds.push(seed);
     return QUIET;
   };
-  expect(messageOf(scenarioFor, 3)).toEqual({ name: 'quiet: no seed fails', message: undefined });
+  expect(messageOf(scenarioFor, 3)).toEqual({
+    name: 'quiet: meets its expectations with every seed',
+    message: undefined,
+  });
   expect(seeds).toEqual(['1', '1', '2', '3']);
 });
 

@@ -19,7 +19,7 @@ test.seeds(SEEDS)('every node removes the failed nodes and no others', ({ seed }
   expect(run.verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
 });
 
-test.seeds(SEEDS)('only the failed node is removed under 10 % message loss', ({ seed }) => {
+test.seeds(SEEDS)('only the failed node is removed under 10% message loss', ({ seed }) => {
   const sim = simulation(cluster({ nodes: 10, durationTicks: 200, network: { loss: LOSS } }), {
     seed,
   });

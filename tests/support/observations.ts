@@ -32,7 +32,7 @@ export function messageOf(assert: () => void): string {
     assert();
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    return stripVTControlCharacters(message).replace(/\n\n(Explain|View in a browser): .*$/s, '');
+    return stripVTControlCharacters(message).replace(/\n\n(Explain|View): .*$/s, '');
   }
   throw new Error('the assertion passed');
 }

@@ -26,6 +26,14 @@ export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[]
 function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
   const { length } = measures.failures;
   if (length === 0) return [];
+  if (
+    metric('first suspicion', measures) === undefined &&
+    metric('first removal', measures) === undefined
+  ) {
+    return [
+      ['crashes', `${length}, ${length === 1 ? 'not' : 'none'} detected before the node restarted`],
+    ];
+  }
   const span = (what: string, firstName: RunMetricName, lastName: RunMetricName): string => {
     const first = metric(firstName, measures);
     const last = metric(lastName, measures);

@@ -22,7 +22,7 @@ export interface ComparisonReport {
   readonly rows: readonly CompareRow[];
 }
 
-const VALUE_HEADINGS = ['median', '95 % interval', 'predicted'];
+const VALUE_HEADINGS = ['median', '95% interval', 'predicted'];
 
 /** @param style the base CSS shared by all pages */
 export function renderComparisonReport(comparison: ComparisonReport, style: string): string {
@@ -64,7 +64,7 @@ function rowOf(row: CompareRow, scale: ChartScale): ChartRow {
     rising.length === 0
       ? ''
       : `, from ${formatMetricValue(rising[0]!)} to ${formatMetricValue(rising.at(-1)!)}`;
-  const label = `${runs} runs${span}${never === 0 ? '' : `, never reached in ${never}`}`;
+  const label = `${runs} runs${span}${never === 0 ? '' : `; the event never occurred in ${never} of them`}`;
   const drawn = { bars: sample, mark: median, span: interval, band: predicted };
   return {
     names: values.map(escapeControlCharacters),

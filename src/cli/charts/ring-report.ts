@@ -89,7 +89,7 @@ export function renderRingReport(
   ]);
   const body = [
     legend({
-      mark: "node's primary share of the ring (%)",
+      mark: 'share of the ring for which the node is primary (%)',
       bars: 'before the change',
       band: 'expected range for 90% of nodes with random tokens',
     }),

@@ -45,7 +45,7 @@ function conformanceFlags(flags: Argv) {
     .option('case', {
       type: 'string',
       requiresArg: true,
-      describe: 'Name of the only test case to run (default: all cases)',
+      describe: 'Run only the test case with this name (default: all cases)',
     } as const)
     .option('json', {
       type: 'boolean',

@@ -43,7 +43,7 @@ export const diff = command({
       example,
     );
     if (b === undefined || more.length > 0) {
-      throw new InputError(PROGRAM, `diff compares two saved runs: ${example}`);
+      throw new InputError(PROGRAM, `diff needs exactly two saved runs, for example: ${example}`);
     }
     return diffCommand(a!, b);
   },

@@ -22,23 +22,29 @@ export const fork = command({
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: "Copy of a node's data directory",
+        describe: "Backup of a node's data directory, to convert in place",
       } as const)
       .option('cluster-name', {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: 'Name of the new cluster; use the same name for every copy',
+        describe: "Name of the new cluster; use the same name when you fork each node's backup",
       } as const)
       .option('yes', YES_FLAG)
-      .example('$0 fork --data-dir drill/1 --cluster-name drill', 'Fork after confirmation')
-      .example('$0 fork --data-dir drill/2 --cluster-name drill --yes', 'Fork without a prompt'),
+      .example(
+        '$0 fork --data-dir drill/1 --cluster-name drill',
+        'Fork a backup after asking for confirmation',
+      )
+      .example(
+        '$0 fork --data-dir drill/2 --cluster-name drill --yes',
+        'Fork a backup without asking for confirmation',
+      ),
   run: async ({ dataDir, clusterName, yes, _: rest }) => {
     requireNoPositionals(rest, 'fork');
     if (!CLUSTER_NAME.test(clusterName)) {
       throw new InputError(
         '--cluster-name',
-        'use up to 63 letters, digits, dots, dashes or underscores',
+        'must be 1 to 63 letters, digits, dots, dashes or underscores',
       );
     }
     await withStoppedNode(dataDir, (identity) => forkNode(dataDir, identity, clusterName, yes));
@@ -78,8 +84,10 @@ async function forkNode(
   await writeIdentity(directory, next);
   printProse(`Forked. Start ${id} on an address that the original cluster does not use.`);
   if (peers.every(({ hasLeft }) => hasLeft === true)) return;
-  printProse('Fork the other copies under the same name, and connect them with --join.');
-  printProse(`Remove owners that have no copy: see ${PROGRAM} owners --help (force-remove).`);
+  printProse(
+    "Fork the other nodes' backups with the same --cluster-name, then start them with --join.",
+  );
+  printProse(`To remove a node that has no backup, run: ${PROGRAM} owners force-remove NODE`);
 }
 
 function* copyDurably(from: string, file: string): DiskTask<void> {

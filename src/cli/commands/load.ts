@@ -160,7 +160,7 @@ function loadFlags(flags: Argv) {
       type: 'string',
       default: DEFAULT_SEED,
       requiresArg: true,
-      describe: 'Random seed; the same seed repeats the same operations',
+      describe: 'Random seed; the same seed generates the same sequence of operations',
     } as const)
     .example('$0 load --clients 32 --read-ratio 0.9', 'Run 32 clients with 90% reads')
     .example('$0 load --port 7001 --port 7002', 'Spread the load over two nodes');

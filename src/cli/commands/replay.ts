@@ -39,17 +39,17 @@ const NAMED_MAX = 5;
 export const replay = command({
   name: 'replay',
   words: '[run]',
-  describe: 'Rerun a saved run and verify that it is identical',
+  describe: 'Replay a saved run and verify that the result is identical',
   flags: (flags: Argv) =>
     withProtocolFlag(flags)
       .positional('run', {
         type: 'string',
-        describe: 'Directory written by run --save, or the run.json in it',
+        describe: 'Directory written by run --save, or the path of its run.json',
       } as const)
       .example('$0 replay saved', 'Replay a saved run; exits with code 4 if it diverges')
       .example(
         '$0 replay saved/run.json',
-        'Replay after editing the fault plan in run.json, to see which check results change',
+        'Replay an edited run.json and list the checks whose results changed',
       ),
   run: async ({ run: word, _: rest, protocol }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
@@ -85,7 +85,9 @@ async function replayCommand(kept: SavedRunFile, protocol: string | undefined): 
   }
   await printDifference(kept, run);
   if (saved.ringsim !== VERSION) {
-    printLine(`The run diverges in ringsim ${VERSION}. Rerun: ${again}`);
+    printLine(
+      `This version of ringsim (${VERSION}) does not reproduce the saved run. Rerun: ${again}`,
+    );
     return NOT_DETERMINISTIC;
   }
   printLine(
@@ -194,7 +196,9 @@ function explainNoDifference(
   const none = `All events in ${EVENTS_FILE} match`;
   const { leftOut } = saved.events;
   if (leftOut > 0) return `${none}, but ${leftOut} were omitted because of --max-log.`;
-  return level === 'messages' ? `${none}.` : `${none}: save more detail with --level messages.`;
+  return level === 'messages'
+    ? `${none}.`
+    : `${none}. To compare in more detail, save the run with --level messages.`;
 }
 
 interface EventComparison extends Pick<EventLogComparer, 'difference' | 'end'> {

@@ -27,7 +27,10 @@ export const salvage = command({
       } as const)
       .option('yes', YES_FLAG)
       .example('$0 salvage --data-dir data/1', 'Report the damage, then recover after confirmation')
-      .example('$0 salvage --data-dir data/1 --yes', 'Recover without a prompt'),
+      .example(
+        '$0 salvage --data-dir data/1 --yes',
+        'Recover the data without asking for confirmation',
+      ),
   run: async ({ dataDir, yes, _: rest }) => {
     requireNoPositionals(rest, 'salvage');
     await withStoppedNode(dataDir, (identity) => salvageNode(dataDir, identity, yes));
@@ -44,7 +47,10 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
     return;
   }
   if (plan.kind === 'newer') {
-    throw new InputError(join(directory, plan.file), 'has a newer format; upgrade ringsim');
+    throw new InputError(
+      join(directory, plan.file),
+      'was written by a newer version of ringsim; upgrade to read it',
+    );
   }
   for (const report of plan.reports) printProse(`  ${describe(report)}`);
   await confirm(
@@ -69,9 +75,9 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
   // Forking clears the addresses of the peers, which leaves their ports at 0.
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
   throw new InputErrors([
-    `${directory}: ${id} has peers, and salvage is only for a single node.`,
+    `${directory}: ${id} has peers, but salvage works only on single-node clusters.`,
     'Start it with its usual serve command: it will rebuild from the other replicas.',
-    `If they are all lost, first detach it from them: see ${PROGRAM} fork --help`,
+    `If all other replicas are lost, fork this node into its own cluster first; see ${PROGRAM} fork --help`,
   ]);
 }
 

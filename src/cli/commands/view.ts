@@ -25,9 +25,9 @@ export const view = command({
   flags: viewFlags,
   run: ({ runs, _: rest, seed, out, noOpen }) => {
     const given = collectPositionals(runs, rest, 'view');
-    if (given.length > 2) throw new InputError(PROGRAM, 'view shows one run, or two side by side');
+    if (given.length > 2) throw new InputError(PROGRAM, 'view takes at most two runs');
     if (given.length > 0) return viewCommand(given, seed, out, !noOpen);
-    if (seed !== undefined) throw new InputError('--seed', 'needs a scenario');
+    if (seed !== undefined) throw new InputError('--seed', 'can be used only with a scenario file');
     return viewPlayground(out, !noOpen);
   },
 });
@@ -43,7 +43,7 @@ function viewFlags(flags: Argv) {
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+      describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
     } as const)
     .option('out', {
       type: 'string',
@@ -58,7 +58,10 @@ function viewFlags(flags: Argv) {
     .example('$0 view testcases/minority.yaml', 'Open a run of a scenario in the viewer')
     .example('$0 view testcases/read.conf --seed 7', 'View a run with a different seed')
     .example('$0 view saved', 'View a saved run')
-    .example('$0 view saved other', 'View two runs side by side, from where they diverge')
+    .example(
+      '$0 view saved other',
+      'View two runs side by side, starting at their first difference',
+    )
     .example('$0 view', 'Open the playground to write and run scenarios');
 }
 
@@ -141,5 +144,5 @@ function describeDivergence(saved: SavedRun): string {
   if (world || plan)
     return 'This run was edited after it was saved, so it differs from the original.';
   if (saved.ringsim === VERSION) return 'The replay diverged from the saved run: this is a bug.';
-  return `This run was saved by ringsim ${saved.ringsim} and diverges in ${VERSION}.`;
+  return `This run was saved by ringsim ${saved.ringsim} and cannot be reproduced by version ${VERSION}.`;
 }

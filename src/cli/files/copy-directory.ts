@@ -31,7 +31,10 @@ export function copyDirectory(from: string, to: string): void {
     if (ancestors.includes(source)) return;
     mkdirSync(target);
     for (const name of readdirSync(source)) {
-      if (++entries > ENTRIES_MAX) throw new Error(`contains more than ${ENTRIES_MAX} files`);
+      if (++entries > ENTRIES_MAX)
+        throw new Error(
+          `exceeds the limit of ${ENTRIES_MAX} files; remove files that the build does not need`,
+        );
       const path = join(source, name);
       const stats = statSync(path, { throwIfNoEntry: false });
       if (stats?.isDirectory() === true) {
@@ -39,7 +42,10 @@ export function copyDirectory(from: string, to: string): void {
         copy(realpathSync.native(path), join(target, name), [...ancestors, source]);
       } else if (stats?.isFile() === true) {
         bytes += stats.size;
-        if (bytes > MEGABYTES_MAX * 1e6) throw new Error(`contains more than ${MEGABYTES_MAX} MB`);
+        if (bytes > MEGABYTES_MAX * 1e6)
+          throw new Error(
+            `exceeds the size limit of ${MEGABYTES_MAX} MB; remove files that the build does not need`,
+          );
         copyFile(path, join(target, name), stats);
       }
     }

@@ -114,7 +114,10 @@ export class OutputFiles {
     const read = new Set(inputs.map(resolveRealPath));
     const found = paths.find((path) => read.has(resolveRealPath(path)));
     if (found === undefined) return;
-    throw new InputError(this.flag, `would overwrite the input file ${found}`);
+    throw new InputError(
+      this.flag,
+      `would overwrite the input file ${found}; choose a different path`,
+    );
   }
 
   private close(file: OutputFile): void {

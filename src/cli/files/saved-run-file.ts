@@ -44,7 +44,11 @@ export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS
 function readBytes(file: string): Uint8Array {
   return withFile(file, (descriptor) => {
     const { size } = fstatSync(descriptor);
-    if (size > RUN_BYTES_MAX) throw new InputError(file, `larger than ${RUN_BYTES_MAX} bytes`);
+    if (size > RUN_BYTES_MAX)
+      throw new InputError(
+        file,
+        `exceeds the size limit of ${RUN_BYTES_MAX} bytes for a saved run`,
+      );
     const buffer = Buffer.alloc(size);
     let length = 0;
     for (let read = -1; read !== 0 && length < size; length += read) {
@@ -93,7 +97,7 @@ export class FileLineReader {
       if (length > LINE_BYTES_MAX) {
         throw new InputError(
           `${this.file}:${this.line + 1}`,
-          `longer than ${LINE_BYTES_MAX} bytes`,
+          `exceeds the line length limit of ${LINE_BYTES_MAX} bytes`,
         );
       }
       if (found >= 0) return this.decodeLine(parts);

@@ -52,7 +52,10 @@ export function readScenarios(
 /** Throws if the user passed a directory written by `--save` instead of a scenario file. */
 function rejectSavedRun(file: string): void {
   if (!existsSync(join(file, RUN_FILE))) return;
-  throw new InputError(file, 'a saved run, not a scenario: use replay or explain');
+  throw new InputError(
+    file,
+    'is a saved run, not a scenario; pass it to the replay or explain command',
+  );
 }
 
 /** Like `readScenarios`, for `.conf` files that will be graded. */

@@ -49,7 +49,7 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
   }
   if (!LOOPBACK.includes(host) && (password === undefined || secret === undefined)) {
     const needed = '--password-file (for clients) and --secret-file (for nodes)';
-    throw new InputError(`--host ${host}`, `accepts remote connections, so it requires ${needed}`);
+    throw new InputError(`--host ${host}`, `is not a loopback address, so it requires ${needed}`);
   }
   return { password, secret, certificates: readCertificates(flags) };
 }

@@ -1,6 +1,7 @@
 /** Parses port and `host:port` flag values. */
 
 import { InputError } from '../../common/input-error';
+import { parseIntegerFlag } from './integer-flag';
 
 export interface HostPort {
   readonly host: string;
@@ -9,9 +10,7 @@ export interface HostPort {
 
 /** @throws InputError if the text is not a valid port */
 export function parsePort(flag: string, text: string): number {
-  const port = /^[0-9]{1,5}$/.test(text) ? Number(text) : 0;
-  if (port >= 1 && port <= 65_535) return port;
-  throw new InputError(flag, `must be a port from 1 to 65535, got ${JSON.stringify(text)}`);
+  return parseIntegerFlag(flag, text, 1, 65_535);
 }
 
 /** Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`. */

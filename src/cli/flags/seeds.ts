@@ -21,7 +21,7 @@ export function parseSeeds(text: string): string[] {
   const last = Number(match?.[2]);
   const count = last - first + 1;
   if (match === null || !(count >= 1 && count <= SEEDS_MAX)) {
-    const allowed = `a count such as 200 or a range such as 1..200, with 1 to ${SEEDS_MAX} seeds`;
+    const allowed = `a count such as 200 or a range such as 1..200 (at most ${SEEDS_MAX} seeds)`;
     throw new InputError('--seeds', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
   }
   return Array.from({ length: count }, (_, i) => String(first + i));

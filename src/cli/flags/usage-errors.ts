@@ -31,7 +31,7 @@ export function toUsageError(problem: string, declared: Declarations): InputErro
       `invalid value ${given}: expected one of ${choices.replaceAll('"', '')}`,
     );
   }
-  const hint = suggestFlag(problem, declared) ?? '--help lists the options';
+  const hint = suggestFlag(problem, declared) ?? 'use --help to list the options';
   return new InputError(PROGRAM, `${problem}; ${hint}`);
 }
 

@@ -50,7 +50,9 @@ export async function advance(
 /** Thrown after code that must be synchronous has created a promise. */
 class PromiseCreatedError extends Error {
   constructor(readonly where: string) {
-    super('protocol code must be synchronous, but created a promise (async, await or then)');
+    super(
+      'protocol code must be synchronous, but it created a promise; remove async, await and .then()',
+    );
   }
 }
 

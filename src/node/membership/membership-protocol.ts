@@ -65,11 +65,13 @@ export interface MembershipProtocol<
    * Checks individually valid parameters against each other. Returns undefined if they are
    * consistent.
    * @param roundTripTicks the minimum network round-trip time, or 0 if unknown
+   * @param roundTripText that time in the scenario's units, for error messages
    */
   problem(
     options: Options,
     nodes: number,
     roundTripTicks: number,
+    roundTripText?: string,
   ): ParameterProblem<keyof Options & string> | undefined;
   /** Estimated memory of one node's view in bytes, split into objects and typed arrays. */
   viewBytes?(

@@ -104,7 +104,7 @@ function countUnreachable(
 function formatPeerStatus({ known, suspected, unknown }: PeerStatusCounts): string {
   const all = known + suspected + unknown;
   if (all === 0) return 'no live peers';
-  if (known === all) return `seen alive by all ${all}`;
+  if (known === all) return all === 1 ? 'seen alive by its only peer' : 'seen alive by all peers';
   const parts = [
     [known, 'seen alive by'],
     [suspected, 'suspected by'],

@@ -188,7 +188,12 @@ export function validateScenario(scenario: Scenario): void {
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
   requireInteger(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
   requireInteger(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
-  requireMembership(built.membership, built.nodes, 2 * minDelayTicks(network.delay));
+  requireMembership(
+    built.membership,
+    built.nodes,
+    2 * minDelayTicks(network.delay),
+    scenario.tickMicros,
+  );
   requireStart(built);
   requirePreset(scenario);
   if (built.store !== undefined) requireStore(built.store);

@@ -16,6 +16,7 @@ import {
 } from '../../node/membership/protocols';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
+import { formatDuration } from '../../common/time-format';
 import { suggestName } from '../../common/nearest-word';
 import { requireNodes, requireInteger } from '../validate/assertions';
 import { parseTime } from '../parts/quantities';
@@ -76,12 +77,14 @@ function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
 /**
  * Validates the options of a membership protocol.
  * @param roundTripTicks the minimum network round-trip time
+ * @param tickMicros the length of a tick, if times should be printed in real units
  * @throws InputError for the first invalid option
  */
 export function requireMembership(
   options: MembershipOptions,
   nodes: number,
   roundTripTicks: number,
+  tickMicros?: number,
 ): void {
   const { protocol: name, introducers } = options;
   const protocol = customProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
@@ -96,7 +99,8 @@ export function requireMembership(
   for (const [parameter, declared] of Object.entries<Parameter>(protocol.parameters)) {
     requireParameter(fieldAt('membership', parameter), parameterOf(options, parameter), declared);
   }
-  const problem = protocol.problem(options, nodes, roundTripTicks);
+  const roundTripText = formatDuration(roundTripTicks, tickMicros);
+  const problem = protocol.problem(options, nodes, roundTripTicks, roundTripText);
   if (problem === undefined) return;
   throw new InputError(fieldAt('membership', problem.parameter), problem.text);
 }

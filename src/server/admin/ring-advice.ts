@@ -67,7 +67,7 @@ function ringHealth({ state }: RingFacts, problems: readonly DiagnosedProblem[])
 function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: ListIds): Advice {
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
-  const restart = `Restart ${ids}; if a node is already running, its log shows what it is waiting for. If a restart is impossible, run:`;
+  const restart = `Restart ${ids}. If a node is running but shown as down, check its log. If it cannot be restarted, run:`;
   const outage = (effect: string): Advice => [
     `Down: ${ids}. ${effect}`,
     restart,
@@ -88,21 +88,21 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return outage('A rebuild cannot finish, because it needs keys from a node that is down.');
     case 'joinerDown':
       return [
-        `Down: ${ids}. The ring change that adds it cannot finish.`,
+        `Down: ${ids}. The node cannot finish joining the ring while it is down.`,
         restart,
         `owners remove ${ids}`,
       ];
     case 'ownerDown':
       return [
         `Down: ${ids}. Every key still has a quorum.`,
-        `Restart ${ids}. If that is impossible, start a new node with --spare and run this with its ID as NEW:`,
+        `Restart ${ids}. If that is impossible, start a new node with --spare, then run the following command, replacing NEW with its ID:`,
         `owners replace ${first} NEW`,
       ];
     case 'leaverDown':
       return [`Down: ${ids}. Every key still has a quorum.`, 'Wait for the ring change to finish.'];
     case 'votesLost':
       return [
-        `Votes lost with the data directory: ${ids}. The ring cannot change, because no majority of the owners can vote.`,
+        `Cannot vote after losing the data directory: ${ids}. The ring cannot change, because no majority of the owners can vote.`,
         'Run:',
         'owners reset-votes',
       ];
@@ -115,7 +115,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return [`Cannot store the ring state: ${ids}.`, `Free disk space on ${ids}.`];
     case 'memoryFull':
       return [
-        `Over the memory limit: ${ids}. Ring changes and rebuilds that stream keys there may not finish.`,
+        `Over the memory limit: ${ids}. Ring changes and rebuilds that stream keys to these nodes may not finish.`,
         `Delete keys, or restart ${ids} with a higher limit.`,
       ];
     case 'rebuilding':
@@ -130,8 +130,8 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return [`Each key has only ${nodes.length} of ${facts.replicas} replicas.`, ADD_NODES];
     case 'removedNodeUp':
       return [
-        `Force-removed but up: ${ids}. The cluster does not read the data stored there.`,
-        `Stop ${ids}. To discard that data and reuse a node instead, run:`,
+        `Force-removed but still running: ${ids}. The cluster ignores the data on these nodes.`,
+        `Stop ${ids}. Alternatively, to discard a node's data and add it back to the ring, run:`,
         `owners add ${first}`,
       ];
   }
@@ -161,13 +161,13 @@ export function forceWarnings(
     ...(remaining.length < replicas
       ? [`Each key will have only ${remaining.length} of ${replicas} replicas. ${ADD_NODES}`]
       : []),
-    `Make sure that ${ids} cannot run. Nodes that are merely partitioned from this one can keep accepting writes, which will be lost.`,
+    `Make sure that ${ids} cannot run. A node that is only partitioned may keep accepting writes, and those writes will be lost.`,
   ];
 }
 
 const RESET_WARNINGS = [
   'This lets owners that lost their data directories vote again. No keys or files are deleted.',
-  'A ring change that only those owners knew about is lost, along with any keys that it moved to other nodes. Start every node that may have become an owner first.',
+  'Any ring change recorded only in the lost directories is discarded, along with the keys that it moved. Before you continue, start every node that may have become an owner.',
   'Writes that were stored only in the lost directories are not recovered.',
 ];
 
@@ -178,7 +178,7 @@ function lossWarnings(facts: RingFacts): string[] {
       'Every acknowledged write has a surviving copy, unless a remaining owner also lost data.',
     ];
   }
-  const stale = `Acknowledged writes and deletes may be lost in ${formatPercent(atRisk)} of the key space: those that no remaining owner has stored.`;
+  const stale = `Acknowledged writes and deletes may be lost in ${formatPercent(atRisk)} of the key space, if no remaining owner has stored them.`;
   if (lost === 0) return [stale];
   return [
     stale,

@@ -40,15 +40,16 @@ const DECISION_TIMEOUT_MS = 5_000;
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
-  'the owners have not agreed yet; the change will start once they do, unless this node stops first. Run "owners" or RING STATUS to see the cause';
+  'the owners have not agreed on the ring change yet; it stays pending while this node is running. Run "owners" or RING STATUS to see the cause';
 
 /** Rejections specific to forced changes. Each text is printed after the node's ID. */
 const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, string>> = {
   'it is up':
-    'is up; use "owners remove" or "owners replace", or stop it and wait until every owner shows it as down',
-  'it is down and was not named': 'is down; start it, or name it in "owners force-remove"',
+    'is up, and only nodes that every owner sees as down can be force-removed; use "owners remove" instead',
+  'it is down and was not named':
+    'is down; start it, or add it to the "owners force-remove" command',
   'it did not agree in time':
-    'did not agree in time; check that it is reachable, has free disk space and runs this version',
+    'did not confirm the ring change in time; check that it is reachable, has free disk space and runs this version',
 };
 
 export class RingOperator implements RingControl {
@@ -181,7 +182,7 @@ export class RingOperator implements RingControl {
     const refused = validateForcedChange(facts.state, this.addressesOf(ids), facts.isUp);
     if (refused !== undefined) return this.forceRejection(refused);
     const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
-    return isNeeded ? undefined : 'enough owners can vote; there is nothing to reset';
+    return isNeeded ? undefined : 'no reset is needed, because a majority of the owners can vote';
   }
 
   private forceRejection({ member, reason }: RejectedChange): string {

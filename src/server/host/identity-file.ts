@@ -23,7 +23,7 @@ export function readStoredIdentity(directory: string): StoredIdentity | undefine
   if (typeof format === 'number' && format > FORMAT) {
     throw new InputError(
       path,
-      `has format ${format}, but this version reads formats up to ${FORMAT}. Upgrade ringsim.`,
+      `uses format version ${format}, but the newest supported version is ${FORMAT}. Upgrade ringsim.`,
     );
   }
   const { data } = (format === 1 ? legacyIdentitySchema : identitySchema).safeParse(json);
@@ -51,7 +51,7 @@ export function rejectNestedCopy(directory: string, id: string): void {
   if (nested === undefined) return;
   throw new InputError(
     directory,
-    `has no data, but its subdirectory ${nested} has the data of ${id}. Move those files up, or move the subdirectory away to start empty.`,
+    `has no data, but its subdirectory ${nested} has the data of ${id}. To use that data, move its files into this directory; to start empty, move the subdirectory elsewhere.`,
   );
 }
 

@@ -47,12 +47,21 @@ export class Metrics {
   render({ id, version, status, outcomes, traffic }: MetricsSnapshot): Promise<string> {
     const scrape = new Scrape();
     scrape
-      .gauge('ringsim_info', 'Node ID and version; always 1.', 'node', 'version')
+      .gauge(
+        'ringsim_info',
+        'Always 1; the labels contain the node ID and version.',
+        'node',
+        'version',
+      )
       .set({ node: id, version }, 1);
     addStatus(scrape, status);
     addOperations(scrape, outcomes);
     scrape.registry.registerMetric(this.latency);
-    const events = scrape.counter('ringsim_events_total', 'Recorded events, by kind.', 'event');
+    const events = scrape.counter(
+      'ringsim_events_total',
+      'Number of events recorded by this node, by kind.',
+      'event',
+    );
     for (const [event, count] of this.eventCounts) events.inc({ event }, count);
     addTraffic(scrape, traffic);
     addProcess(scrape);
@@ -78,22 +87,41 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
     scrape.gauge(name, help).set(Number(value));
   };
   const moves = (ring?.movement === undefined ? 0 : 1) + (ring?.next.length ?? 0);
-  gauge('ringsim_members', 'Nodes in the membership list of this node.', members.length);
-  gauge('ringsim_owners', 'Nodes that own token ranges.', ring?.owners.length);
+  gauge('ringsim_members', "Number of nodes in this node's membership list.", members.length);
+  gauge('ringsim_owners', 'Number of nodes that own token ranges.', ring?.owners.length);
   gauge('ringsim_ring_epoch', 'Current ring version.', ring?.epoch);
   gauge('ringsim_moves', 'Ring changes in progress or queued.', moves);
   gauge('ringsim_keys', 'Live keys stored on this node.', store?.keys);
-  gauge('ringsim_rebuilding', '1 while the node rebuilds lost data.', store?.isRebuilding);
+  gauge(
+    'ringsim_rebuilding',
+    'Whether the node is rebuilding lost data (1) or not (0).',
+    store?.isRebuilding,
+  );
   const { usedBytes, maxBytes } = store?.memory ?? {};
   gauge('ringsim_memory_used_bytes', 'Estimated size of the stored records.', usedBytes);
-  gauge('ringsim_memory_max_bytes', 'Size of the records at which writes are rejected.', maxBytes);
+  gauge(
+    'ringsim_memory_max_bytes',
+    'Memory limit for stored records; writes are rejected above it.',
+    maxBytes,
+  );
   scrape
-    .counter('ringsim_hints_dropped_total', 'Hints not stored for lack of memory.')
+    .counter(
+      'ringsim_hints_dropped_total',
+      'Number of hints dropped because the memory limit was reached.',
+    )
     .inc(store?.droppedHints ?? 0);
   const isTrusted = clock === undefined || clock.state === 'ok';
-  gauge('ringsim_clock_trusted', '0 while the clock guard blocks writes and expiry.', isTrusted);
+  gauge(
+    'ringsim_clock_trusted',
+    'Whether the local clock is trusted (1) or not (0); writes and key expiry are suspended while it is 0.',
+    isTrusted,
+  );
   const offset = (clock?.offsetTicks ?? 0) / 1000;
-  gauge('ringsim_clock_offset_seconds', 'Local wall clock minus cluster time.', offset);
+  gauge(
+    'ringsim_clock_offset_seconds',
+    'Offset of the local wall clock from cluster time; positive if it is ahead.',
+    offset,
+  );
 }
 
 function addOperations(scrape: Scrape, outcomes: OutcomeCounts): void {

@@ -37,11 +37,13 @@ export function toLegacyWelcome(peer: Profile, reply: GreetingReply, isAdmitted:
   if (duplicate !== undefined || peer.id === sender.id)
     throw new HandshakeError(`another node with the ID ${peer.id} is running`);
   if (founders.length > 1 || peers.some(({ id, number }) => suffixOf(id) !== number)) {
-    throw new HandshakeError(`this cluster needs a newer version; upgrade ${peer.id}`);
+    throw new HandshakeError(
+      `this cluster requires a newer version of ringsim; upgrade ${peer.id}`,
+    );
   }
   if (peer.member !== undefined && !isAdmitted) {
     throw new HandshakeError(
-      `the data directory of ${peer.id} is an old copy; start with an empty one`,
+      `the data directory of ${peer.id} is an old copy; restart the node with an empty data directory`,
     );
   }
   return { cluster: sender.member.cluster, founder: founders[0], peers };

@@ -276,7 +276,7 @@ describe('an undelivered message', () => {
     const { events } = runScenario(slow, { seed: '1', events: 'messages' });
     const event = events.where({ kind: 'dropped' }).find(({ reason }) => reason === 'link full')!;
     expect(textOf(slow, '1', event.id)).toContain(
-      'Cause: link full: the network sets an in-flight limit of 1 per link.',
+      'Cause: the network allows only 1 in-flight message per link.',
     );
   });
 });

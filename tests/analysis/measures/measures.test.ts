@@ -112,9 +112,7 @@ describe('in a summary', () => {
     );
     expect(rows([crash('a', 297, 4)])['crashes']).toBe('1: not suspected; not declared dead');
     const back: FaultStep = { id: 'c', at: 100, crash: { nodes: [4] }, restartAfter: 2 };
-    expect(rows([back])['crashes']).toBe(
-      '1: restarted before being suspected; restarted before being declared dead',
-    );
+    expect(rows([back])['crashes']).toBe('1, not detected before the node restarted');
   });
 
   test('false alarms and load appear only if they are nonzero', () => {

@@ -33,7 +33,11 @@ test('explain --svg draws the nodes, their events and the active faults', async 
 });
 
 test.each<[string, string[], RegExp]>([
-  ['an input file', ['--svg', 'x.yaml'], /^--svg x.yaml: would overwrite the input file x.yaml$/],
+  [
+    'an input file',
+    ['--svg', 'x.yaml'],
+    /^--svg x.yaml: would overwrite the input file x.yaml; choose a different path$/,
+  ],
   ['a directory', ['--svg', '.'], /^--svg \.: cannot be written: \. is a directory$/],
   [
     'a check that has no diagram',
@@ -99,11 +103,8 @@ describe('a saved run', () => {
   });
 
   test.each([
-    [['kept'], 'explain needs --event or --check: '],
-    [
-      ['kept', '--event', '0'],
-      '--event: invalid value "0": expected an event ID from 1 to 100000000',
-    ],
+    [['kept'], 'explain needs --event or --check, for example: '],
+    [['kept', '--event', '0'], '--event: must be an integer from 1 to 100000000, got "0"'],
     [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
     [
       ['kept', '--event', '7', '--seed', '1'],
@@ -147,7 +148,9 @@ describe('a saved run', () => {
     expect((await runCli(here, 'diff', 'kept', 'kept/run.json')).lastLine).toBe(
       'The runs are identical: 30080 events. Rerun: ./Application diff kept kept/run.json',
     );
-    expect((await runCli(here, 'diff', 'kept')).stderr).toMatch(/diff compares two saved runs: /);
+    expect((await runCli(here, 'diff', 'kept')).stderr).toMatch(
+      /diff needs exactly two saved runs, for example: /,
+    );
   });
 });
 

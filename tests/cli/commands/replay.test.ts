@@ -60,7 +60,9 @@ describe('a saved .conf run', () => {
       run.fingerprint = WRONG;
     });
     const { code, lastLine } = await runCli(here, 'replay', 'kept');
-    expect(lastLine).toMatch(/^The run diverges in ringsim \d+\.\d+\.\d+\. Rerun: /);
+    expect(lastLine).toMatch(
+      /^This version of ringsim \(\d+\.\d+\.\d+\) does not reproduce the saved run\. Rerun: /,
+    );
     expect(code).toBe(4);
     const { stdout } = await runCli(here, 'explain', 'kept', '--event', '12312');
     expect(stdout.replace(/\s+/g, ' ')).toContain('the explanation uses only the saved events.');
@@ -139,11 +141,11 @@ describe('a saved .conf run', () => {
       'testcases/read.conf: not a saved run: pass a directory written by run --save, or its run.json\n',
     );
     expect((await runCli(here, 'kept')).stderr).toBe(
-      'kept: a saved run, not a scenario: use replay or explain\n',
+      'kept: is a saved run, not a scenario; pass it to the replay or explain command\n',
     );
     writeFileSync(here.at('big.json'), Buffer.alloc((32 << 20) + 1, ' '));
     expect((await runCli(here, 'replay', 'big.json')).stderr).toBe(
-      'big.json: larger than 33554432 bytes\n',
+      'big.json: exceeds the size limit of 33554432 bytes for a saved run\n',
     );
     symlinkSync('/nowhere', here.at('dangling'));
     expect((await runCli(here, 'replay', 'dangling')).stderr).toMatch(
@@ -251,7 +253,7 @@ describe('a diverging replay exits with 4, whatever the state of the events file
   test('complete and matching: suggests a higher level', async () => {
     await saveRun();
     expect(await replayed()).toContain(
-      'All events in events.ndjson match: save more detail with --level messages.\n',
+      'All events in events.ndjson match. To compare in more detail, save the run with --level messages.\n',
     );
   });
 

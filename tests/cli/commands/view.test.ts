@@ -88,20 +88,20 @@ test('a failed run prints the view command, unless --page writes the page', asyn
   const stale = 'testcases/anomalies/S01-stale-read.fault.yaml';
   const run = await runCli(here, stale, '--seed', '7', '--no-logs');
   const command = `./Application view ${stale} --seed 7`;
-  expect(run.lines).toContain(`To view the run: ${command}`);
+  expect(run.lines).toContain(`View: ${command}`);
   expect((await runCliCommand(here, command)).code).toBe(0);
   const many = await runCli(here, stale, '--seeds', '7..8');
-  expect(many.lines.at(-2)).toBe(`To view the first failure: ${command}`);
+  expect(many.lines.at(-2)).toBe(`View the first failure: ${command}`);
 
   const paged = await runCli(here, stale, '--no-logs', '--page', 'stale.html');
   expect(paged.lines).toContain('page          stale.html: open it in a browser');
-  expect(paged.stdout).not.toContain('To view the run');
+  expect(paged.stdout).not.toContain('View');
   expect(here.read('stale.html')).toContain(`"fingerprint":"${paged.fingerprint}"`);
 });
 
 test.each([
-  [['view', '--seed', '7'], /--seed: needs a scenario/],
-  [['view', 'x.conf', 'x.conf', 'x.conf'], /one run, or two side by side/],
+  [['view', '--seed', '7'], /--seed: can be used only with a scenario file/],
+  [['view', 'x.conf', 'x.conf', 'x.conf'], /at most two runs/],
   [['view', 'x.conf', '--out', 'x.conf'], /would overwrite the input file x.conf/],
   [['view', 'x.conf', '--out', 'testcases'], /testcases is a directory/],
   [['view', 'x.conf', '--seed', '\n'], /must be 1 to 200 printable characters/],
@@ -112,8 +112,14 @@ test.each([
     ['run', 'many.yaml', '--page', 'x.html'],
     /has 1001 nodes, but the viewer supports at most 1000/,
   ],
-  [['run', 'x.conf', '--page', 'dbg.log'], /conflicts with another output file of this run/],
-  [['run', 'x.conf', '--page', 'x.html', '--seeds', '2'], /--page: needs a single run/],
+  [
+    ['run', 'x.conf', '--page', 'dbg.log'],
+    /is also used for another output of this run; choose a different path/,
+  ],
+  [
+    ['run', 'x.conf', '--page', 'x.html', '--seeds', '2'],
+    /--page: can be used only with a single run/,
+  ],
 ])('%j is rejected in one line', async (args, why) => {
   const { here } = a;
   here.write('x.conf', QUICK);

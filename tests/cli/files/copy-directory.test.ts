@@ -41,7 +41,7 @@ test('rejects a directory larger than 1000 MB', () => {
   const { here } = a;
   here.write('from/large', '');
   truncateSync(here.at('from/large'), 1e9 + 1);
-  expect(copied).toThrow('contains more than 1000 MB');
+  expect(copied).toThrow('exceeds the size limit of 1000 MB');
 });
 
 test('files reached through repeated links count toward the file limit', () => {
@@ -51,5 +51,5 @@ test('files reached through repeated links count toward the file limit', () => {
     symlinkSync('nowhere', here.at('many', `${i}`));
     symlinkSync('../many', here.at('from', `${i}`));
   }
-  expect(copied).toThrow('contains more than 10000 files');
+  expect(copied).toThrow('exceeds the limit of 10000 files');
 });

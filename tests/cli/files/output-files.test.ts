@@ -114,7 +114,7 @@ test('--out rejects a directory that contains a saved run', async () => {
   await runCli(here, 'x.conf', '--save', 'kept');
   const kept = here.read('kept', 'dbg.log');
   const { code, stderr } = await runCli(here, 'testcases/read.conf', '--out', 'kept');
-  expect(stderr).toBe('--out kept: contains a saved run: choose a different directory\n');
+  expect(stderr).toBe('--out kept: already contains a saved run: choose a different directory\n');
   expect(code).toBe(2);
   expect(here.read('kept', 'dbg.log')).toBe(kept);
 });
@@ -216,7 +216,7 @@ test.each<[what: string, scenario: string, flags: readonly string[], expected: s
   for (const name of files) here.write(name, QUICK);
   const before = [here.list(), here.list('sub')];
   const { code, stdout, stderr } = await runCli(here, 'run', scenario, ...flags);
-  expect(stderr).toBe(`${expected}\n`);
+  expect(stderr).toBe(`${expected}; choose a different path\n`);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   for (const name of files) expect(here.read(name)).toBe(QUICK);
   expect([here.list(), here.list('sub')]).toEqual(before);
@@ -228,7 +228,9 @@ test('the logs of one scenario never overwrite another scenario', async () => {
   here.write('x.conf', QUICK);
   here.write('x/stats.log', QUICK);
   const { code, stderr } = await runCli(here, 'run', 'x.conf', 'x/stats.log');
-  expect(stderr).toBe('--out x: would overwrite the input file x/stats.log\n');
+  expect(stderr).toBe(
+    '--out x: would overwrite the input file x/stats.log; choose a different path\n',
+  );
   expect(code).toBe(2);
   expect(here.read('x/stats.log')).toBe(QUICK);
 });
@@ -238,7 +240,9 @@ test('--events cannot point to a log file through a symlink', async () => {
   here.write('x.conf', QUICK);
   symlinkSync('.', here.at('here'));
   const { code, stderr } = await runCli(here, 'run', 'x.conf', '--events', 'here/dbg.log');
-  expect(stderr).toBe('--events here/dbg.log: conflicts with another output file of this run\n');
+  expect(stderr).toBe(
+    '--events here/dbg.log: is also used for another output of this run; choose a different path\n',
+  );
   expect(code).toBe(2);
 });
 

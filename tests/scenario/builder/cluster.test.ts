@@ -221,7 +221,7 @@ test.each<[Omit<ClusterOptions, 'nodes'> & { nodes?: number }, string]>([
     { network: { reorder: -0.1 } },
     'network.reorder: cannot be -0.1: expected a number from 0 to 1',
   ],
-  [{ network: { reorder: NaN } }, 'network.reorder: cannot be null'],
+  [{ network: { reorder: NaN } }, 'network.reorder: cannot be NaN'],
   [
     { network: { linkCapacity: 0 } },
     'network.linkCapacity: cannot be 0: expected an integer from 1 to 10000000',

@@ -55,7 +55,7 @@ describe('a probe timeout shorter than a round trip', () => {
     const text =
       'duration: 9s\nnetwork: { latency: 600ms }\ncluster: { nodes: 3, membership: swim }\n';
     expect(problemsIn(text)).toEqual([
-      expect.stringContaining('must be at least one network round trip (1200 ticks)'),
+      expect.stringContaining('must be at least one network round trip (1.2 s)'),
     ]);
   });
 });

@@ -67,7 +67,7 @@ test.each<[Partial<ClientsOptions>, string]>([
     { mix: { read: 0.5, update: 0.5, delete: 0, put: 0.5 } },
     'mix: the shares must add up to 1, not 1.5',
   ],
-  [mix(NaN, 0.5, 0.5), 'mix.read: cannot be null: expected a number from 0 to 1'],
+  [mix(NaN, 0.5, 0.5), 'mix.read: cannot be NaN: expected a number from 0 to 1'],
 ])('%j is rejected', (changes, problem) => {
   expect(build(changes)).toThrow(InputError);
   expect(build(changes)).toThrow(`workload.clients.${problem}`);

@@ -36,5 +36,7 @@ test.each([
 });
 
 test('rejects a file larger than 1 MiB', () => {
-  expect(() => read(' '.repeat(1_048_577))).toThrow('c.yaml:1:1: larger than 1048576 bytes');
+  expect(() => read(' '.repeat(1_048_577))).toThrow(
+    'c.yaml:1:1: exceeds the size limit of 1048576 bytes',
+  );
 });

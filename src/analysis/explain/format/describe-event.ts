@@ -47,7 +47,7 @@ export function describeEvent(event: SimulationEvent, plan: TimedPlan): string {
     case 'changed':
       return describeStepEvent(event, plan);
     case 'note':
-      return `${actor} logged ${quoteValue(event.text)}`;
+      return `${actor} logged ${event.text === '' ? 'a blank line' : quoteValue(event.text)}`;
     case 'timer':
       return `${actor}'s timer ${quoteValue(event.timer)} fired`;
     case 'stored':
@@ -84,14 +84,19 @@ function describeMessageEvent(
 ): string {
   switch (event.kind) {
     case 'sent':
-      return `${event.node} sent ${event.type} to ${event.to} (${event.bytes} bytes)`;
+      return `${event.node} sent ${messageName(event.type)} to ${event.to} (${event.bytes} bytes)`;
     case 'delivered':
-      return `${event.node} received ${event.type} from ${event.from}`;
+      return `${event.node} received ${messageName(event.type)} from ${event.from}`;
     case 'lost':
       return `the ${event.type} message from ${event.node} to ${event.to} was lost`;
     case 'dropped':
       return `the ${event.type} message from ${event.node} to ${event.to} was dropped (${DROP_LABELS[event.reason] ?? event.reason})`;
   }
+}
+
+/** Returns the display name of a message type. */
+function messageName(type: string): string {
+  return type === 'answer' ? 'a response' : type;
 }
 
 /** Display text for the stored drop reasons that are not self-explanatory. */
@@ -144,7 +149,7 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
         if (move === 'replaceOwner') return `${prefix} replace ${replaced} with ${member}`;
         return `${prefix} ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }
-      return `${actor} was asked to run the ${describeOperation(event)}`;
+      return `${actor} received a command to run the ${describeOperation(event)}`;
     case 'ringChanged': {
       const [moving, ...waiting] = listOf(event.moving);
       const next = waiting.length === 0 ? '' : `, then ${joinWithAnd(waiting)}`;

@@ -27,8 +27,12 @@ export function wrapLine(line: string): string[] {
 
 /**
  * Joins `what` and `end` on one line, truncating `what` if necessary so that `end` stays visible.
+ * It is cut at a word boundary unless that would drop more than half of the text that fits.
  */
 export function truncateLine(what: string, end: string): string {
   const room = WIDTH - end.length;
-  return what.length <= room ? `${what}${end}` : `${what.slice(0, Math.max(0, room - 3))}...${end}`;
+  if (what.length <= room) return `${what}${end}`;
+  const limit = Math.max(0, room - 3);
+  const space = what.lastIndexOf(' ', limit - 1);
+  return `${what.slice(0, space > limit / 2 ? space + 1 : limit)}...${end}`;
 }

@@ -84,10 +84,10 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
       const room = deciding('capacity');
       const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
       const by = room === undefined ? 'the network' : formatStepName(room.step);
-      return `link full: ${by} sets an in-flight limit of ${at} per link`;
+      return `${by} allows only ${at} in-flight ${at === 1 ? 'message' : 'messages'} per link`;
     }
     case 'network full':
-      return `network full: the in-flight limit is ${scenario.network.maxInFlight}`;
+      return `the network reached its in-flight message limit of ${scenario.network.maxInFlight}`;
     case 'too large':
       return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
     case 'mailbox full':

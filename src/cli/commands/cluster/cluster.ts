@@ -80,8 +80,7 @@ function clusterFlags(flags: Argv) {
     .positional('nodes', {
       type: 'string',
       default: '3',
-      describe:
-        'Number of nodes; if it is higher than in the last run, the extra nodes join the cluster',
+      describe: 'Number of nodes to run; increase it to add nodes to an existing cluster',
     } as const)
     .option('port', {
       type: 'string',
@@ -96,5 +95,5 @@ function clusterFlags(flags: Argv) {
       describe: 'Directory that holds one data directory per node',
     } as const)
     .example('$0 cluster', 'Run three nodes on ports 7001 to 7003')
-    .example('$0 cluster 5', 'Restart that cluster with two more nodes');
+    .example('$0 cluster 5', 'Restart a three-node cluster and add two nodes');
 }

@@ -15,7 +15,7 @@ export function formatComparisonTable(
   const columns: Column[] = [
     { head: 'measure', align: 'left' },
     ...names.map((name) => ({ head: name, align: 'right' }) as const),
-    ...['median', '95 % interval', 'predicted'].map((head) => ({ head, align: 'right' }) as const),
+    ...['median', '95% interval', 'predicted'].map((head) => ({ head, align: 'right' }) as const),
   ];
   const cells = groupByMetric(rows).flatMap(({ name, rows: ofOne }) =>
     ofOne.map((row, i): Cell[] => {
@@ -44,7 +44,7 @@ export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
       const ofOne = rows.filter((row) => row.figure === figure);
       const { unit } = ofOne[0]!;
       // JSON and CSV keep the stored unit name for compatibility.
-      const shownUnit = unit === 'a node and second' ? 'per node and second' : unit;
+      const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
       return { name: `${figure}, ${shownUnit}`, rows: ofOne };
     });
 }

@@ -2,6 +2,7 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import { parsePath } from '../../../scenario/formats/yaml/parse-path';
 import type { ScenarioFile } from '../../../scenario/formats/yaml/read';
 import { command, requirePositionals, collectPositionals } from '../command';
@@ -55,7 +56,7 @@ function compareFlags(flags: Argv) {
       requiresArg: true,
       nargs: 1,
       describe:
-        'Setting to vary and its values, as PATH=VALUE,VALUE; every combination of values is run',
+        'Setting to vary and its values, as PATH=VALUE,VALUE; repeat the flag to run every combination of several settings',
     } as const)
     .option('seeds', {
       type: 'string',
@@ -120,13 +121,13 @@ async function runComparison(
   if (count > RUNS_MAX) {
     throw new InputError(
       '--seeds',
-      `more than ${RUNS_MAX} runs in total: use fewer seeds or values`,
+      `the comparison would exceed the limit of ${RUNS_MAX} runs; use fewer seeds or --vary values`,
     );
   }
   if (page !== undefined && combinations.length > SHOWN_MAX) {
     throw new InputError(
       '--page',
-      `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}`,
+      `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}; use fewer --vary values`,
     );
   }
   const threads = chooseThreadCount(count, parseWorkers(flags.workers));
@@ -206,7 +207,7 @@ function parseVaryFlag(given: string): VariedSetting {
   const isEmptyOrDuplicate = (text: string, i: number) => text === '' || texts.indexOf(text) < i;
   const bad = texts.find(isEmptyOrDuplicate);
   if (bad !== undefined) {
-    const what = bad === '' ? 'a value is empty' : `${bad} is given twice`;
+    const what = bad === '' ? 'the list contains an empty value' : `${bad} is given twice`;
     throw new InputError(`--vary ${name}`, what);
   }
   const path = parsePath(name);
@@ -232,11 +233,7 @@ function combineSettings(varied: readonly VariedSetting[]): Combination[] {
 }
 
 function parseWorkers(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const workers = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
-  if (workers >= 1 && workers <= WORKERS_MAX) return workers;
-  const allowed = `a number of threads from 1 to ${WORKERS_MAX}`;
-  throw new InputError('--workers', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+  return text === undefined ? undefined : parseIntegerFlag('--workers', text, 1, WORKERS_MAX);
 }
 
 /**

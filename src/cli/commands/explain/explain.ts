@@ -10,6 +10,7 @@ import { replayScenario } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import { suggestName } from '../../../common/nearest-word';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
@@ -55,7 +56,7 @@ export const explain = command({
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+        describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
       } as const)
       .option('svg', {
         type: 'string',
@@ -97,7 +98,8 @@ export const explain = command({
     try {
       if (event !== undefined) await printEvent(request, parseEventId(event));
       else if (check !== undefined) await printCheck(request, check);
-      else throw new InputError(PROGRAM, `explain needs --event or --check: ${example}`);
+      else
+        throw new InputError(PROGRAM, `explain needs --event or --check, for example: ${example}`);
       return 0;
     } finally {
       picture?.discard();
@@ -152,7 +154,7 @@ function explainFromSavedEvents(
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined) throw new InputError(PROGRAM, 'explain needs --event or --check');
   printTitle(what, file, toSeededScenario(kept));
-  const then = `This run was saved by ringsim ${kept.saved.ringsim} and diverges in ${VERSION}`;
+  const then = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}`;
   printProse(escapeControlCharacters(`${then}, so the explanation uses only the saved events.`));
   const lines =
     event === undefined
@@ -166,10 +168,7 @@ function explainFromSavedEvents(
 }
 
 function parseEventId(text: string): number {
-  const id = /^[0-9]{1,9}$/.test(text) ? Number(text) : 0;
-  if (id >= 1 && id <= EXPLAINED_MAX) return id;
-  const allowed = `an event ID from 1 to ${EXPLAINED_MAX}`;
-  throw new InputError('--event', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+  return parseIntegerFlag('--event', text, 1, EXPLAINED_MAX);
 }
 
 async function printEvent(request: ExplainRequest, id: number): Promise<void> {

@@ -126,7 +126,7 @@ function formatNotes({ grade, outOfForm, tooLong }: GradedLog): string[] {
   }
   const sorts: [string, LineCount][] = [
     ['not in the format " ADDRESS [tick] TEXT"', outOfForm],
-    ['skipped for being too long', tooLong],
+    ['skipped because they are too long', tooLong],
   ];
   for (const [what, { count, first }] of sorts) {
     if (first === undefined) continue;

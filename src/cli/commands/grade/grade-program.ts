@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { ASSIGNMENTS, type CourseName } from '../../../course/grade/detect-scenario';
 import { type Part, PARTS } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import { StudentProgram, RUN_LIMITS } from './student-program';
 import { formatJson } from '../../terminal/json';
 import { readCourseFile } from '../../../io/load-scenario';
@@ -64,12 +65,7 @@ export async function gradeProgramCommand(
 }
 
 function parseRunCount(runs: string): number {
-  const count = /^[0-9]{1,9}$/.test(runs) ? Number(runs) : NaN;
-  if (count >= 1 && count <= RUNS_MAX) return count;
-  throw new InputError(
-    '--runs',
-    `invalid value ${JSON.stringify(runs)}: expected a number from 1 to ${RUNS_MAX}`,
-  );
+  return parseIntegerFlag('--runs', runs, 1, RUNS_MAX);
 }
 
 interface ProgramScenarios {
@@ -101,6 +97,6 @@ function findScenarios(directory: string, given: Part | undefined): ProgramScena
   const files = wanted.map((name) => `${name}.conf`).join(', ');
   throw new InputError(
     join(directory, 'testcases'),
-    `contains none of the course's scenarios: ${files}`,
+    `contains none of the course's scenario files (${files})`,
   );
 }

@@ -19,7 +19,7 @@ import { loadColors, printLine } from '../../terminal/terminal';
 export const grade = command({
   name: 'grade',
   words: '[files..]',
-  describe: "Grade scenarios, logs or a program by the course's rubric",
+  describe: 'Grade scenarios, logs or a program using the course rubric',
   flags: gradeFlags,
   run: (flags) => {
     const { log, program, runs, scenario, part, json, csv } = flags;
@@ -34,7 +34,7 @@ export const grade = command({
       return gradeLogCommand({ log, scenario, part, format });
     }
     if (scenario !== undefined) throw new InputError('--scenario', 'can be used only with --log');
-    if (csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
+    if (csv) throw new InputError('--csv', 'can be used only with --log');
     return gradeCommand({
       files: requireScenarioFiles(flags, 'grade'),
       seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
@@ -82,7 +82,10 @@ function gradeFlags(flags: Argv) {
     .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
     .example('$0 grade --log dbg.log', 'Grade a log written by any implementation')
     .example('$0 grade --log class --csv', 'Grade the logs of a whole class and print CSV')
-    .example('$0 grade --program mp1', 'Build the program in mp1 and grade 20 runs of it');
+    .example(
+      '$0 grade --program mp1',
+      'Build the program in directory mp1, run it 20 times and grade the logs',
+    );
 }
 
 const DEFAULT_SEEDS = '100';
@@ -113,7 +116,7 @@ function rejectFlagsWithProgram({
     if (flags[name] === undefined) continue;
     throw new InputError(`--${name}`, 'cannot be combined with --program');
   }
-  if (flags.csv) throw new InputError('--csv', 'can be used only with --log; use --json instead');
+  if (flags.csv) throw new InputError('--csv', 'can be used only with --log');
 }
 
 function rejectFlagsWithLog({
@@ -245,7 +248,7 @@ async function printGrades(
     test,
     points,
     of,
-    `${((100 * full) / all).toFixed(1)} %`,
+    `${((100 * full) / all).toFixed(1)}%`,
   ]);
   printLine(formatTable(COLUMNS, rows));
   for (const { scenario, test, seed, lost: points, replay, ...reasons } of lost) {
@@ -254,7 +257,7 @@ async function printGrades(
     printLine(`  replay   ${replay}`);
   }
   const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
-  if (failed > lost.length) printLine(`\n${failed - lost.length} more are not shown`);
+  if (failed > lost.length) printLine(`\n${failed - lost.length} more failed tests are not shown`);
   const color = await loadColors();
   printLine('');
   if (passed === runs) {

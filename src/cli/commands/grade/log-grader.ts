@@ -81,7 +81,7 @@ async function detectScenario(
   if (found === undefined) {
     const problem =
       entries === 0
-        ? 'not a dbg.log: it has no line such as " 1.0.0.0:0 [0] APP"'
+        ? 'not a valid dbg.log: expected lines such as " 1.0.0.0:0 [0] APP"'
         : 'cannot detect the scenario from the file name or the logged operations and failures';
     throw new InputError(log, `${problem}; to grade it anyway, add --scenario FILE.conf`);
   }
@@ -97,10 +97,7 @@ function openLog(log: string): number {
     const stats = fstatSync(descriptor);
     if (!stats.isFile()) throw new InputError(log, 'not a regular file');
     if (stats.size > LOG_BYTES_MAX) {
-      throw new InputError(
-        log,
-        `larger than ${LOG_BYTES_MAX} bytes; a typical log has tens of kilobytes`,
-      );
+      throw new InputError(log, `exceeds the size limit of ${LOG_BYTES_MAX} bytes for a log file`);
     }
     return descriptor;
   } catch (error) {

@@ -7,7 +7,7 @@ import type { RubricRow } from '../../../course/grade/rubric-row';
  * Explains the placeholders for run-specific values in the log lines that are reported as missing.
  */
 export const PLACEHOLDER_LEGEND =
-  'In missing lines, A is any node, t any tick, n any transID, k a key and v a value.';
+  'Placeholders in missing log lines: A = node, t = tick, n = transID, k = key, v = value.';
 
 /** Formats the reasons for a test's lost points as indented lines, to print below its name. */
 export function formatLostPoints({

@@ -168,7 +168,7 @@ export async function printProgramReport(
 }
 
 function buildCells({ of, min, median, max, passed, runs }: PointSpread): Cell[] {
-  return [min, median, max, of, `${((100 * passed) / runs).toFixed(1)} %`];
+  return [min, median, max, of, `${((100 * passed) / runs).toFixed(1)}%`];
 }
 
 function printWorst(scenario: string, of: number, worst: WorstReport): void {

@@ -108,7 +108,10 @@ class DirectoryLister {
     const open = opendirSync(directory);
     try {
       for (let entry = open.readSync(); entry !== null; entry = open.readSync()) {
-        if (--this.left < 0) throw new Error(`contains more than ${ENTRIES_MAX} files`);
+        if (--this.left < 0)
+          throw new Error(
+            `exceeds the limit of ${ENTRIES_MAX} files; pass a directory that contains only logs`,
+          );
         if (!entry.name.startsWith('.')) entries.push(entry);
       }
     } finally {

@@ -110,7 +110,8 @@ export class StudentProgram {
       throw new InputError(this.original, `cannot execute Application: ${help}`);
     }
     const hasLog = existsSync(log);
-    const failure = describeFailure(ended, limits) ?? (hasLog ? undefined : 'wrote no dbg.log');
+    const failure =
+      describeFailure(ended, limits) ?? (hasLog ? undefined : 'did not write dbg.log');
     const lastError = ended.code === 0 ? '' : (readLines(this.errors, 'end').at(-1) ?? '');
     return { log: hasLog ? log : undefined, failure, isTimedOut: ended.isTimedOut, lastError };
   }

@@ -71,7 +71,7 @@ const COMMANDS: Readonly<Record<string, KvCommand>> = {
   },
   help: {
     usage: 'help',
-    describe: 'show these commands',
+    describe: 'show this list of commands',
     argsPattern: NO_ARGUMENTS,
     run: () => Promise.resolve(HELP),
   },

@@ -6,6 +6,7 @@ import type { LogFilter } from '../../../course/log-filter';
 import { DbgLogReader } from '../../../course/dbg-log-reader';
 import { ReadableLog } from '../../../course/readable-log';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { readChunks, resolveLogPath } from './log-file';
 import { PROGRAM } from '../../process/program-name';
@@ -65,7 +66,7 @@ function logFlags(flags: Argv) {
     .option('all', {
       type: 'boolean',
       default: false,
-      describe: 'Show every join and removal line instead of summarizing them',
+      describe: 'List each node join and removal instead of summarizing them',
     } as const)
     .example('$0 log dbg.log --from 150 --to 180', 'Show ticks 150 to 180')
     .example('$0 log logs --node n3 --all', 'Show everything that n3 logged in logs/dbg.log')
@@ -95,9 +96,7 @@ function parseFilter({ node: name, key, from: first, to: last, grep }: FilterFla
 }
 
 function parseTick(flag: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (/^[0-9]{1,9}$/.test(text)) return Number(text);
-  throw new InputError(flag, `invalid value ${JSON.stringify(text)}: expected a tick, such as 150`);
+  return text === undefined ? undefined : parseIntegerFlag(flag, text, 0, 999_999_999);
 }
 
 /** Prints the log lines that match the filter. The exit code is 0 even if none match. */
@@ -123,7 +122,10 @@ async function logCommand(path: string, filter: LogFilter, all: boolean): Promis
   }
   reader.finish();
   if (readable.entries === 0) {
-    throw new InputError(path, 'not a dbg.log: it has no line such as " 3.0.0.0:0 [150] TEXT"');
+    throw new InputError(
+      path,
+      'not a valid dbg.log: expected lines such as " 3.0.0.0:0 [150] TEXT"',
+    );
   }
   print();
   for (const line of readable.collapsedLines()) printLine(line);

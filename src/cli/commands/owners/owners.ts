@@ -175,7 +175,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
   if (down.length === 0) printLine('All owners are up, and no ring change is in progress.');
   else
     printLine(
-      `Down: ${down.join(' ')}. These nodes keep their token ranges; restart or replace them.`,
+      `Down: ${down.join(' ')}. These nodes still own their token ranges; restart or replace them.`,
     );
 }
 

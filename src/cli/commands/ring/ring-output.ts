@@ -117,14 +117,14 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
   const nodes = loads.length;
   const [low, high] = theory.ofNode;
   const within = loads.filter(({ primary }) => nodes * primary >= low && nodes * primary <= high);
-  const normal = `the expected 90 % range (${band(theory.ofNode)} times the mean)`;
+  const normal = `the expected 90% range (${band(theory.ofNode)} times the mean)`;
   const expected = theory.meanOfLargest === null ? '' : `expected ${times(theory.meanOfLargest)}, `;
   const held = Math.min(found.replicas, nodes);
   return [
     `${within.length} of ${count(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within ${normal}.`,
     '',
     'Compared with random rings of this size:',
-    `  largest share       ${times(peakToMean)} x mean; ${expected}90 % within ${band(theory.ofLargest)}`,
+    `  largest share       ${times(peakToMean)} x mean; ${expected}90% within ${band(theory.ofLargest)}`,
     `  standard deviation  ${times(deviation)} x mean; expected ${times(theory.deviation)}`,
     `  largest load        ${times(copiesPeakToMean)} x mean, over ${count(held, 'replica')}`,
   ];
@@ -149,7 +149,7 @@ export function moveLines({
   const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
   const partOf = (share: number, mean: number, moving: number) =>
     `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
-  const none = `none: each key is left with ${count(copies, 'replica')}`;
+  const none = `none, because each key now has only ${count(copies, 'replica')}`;
   return [
     `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
     `  new replica  ${copied === 0 ? none : partOf(copied, expected.copied, keys.copied)}`,
@@ -158,11 +158,11 @@ export function moveLines({
 
 /** Points to `--json` for the omitted rows, unless the ring is too large for it. */
 function jsonHint(found: ScenarioRing): string {
-  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; --json lists all' : '';
+  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; use --json to list them all' : '';
 }
 
 function percent(share: number): string {
-  return `${(100 * share).toFixed(1)} %`;
+  return `${(100 * share).toFixed(1)}%`;
 }
 
 function times(ratio: number): string {

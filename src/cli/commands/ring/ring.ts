@@ -37,7 +37,7 @@ const DRAWN_TOKENS_MAX = 10_000;
 export const ring = command({
   name: 'ring',
   words: '[scenario]',
-  describe: 'Show token ranges, load and the effect of a join or leave',
+  describe: 'Show token ranges, load, and the effect of adding or removing a node',
   flags: ringFlags,
   run: ({ scenario, join, leave, keys, json, page }) => {
     const [file] = requirePositionals(
@@ -88,7 +88,7 @@ function ringFlags(flags: Argv) {
       type: 'string',
       default: '10000',
       requiresArg: true,
-      describe: 'Number of sample keys used to count how many keys move',
+      describe: 'Number of sample keys used to estimate data movement',
     } as const)
     .option('page', {
       type: 'string',
@@ -131,13 +131,13 @@ function listTokenRanges({ ring: of, replicas }: ScenarioRing): object[] {
 function requireListable(found: ScenarioRing): void {
   const names = countListedReplicas(found);
   if (names <= LISTED_REPLICAS_MAX) return;
-  const why = `its token ranges have ${names} replicas in total, and the limit is ${LISTED_REPLICAS_MAX}`;
+  const why = `the output would have ${names} replica entries (limit: ${LISTED_REPLICAS_MAX}); omit --json or use fewer tokens per node`;
   throw new InputError('--json', `the ring is too large to list: ${why}`);
 }
 
 function requireDrawable({ ring: of }: ScenarioRing): void {
   if (of.tokenCount <= DRAWN_TOKENS_MAX) return;
-  const why = `it has ${of.tokenCount} tokens, and the limit is ${DRAWN_TOKENS_MAX}`;
+  const why = `${of.tokenCount} tokens exceed the limit of ${DRAWN_TOKENS_MAX}; use fewer nodes or fewer tokens per node`;
   throw new InputError('--page', `the ring is too large to draw: ${why}`);
 }
 
@@ -156,9 +156,10 @@ function parseChanges(
   if (leave !== undefined) {
     const leaves = parseNode('--leave', leave);
     if (!owners.includes(leaves)) throw new InputError('--leave', `${leave} is not on the ring`);
-    if (owners.length === 1) throw new InputError('--leave', `${leave} is the only node`);
+    if (owners.length === 1)
+      throw new InputError('--leave', `${leave} cannot leave because it is the only node`);
     if (owners.length <= minOwners) {
-      const why = `an operator-managed ring needs at least one owner per replica (${minOwners})`;
+      const why = `the number of ring owners would fall below the replication factor (${minOwners})`;
       throw new InputError('--leave', `${leave} cannot leave: ${why}`);
     }
     changes.push({ leaves });

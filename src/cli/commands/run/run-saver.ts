@@ -97,7 +97,7 @@ export class RunSaver {
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
     const text = `${formatJson(createSavedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
     if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
-      const why = `its fault plan would make ${RUN_FILE} larger than ${RUN_BYTES_MAX} bytes`;
+      const why = `the fault plan is too large for ${RUN_FILE} (limit: ${RUN_BYTES_MAX} bytes); use fewer faults or a shorter duration`;
       throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);
     }
     this.directory.write(RUN_FILE, text);
@@ -138,7 +138,10 @@ export class RunSaver {
     if (path === undefined) return undefined;
     const given = `${flag} ${path}`;
     if (this.directory.has(path) || this.eventsFile?.has(path) === true) {
-      throw new InputError(given, 'conflicts with another output file of this run');
+      throw new InputError(
+        given,
+        'is also used for another output of this run; choose a different path',
+      );
     }
     return new OutputFiles(dirname(path), [basename(path)], given, inputs);
   }

@@ -18,6 +18,7 @@ import {
 import type { Part } from '../../../scenario/formats/conf/read';
 import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { advance } from '../../workers/advance';
 import { startRun } from '../../workers/start-run';
@@ -89,7 +90,7 @@ function runFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       conflicts: 'seeds',
-      describe: `Random seed, which can be any text; the same seed repeats the same run (default: ${DEFAULT_SEED})`,
+      describe: `Random seed (any string); the same seed reproduces the same run (default: ${DEFAULT_SEED})`,
     } as const)
     .option('seeds', {
       type: 'string',
@@ -123,7 +124,7 @@ function runFlags(flags: Argv) {
     .option('level', {
       choices: LEVELS,
       requiresArg: true,
-      describe: 'Level of detail of the events written by --events or --save; outcomes by default',
+      describe: 'Level of detail for --events and --save (default: outcomes)',
     } as const)
     .option('max-log', {
       type: 'string',
@@ -159,14 +160,9 @@ function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): Sav
       'can be used only with --events FILE or --save DIR',
     );
   }
-  if (maxLog !== undefined && !/^[0-9]{1,9}$/.test(maxLog)) {
-    const allowed = 'a number of events, such as 1000';
-    throw new InputError(
-      '--max-log',
-      `invalid value ${JSON.stringify(maxLog)}: expected ${allowed}`,
-    );
-  }
-  return { events, save, page, level: level ?? 'outcomes', maxLog: Number(maxLog ?? MAX_LOG) };
+  const limit =
+    maxLog === undefined ? MAX_LOG : parseIntegerFlag('--max-log', maxLog, 0, 999_999_999);
+  return { events, save, page, level: level ?? 'outcomes', maxLog: limit };
 }
 
 export interface RunFlags {
@@ -190,11 +186,17 @@ const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 export async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
   if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
-    throw new InputError('--page', 'needs a single run: pass one scenario and omit --seeds');
+    throw new InputError(
+      '--page',
+      'can be used only with a single run; pass one scenario and omit --seeds',
+    );
   }
   if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
   if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
-    throw new InputError('--events', 'needs a single scenario; use --save for several');
+    throw new InputError(
+      '--events',
+      'can be used only with one scenario; to record the events of several, use --save',
+    );
   }
   const { out, saveOptions } = flags;
   const directories = out === undefined ? [] : outputDirectories(scenarios, out);
@@ -363,9 +365,9 @@ async function printReport(
   const { saveOptions, part, seed } = flags;
   const view = viewCommand(report.file, scenario, seed, part);
   if (result === 'short' && view !== undefined && saveOptions.page === undefined && !flags.quiet) {
-    printLine(`To view the run: ${view}`);
+    printLine(`View: ${view}`);
   }
-  if (report.explain !== undefined && !flags.quiet) printLine(`To see why: ${report.explain}`);
+  if (report.explain !== undefined && !flags.quiet) printLine(`Explain: ${report.explain}`);
   const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;
   const verdict = result === 'good' ? color.green(words) : color.red(words);
   printLine(`${verdict} Replay: ${report.replay}`);

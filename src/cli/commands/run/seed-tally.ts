@@ -62,7 +62,7 @@ export class SeedTally {
     const more = printed.length - PRINTED_MAX;
     return [
       ...printed.slice(0, PRINTED_MAX).flatMap((tallied) => this.formatTally(tallied, isBrief)),
-      ...(more > 0 ? [`... and ${more} more: --json lists all`] : []),
+      ...(more > 0 ? [`... and ${more} more; use --json to list them all`] : []),
       ...this.idleLines(),
     ];
   }
@@ -74,7 +74,7 @@ export class SeedTally {
       `${name} ${verb} in ${where}, first with seed ${first.seed}: ${reason}`,
     );
     const explain = first.explain(shortfall);
-    const why = explain === undefined ? [] : [`  To see why: ${explain}`];
+    const why = explain === undefined ? [] : [`  Explain: ${explain}`];
     return isBrief ? [line] : [line, `  Replay: ${first.replay}`, ...why];
   }
 

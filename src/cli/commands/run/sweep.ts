@@ -63,8 +63,7 @@ export async function sweep(
       `${color.green(`${formatAllRuns(runs)} ${all}.`)} Rerun: ${rerunCommand(scenarios, seeds, flags)}`,
     );
   } else {
-    if (firstView !== undefined && !flags.quiet)
-      printLine(`To view the first failure: ${firstView}`);
+    if (firstView !== undefined && !flags.quiet) printLine(`View the first failure: ${firstView}`);
     const verdict = color.red(describeFailedRuns(short, unknown, runs));
     printLine(`${verdict} Replay the first: ${firstReplay.short || firstReplay.unknown}`);
   }

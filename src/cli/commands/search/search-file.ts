@@ -29,7 +29,7 @@ export function readSearchFile(path: string): SavedSearch {
   if (bytes.length > BYTES_MAX) {
     throw new InputError(
       file,
-      `larger than ${BYTES_MAX} bytes, the limit for a search result file`,
+      `exceeds the size limit of ${BYTES_MAX} bytes for a search result file`,
     );
   }
   return readSearch(file, decodeText(file, bytes));

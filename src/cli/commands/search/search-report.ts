@@ -82,13 +82,13 @@ export async function printSearch(
       printLine(line);
   }
   const more = failures.length - PRINTED_MAX;
-  if (more > 0) printLine(`... and ${more} more: --json lists all`);
+  if (more > 0) printLine(`... and ${more} more; use --json to list them all`);
   for (const goal of goals) printLine(escapeControlCharacters(goalLine(goal, runs)));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   const verdict = [
     ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
     ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
-    ...(isMissed ? ['An event that must occur in at least one run never occurred.'] : []),
+    ...(isMissed ? ['A "sometimes" check failed: its event did not occur in any run.'] : []),
   ];
   const color = await loadColors();
   const paint = verdict.length + missing.length > 0 ? color.red : color.green;
@@ -98,14 +98,14 @@ export async function printSearch(
   return code;
 }
 
-/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2 %)`. */
+/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2%)`. */
 function goalLine({ goal, runs }: Goal, all: number): string {
   return runs === 0 ? `${goal} never happened` : `${goal} happened in ${formatShare(runs, all)}`;
 }
 
-/** Formats a share such as `12 of 1000 runs (1.2 %)`. */
+/** Formats a share such as `12 of 1000 runs (1.2%)`. */
 function formatShare(runs: number, all: number): string {
-  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))} %)`;
+  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))}%)`;
 }
 
 function formatRerunHint({ search }: PrintableSearch): string {
@@ -135,9 +135,9 @@ function formatFailure(failure: FailureGroup, commands: Commands, all: number): 
   return [
     escapeControlCharacters(`${check}, ${where}: ${reason}`),
     `  Replay: ${replay}`,
-    ...(explain === undefined ? [] : [`  To see why: ${explain}`]),
-    ...(view === undefined ? [] : [`  To view the run: ${view}`]),
-    ...(shrink === undefined ? [] : [`  Minimal reproduction: ${shrink}`]),
+    ...(explain === undefined ? [] : [`  Explain: ${explain}`]),
+    ...(view === undefined ? [] : [`  View: ${view}`]),
+    ...(shrink === undefined ? [] : [`  Shrink: ${shrink}`]),
   ];
 }
 

@@ -56,7 +56,7 @@ function searchFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'YAML scenario file or, with --merge, the result files of the shards',
+      describe: 'YAML scenario file to run; with --merge, the result files to combine',
     } as const)
     .option('seeds', {
       type: 'string',
@@ -70,13 +70,11 @@ function searchFlags(flags: Argv) {
     } as const)
     .option('faults', {
       type: 'boolean',
-      describe:
-        "Add generated faults to each run, limited to those that the cluster's settings should tolerate",
+      describe: 'Inject random faults that the cluster is configured to tolerate',
     } as const)
     .option('beyond', {
       type: 'boolean',
-      describe:
-        "Like --faults, but also generate faults that the cluster's settings cannot tolerate",
+      describe: "Like --faults, but also inject faults that exceed the cluster's fault tolerance",
     } as const)
     .option('shard', {
       type: 'string',
@@ -87,7 +85,7 @@ function searchFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       describe:
-        'Save the results to this .json file, or to this directory along with a shrunk scenario for each failure',
+        'File (.json) or directory for the results; a directory also receives a minimal scenario for each failure',
     } as const)
     .option('resume', {
       type: 'string',
@@ -157,7 +155,10 @@ function requireYamlScenario(words: readonly string[]): string {
   if (isYaml(file)) return file;
   // Report a missing file before complaining about its extension.
   readLimited(file, 0);
-  throw new InputError(file, 'search takes .yaml scenarios: use grade --seeds for .conf files');
+  throw new InputError(
+    file,
+    'search supports only .yaml scenarios; to run a .conf file with many seeds, use grade --seeds',
+  );
 }
 
 /**
@@ -195,7 +196,7 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
   const { ringsim } = saved.search;
   throw new InputError(
     path,
-    `cannot resume a search started by ringsim ${ringsim}, whose runs may differ from this version's`,
+    `cannot resume a search started by a different version of ringsim (${ringsim}); start a new search`,
   );
 }
 

@@ -47,7 +47,7 @@ export function serveFlags(flags: Argv) {
         type: 'boolean',
         default: false,
         describe:
-          'Join without owning any token ranges, until "owners add" or "owners replace" assigns some',
+          'Join as a spare node, which owns no token ranges until you run "owners add" or "owners replace"',
       } as const)
       .option('config', {
         type: 'string',
@@ -59,7 +59,7 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         requiresArg: true,
         describe:
-          'Serve /healthz and /metrics over HTTP at this host:port, or at this port on localhost; off by default',
+          'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',
       } as const)
       .option('log', {
         choices: LOG_FORMATS,

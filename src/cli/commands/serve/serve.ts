@@ -2,6 +2,7 @@
 
 import type { Contact } from '../../../node/cluster/identity';
 import { InputError } from '../../../common/input-error';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
 import { command } from '../command';
 import { readLimited, loadYamlReader } from '../../../io/load-scenario';
@@ -125,16 +126,15 @@ function parseBootstrapExpect(
 ): number | undefined {
   if (text === undefined) return undefined;
   const flag = '--bootstrap-expect';
-  if (!/^[1-9][0-9]{0,2}$/.test(text))
-    throw new InputError(flag, 'must be a number of nodes from 1 to 999');
+  const count = parseIntegerFlag(flag, text, 1, 999);
   if (isSpare)
     throw new InputError(
       flag,
       'cannot be combined with --spare, because founding nodes are owners',
     );
-  if (text !== '1' && join.length === 0)
+  if (count > 1 && join.length === 0)
     throw new InputError(flag, 'requires --join with the address of every founding node');
-  return Number(text);
+  return count;
 }
 
 function parseAdvertiseAddress(host: string, text: string | undefined): Contact | undefined {

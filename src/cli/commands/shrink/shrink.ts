@@ -45,7 +45,7 @@ export const shrink = command({
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Random seed to run a scenario file with (default: ${DEFAULT_SEED})`,
+        describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
       } as const)
       .option('out', {
         type: 'string',
@@ -84,7 +84,7 @@ function loadScenarioInput(
   // Report a missing file before complaining about its extension.
   const [named] = readScenarios([file], undefined, protocols);
   if (!isYaml(file)) {
-    throw new InputError(file, 'shrink takes .yaml scenarios; .conf files are not supported');
+    throw new InputError(file, 'shrink supports only .yaml scenarios, not .conf files');
   }
   return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
 }

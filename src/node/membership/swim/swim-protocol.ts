@@ -191,14 +191,19 @@ function parametersWith(defaults: SwimParameters): Parameters<SwimParameters> {
   return Object.fromEntries(all) as unknown as Parameters<SwimParameters>;
 }
 
-function problem(options: SwimOptions, nodes: number, roundTripTicks: number) {
+function problem(
+  options: SwimOptions,
+  nodes: number,
+  roundTripTicks: number,
+  roundTripText = `${roundTripTicks} ticks`,
+) {
   const { probeIntervalTicks, probeTimeoutTicks, gossipIntervalTicks, gossipNodes } = options;
   if (probeTimeoutTicks >= probeIntervalTicks) {
     const text = 'must be shorter than the probe interval, to leave time for indirect probes';
     return { parameter: 'probeTimeoutTicks' as const, text };
   }
   if (probeTimeoutTicks < roundTripTicks) {
-    const text = `must be at least one network round trip (${roundTripTicks} ticks)`;
+    const text = `must be at least one network round trip (${roundTripText})`;
     return { parameter: 'probeTimeoutTicks' as const, text };
   }
   for (const parameter of ['indirectChecks', 'gossipNodes'] as const) {

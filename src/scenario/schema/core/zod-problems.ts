@@ -24,8 +24,19 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
     const texts = new Set(
       wanted.map(({ message }) => message.replace(/^(is missing: )?expected /, '')),
     );
-    return [{ path, text: `expected ${[...texts].join('; or ')}` }];
+    return [{ path, text: `expected ${joinAlternatives([...texts])}` }];
   });
+}
+
+/** Joins the descriptions of a union's alternatives, without listing the same names twice. */
+function joinAlternatives(texts: readonly string[]): string {
+  return texts
+    .map((text) => {
+      const keys = /^a map with the keys (.+)$/.exec(text)?.[1];
+      const isRepeated = keys !== undefined && texts.includes(`one of ${keys}`);
+      return isRepeated ? 'a map with one of those names as its key' : text;
+    })
+    .join('; or ');
 }
 
 /** Returns the key that error recovery should add or remove, if the issue names one. */

@@ -208,7 +208,7 @@ function client(call: CommandCall): void {
 
 export const CONNECTION_COMMANDS: readonly RespCommand[] = [
   { name: 'ping', arity: -1, summary: 'Returns PONG.', group: 'connection', run: ping },
-  { name: 'echo', arity: 2, summary: 'Returns its argument.', group: 'connection', run: echo },
+  { name: 'echo', arity: 2, summary: 'Returns the given string.', group: 'connection', run: echo },
   {
     name: 'auth',
     arity: -2,

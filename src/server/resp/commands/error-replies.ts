@@ -13,7 +13,7 @@ const OUT_OF_MEMORY = 'out of memory';
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
   'clock skew':
-    "a node's clock is wrong, or the node cannot verify it while it starts or rebuilds; check /healthz or try another node",
+    "a node's clock is out of sync, or has not been verified yet because the node is starting or rebuilding; check /healthz or try another node",
 };
 /** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;

@@ -82,7 +82,7 @@ export const ringCommand: RespCommand = {
   name: 'ring',
   arity: -2,
   summary:
-    'Shows the ring with STATUS; changes it with ADD, REMOVE, REPLACE, FORCE-REMOVE or RESET-VOTES.',
+    'Shows or changes the ring owners. Subcommands: STATUS, ADD, REMOVE, REPLACE, FORCE-REMOVE and RESET-VOTES.',
   group: 'server',
   run: ring,
 };

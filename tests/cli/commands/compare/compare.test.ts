@@ -43,7 +43,7 @@ test('prints one row per metric and value, grouped by metric', async () => {
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines[0]).toBe('five nodes: 2 settings, each with 6 seeds, 1 to 6');
   expect(lines[1]).toMatch(
-    /^measure +cluster\.membership\.remove +median +95 % interval +predicted$/,
+    /^measure +cluster\.membership\.remove +median +95% interval +predicted$/,
   );
   expect(stdout).toMatch(/^first removal, s +10s +[\d.]+ +[\d.]+ to [\d.]+ +9 to 11$/m);
   expect(stdout).toMatch(/^ +20s +[\d.]+ +[\d.]+ to [\d.]+ +19 to 21$/m);
@@ -150,25 +150,22 @@ test.each([
   [[], /^\.\/Application: compare needs a setting to vary, such as --vary [^\n]+; see --help\n$/],
   [['--vary', 'x'], /^--vary: invalid value "x": expected PATH=VALUE,VALUE, such as [^\n]+\n$/],
   [['--vary', 'a=1,1'], /^--vary a: 1 is given twice\n$/],
-  [['--vary', 'a=1,'], /^--vary a: a value is empty\n$/],
+  [['--vary', 'a=1,'], /^--vary a: the list contains an empty value\n$/],
   [[...VARY, ...VARY], /^--vary cluster\.membership\.remove: given more than once\n$/],
   [[...VARY, '--seeds', '0'], /^--seeds: invalid value "0"/],
   [
     [...VARY, '--seeds', '600000'],
-    /^--seeds: more than 1000000 runs in total: use fewer seeds or values\n$/,
+    /^--seeds: the comparison would exceed the limit of 1000000 runs; use fewer seeds or --vary values\n$/,
   ],
-  [
-    [...VARY, '--workers', '0'],
-    /^--workers: invalid value "0": expected a number of threads from 1 to 256\n$/,
-  ],
+  [[...VARY, '--workers', '0'], /^--workers: must be an integer from 1 to 256, got "0"\n$/],
   [[...VARY, '--csv', '--json'], /json.*csv|csv.*json/],
   [
     [...VARY, '--page', 'five.yaml'],
-    /^--page five\.yaml: would overwrite the input file five\.yaml\n$/,
+    /^--page five\.yaml: would overwrite the input file five\.yaml; choose a different path\n$/,
   ],
   [
     [...VARY, ...MANY, '--page', 'x.html'],
-    /^--page: can show at most 100 combinations of settings, but there are 102\n$/,
+    /^--page: can show at most 100 combinations of settings, but there are 102; use fewer --vary values\n$/,
   ],
   [
     ['more.yaml', ...VARY],

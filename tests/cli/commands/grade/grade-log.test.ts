@@ -178,7 +178,7 @@ T2: 9 points lost
     expect(code).toBe(0);
     expect(stdout).toContain(
       `Lines not in the format " ADDRESS [tick] TEXT": 2, starting at line ${lines - 2}\n` +
-        `Lines skipped for being too long: 1, starting at line ${lines - 1}\n`,
+        `Lines skipped because they are too long: 1, starting at line ${lines - 1}\n`,
     );
   });
 
@@ -231,12 +231,12 @@ describe('invalid input is rejected with a one-line error', () => {
   }
 
   test.each<[string, string | Uint8Array, string]>([
-    ['an empty log', '', 'not a dbg.log: it has no line such as'],
-    ['a header only', '131\n', 'not a dbg.log: it has no line such as'],
+    ['an empty log', '', 'not a valid dbg.log: expected lines such as'],
+    ['a header only', '131\n', 'not a valid dbg.log: expected lines such as'],
     [
       'a binary file',
       Buffer.alloc(10_000, '\u007fELF\u0000\u0001'),
-      'not a dbg.log: it has no line such as',
+      'not a valid dbg.log: expected lines such as',
     ],
     [
       'a log without a test',
@@ -280,7 +280,9 @@ describe('invalid input is rejected with a one-line error', () => {
   test('a 1 TiB file', async () => {
     a.here.write('dbg.log', '');
     truncateSync(a.here.at('dbg.log'), 2 ** 40);
-    expect(await refused('--log', 'dbg.log')).toContain('dbg.log: larger than 4294967296 bytes');
+    expect(await refused('--log', 'dbg.log')).toContain(
+      'dbg.log: exceeds the size limit of 4294967296 bytes',
+    );
   });
 
   test('a directory without logs', async () => {
@@ -406,7 +408,7 @@ describe('a directory', () => {
     const rows = lines.slice(2, -3).map(cells);
     expect(rows).toContainEqual(['ann', 'read', '40', '40', 'ann/dbg.log']);
     const noteOf = (log: string) => rows.find((row) => row.includes(log))?.at(-1);
-    expect(noteOf('bob/dbg.log')).toMatch(/^not a dbg.log: it has no line such as/);
+    expect(noteOf('bob/dbg.log')).toMatch(/^not a valid dbg.log: expected lines such as/);
     expect(noteOf('bob/pipe.log')).toBe('not a regular file');
     expect(noteOf('bob/link.log')).toBe('symbolic links are not followed');
     expect(noteOf('dan')).toBe('symbolic links are not followed');
@@ -416,7 +418,7 @@ describe('a directory', () => {
     );
     // The superuser can read the file despite its mode.
     expect(noteOf('bob/secret.log')).toMatch(
-      /^(cannot be read: permission denied|not a dbg.log: .*)$/,
+      /^(cannot be read: permission denied|not a valid dbg.log: .*)$/,
     );
   });
 
@@ -501,10 +503,16 @@ describe('a directory', () => {
     const { code, lines } = await runCli(here, 'grade', '--log', 'class');
     expect(code).toBe(1);
     expect(lines.map(cells)).toContainEqual(['ann', 'create', '3', '3', 'ann/dbg.log']);
-    expect(lines.map(cells)).toContainEqual(['bob', 'bob', 'contains more than 10000 files']);
+    expect(lines.map(cells)).toContainEqual([
+      'bob',
+      'bob',
+      'exceeds the limit of 10000 files; pass a directory that contains only logs',
+    ]);
     const own: Result = await runCli(here, 'grade', '--log', 'class/bob');
     expect(own.code).toBe(2);
-    expect(own.stderr).toBe('class/bob: cannot be read: contains more than 10000 files\n');
+    expect(own.stderr).toBe(
+      'class/bob: cannot be read: exceeds the limit of 10000 files; pass a directory that contains only logs\n',
+    );
   });
 });
 

@@ -94,10 +94,10 @@ test('reports the distribution of points and explains the worst run', async () =
   expect(lines.slice(0, 6).map(cells)).toEqual([
     ['Building a copy of mp for 4 runs of singlefailure (about 1 s per run)'],
     ['scenario', 'test', 'min', 'median', 'max', 'of', 'pass rate'],
-    ['singlefailure', 'join', '0', '10', '10', '10', '75.0 %'],
-    ['singlefailure', 'completeness', '0', '5', '10', '10', '50.0 %'],
-    ['singlefailure', 'accuracy', '0', '10', '10', '10', '75.0 %'],
-    ['membership', 'total', '0', '25', '30', '30', '50.0 %'],
+    ['singlefailure', 'join', '0', '10', '10', '10', '75.0%'],
+    ['singlefailure', 'completeness', '0', '5', '10', '10', '50.0%'],
+    ['singlefailure', 'accuracy', '0', '10', '10', '10', '75.0%'],
+    ['membership', 'total', '0', '25', '30', '30', '50.0%'],
   ]);
   expect(stdout).toContain(`
 singlefailure: 1 of 4 runs crashed (SIGSEGV)
@@ -183,7 +183,7 @@ describe('a failed run scores zero regardless of its log', () => {
     ['cp $log dbg.log; exit 139', 'crashed (exit code 139)'],
     ['cp $log dbg.log; exec sleep 100', 'timed out after 0.2 s'],
     ['cp $log dbg.log; exec cat /dev/zero > more', 'wrote a file larger than 1 MB'],
-    ['exit 0', 'wrote no dbg.log'],
+    ['exit 0', 'did not write dbg.log'],
     ['mkdir dbg.log', 'wrote a dbg.log that cannot be read'],
   ])('%s', async (script, failure) => {
     const { here } = a;
@@ -272,16 +272,16 @@ describe('invalid input is rejected', () => {
     );
     mkdirSync(a.here.at('mp'));
     expect(await refused('--program', 'mp')).toContain(
-      "contains none of the course's scenarios: single",
+      "contains none of the course's scenario files (single",
     );
     put(a.here, ['create'], '');
     expect(await refused('--program', 'mp', '--part', 'membership')).toContain(
-      "contains none of the course's scenarios: singlefailure.conf, ",
+      "contains none of the course's scenario files (singlefailure.conf, ",
     );
   });
 
   test.each<[string[], string]>([
-    [['--runs', '0'], '--runs: invalid value "0": expected a number from 1 to 1000'],
+    [['--runs', '0'], '--runs: must be an integer from 1 to 1000, got "0"'],
     [['--runs', '1', '--runs', '2'], '--runs: given more than once'],
     [['--log', 'x'], '--log: cannot be combined with --program'],
     [['--seeds', '3'], '--seeds: cannot be combined with --program'],

@@ -45,7 +45,7 @@ test('gives points for each test of each scenario, and the pass rate', async () 
   const rows = lines.slice(2, -2).map((line) => line.trimEnd().split(/ {2,}/));
   expect(rows).toHaveLength(23);
   expect([...new Set(rows.map(([scenario]) => scenario))]).toEqual(SCENARIOS);
-  expect(rows).toContainEqual(['read', 'T3 part 2', '20', '20', '100.0 %']);
+  expect(rows).toContainEqual(['read', 'T3 part 2', '20', '20', '100.0%']);
   const of = rows.reduce((sum, row) => sum + Number(row[3]), 0);
   expect(of).toBe(2 * (90 + 90));
   expect(lastLine).toMatch(
@@ -62,8 +62,8 @@ test('explains each lost point and prints a replay command', async () => {
   here.write('x.conf', QUICK);
   const result = await runCli(here, 'grade', 'x.conf', 'short.conf', '--seeds', '3..4');
   expect(result.code).toBe(1);
-  expect(result.stdout).toMatch(/^short +T3 part 2 +0 +20 +0\.0 % *$/m);
-  expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0 % *$/m);
+  expect(result.stdout).toMatch(/^short +T3 part 2 +0 +20 +0\.0% *$/m);
+  expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0% *$/m);
   expect(result.stdout).toContain(
     '\nshort, T5, seed 4: 3 points lost\n' +
       '  expected 3 or 4 fail lines for invalidKey from time 285\n' +

@@ -152,7 +152,9 @@ test.each([
   const { here } = a;
   here.write('x.log', content);
   const { code, stdout, stderr } = await runCli(here, 'log', 'x.log');
-  expect(stderr).toBe('x.log: not a dbg.log: it has no line such as " 3.0.0.0:0 [150] TEXT"\n');
+  expect(stderr).toBe(
+    'x.log: not a valid dbg.log: expected lines such as " 3.0.0.0:0 [150] TEXT"\n',
+  );
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
 });
 
@@ -166,8 +168,8 @@ test.each([
     ['missing', '--node', '3'],
     /^--node: invalid value "3": expected a node such as n3, 3:0 or 3\.0\.0\.0:0\n$/,
   ],
-  [['x', '--from', '-1'], /^--from: invalid value "-1": expected a tick, such as 150\n$/],
-  [['x', '--to', '1e3'], /^--to: invalid value "1e3": expected a tick, such as 150\n$/],
+  [['x', '--from', '-1'], /^--from: must be an integer from 0 to 999999999, got "-1"\n$/],
+  [['x', '--to', '1e3'], /^--to: must be an integer from 0 to 999999999, got "1e3"\n$/],
   [['x', '--from', '9', '--to', '8'], /^--from 9 --to 8: --from must not be later than --to\n$/],
   [['x', '--nod', 'n3'], /Unknown argument: nod; did you mean --node\?\n$/],
 ])('rejects %j in one line', async (args, expected) => {
@@ -184,6 +186,6 @@ test('rejects a device file in one line', async () => {
   expect({ code, stdout, stderr }).toEqual({
     code: 2,
     stdout: '',
-    stderr: '/dev/zero: neither a file nor a pipe\n',
+    stderr: '/dev/zero: must be a regular file or a pipe\n',
   });
 });

@@ -114,7 +114,7 @@ test('two of five owners are dead', async () => {
   await createCluster(5);
   await expectOwners('force-remove node4 --yes', 2, 'node4 is up');
   await expectOwners('force-remove node9 --yes', 2, 'unknown node node9');
-  await expectOwners('reset-votes --yes', 2, 'nothing to reset');
+  await expectOwners('reset-votes --yes', 2, 'no reset is needed');
   await stop(4, 5);
   for (const node of [1, 2, 3]) {
     await until(async () => (await redis(node, 'RING', 'STATUS')).includes('down:node4 node5'));
@@ -147,7 +147,7 @@ test('only a backup of one of three owners survives, and the other two return la
   await expectAllKeys(1);
   expect(await redis(1, 'SET', 'key1', 'later')).toBe('OK');
   await start(2, 3);
-  await untilStatus('Force-removed but up: node2 node3.');
+  await untilStatus('Force-removed but still running: node2 node3.');
   expect(await redis(1, 'GET', 'key1')).toBe('later');
   expect(copies()).toBe(3);
   await stop(3);

@@ -18,23 +18,25 @@ test("shows the token ranges and load of the course's ring, and the effect of th
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines[0]).toBe('ten: 10 nodes, ring size 512, course hash');
   expect(cells(lines[2]).join('|')).toBe('from|to|share|replicas');
-  expect(cells(lines[3]).join('|')).toBe('0|0|0.2 %|n6 n4 n5');
-  expect(cells(lines[13]).join('|')).toBe('495|511|3.3 %|n6 n4 n5');
+  expect(cells(lines[3]).join('|')).toBe('0|0|0.2%|n6 n4 n5');
+  expect(cells(lines[13]).join('|')).toBe('495|511|3.3%|n6 n4 n5');
   expect(stdout).toContain(
-    'largest share       2.75 x mean; expected 2.93, 90 % within 1.39 to 4.45\n',
+    'largest share       2.75 x mean; expected 2.93, 90% within 1.39 to 4.45\n',
   );
   expect(stdout).toContain('When n11 joins:');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
-test('shows only the largest of many token ranges; --json lists all', async () => {
+test('shows only the largest of many token ranges; use --json to list them all', async () => {
   const { here } = a;
   here.write('v.yaml', VNODES);
   const { lines, stdout } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
   expect(lines[0]).toBe(
     'virtual nodes: 4 nodes with 40 tokens each, ring size 4294967296, murmur3 hash',
   );
-  expect(stdout).toContain('Showing the 16 largest of 161 token ranges; --json lists all.');
+  expect(stdout).toContain(
+    'Showing the 16 largest of 161 token ranges; use --json to list them all.',
+  );
   expect(stdout).not.toContain('joins');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
   const all = (await runCli(here, 'ring', 'v.yaml', '--json')).json() as {
@@ -60,12 +62,12 @@ test('shows a join and a leave, with the number of keys that move', async () => 
   const { lines } = await runCli(here, ...asked);
   const from = lines.indexOf('When n9 joins:');
   expect(lines[from + 1]).toMatch(
-    /^ {2}new primary {2}[0-9.]+ % of the ring \(20\.0 % expected\), [0-9]+ of 2000 keys$/,
+    /^ {2}new primary {2}[0-9.]+% of the ring \(20\.0% expected\), [0-9]+ of 2000 keys$/,
   );
-  expect(lines[from + 2]).toMatch(/^ {2}new replica .* \(60\.0 % expected\), [0-9]+ of 2000 keys$/);
+  expect(lines[from + 2]).toMatch(/^ {2}new replica .* \(60\.0% expected\), [0-9]+ of 2000 keys$/);
   const left = lines.indexOf('When n2 leaves:');
-  expect(lines[left + 1]).toMatch(/\(25\.0 % expected\)/);
-  expect(lines[left + 2]).toMatch(/\(75\.0 % expected\)/);
+  expect(lines[left + 1]).toMatch(/\(25\.0% expected\)/);
+  expect(lines[left + 2]).toMatch(/\(75\.0% expected\)/);
 });
 
 test('--page shows the ring and each change, with the same figures as the text', async () => {
@@ -109,7 +111,7 @@ test('a leave creates no new replica if fewer nodes than replicas remain', async
   const { lines } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
   const left = lines.indexOf('When n2 leaves:');
   expect(lines[left + 1]).toMatch(/ [1-9][0-9]* of 10000 keys$/);
-  expect(lines[left + 2]).toBe('  new replica  none: each key is left with 2 replicas');
+  expect(lines[left + 2]).toBe('  new replica  none, because each key now has only 2 replicas');
   const { moves } = (await runCli(here, 'ring', 'v.yaml', '--leave', 'n2', '--json')).json() as {
     moves: object[];
   };
@@ -121,7 +123,7 @@ test('a single node is within the expected range', async () => {
   const { here } = a;
   here.write('v.yaml', 'duration: 5s\ncluster: { nodes: 1, ring: { hash: murmur3 } }\n');
   const { stdout } = await runCli(here, 'ring', 'v.yaml');
-  expect(stdout).toContain('1 of 1 node is within the expected 90 % range');
+  expect(stdout).toContain('1 of 1 node is within the expected 90% range');
 });
 
 test('says how many replicas are shown if there are too many to list', async () => {
@@ -147,7 +149,7 @@ test('a ring that is too large for --json is still shown as text', async () => {
   expect({ code, stderr }).toEqual({
     code: 2,
     stderr:
-      '--json: the ring is too large to list: its token ranges have 4040000 replicas in total, and the limit is 4000000\n',
+      '--json: the ring is too large to list: the output would have 4040000 replica entries (limit: 4000000); omit --json or use fewer tokens per node\n',
   });
 });
 
@@ -160,7 +162,8 @@ test('--page rejects a ring with too many tokens', async () => {
   const { code, stderr } = await runCli(here, 'ring', 'many.yaml', '--page', 'x.html');
   expect({ code, stderr }).toEqual({
     code: 2,
-    stderr: '--page: the ring is too large to draw: it has 10100 tokens, and the limit is 10000\n',
+    stderr:
+      '--page: the ring is too large to draw: 10100 tokens exceed the limit of 10000; use fewer nodes or fewer tokens per node\n',
   });
   expect(here.list()).toEqual(['many.yaml']);
 });
@@ -185,7 +188,7 @@ test('--leave is rejected if an operator-managed ring would have too few owners'
   const { code, stdout, stderr } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n3');
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toBe(
-    '--leave: n3 cannot leave: an operator-managed ring needs at least one owner per replica (3)\n',
+    '--leave: n3 cannot leave: the number of ring owners would fall below the replication factor (3)\n',
   );
 });
 
@@ -196,7 +199,10 @@ test.each<[string[], RegExp]>([
   [['--leave', 'n9'], /^--leave: n9 is not on the ring\n$/],
   [['--keys', '0'], /^--keys: must be an integer from 1 to 10000000, got "0"\n$/],
   [['--keys', '1e3'], /^--keys: must be an integer .*, got "1e3"/],
-  [['--page', 'v.yaml'], /^--page v\.yaml: would overwrite the input file v\.yaml\n$/],
+  [
+    ['--page', 'v.yaml'],
+    /^--page v\.yaml: would overwrite the input file v\.yaml; choose a different path\n$/,
+  ],
 ])('%j is rejected in one line', async (words, problem) => {
   const { here } = a;
   here.write('v.yaml', VNODES);
@@ -310,7 +316,7 @@ describe('locate', () => {
       ['x', '--scenario', 'a', '--scenario', 'b'],
       /--scenario: given more than once/,
     ],
-    ['an unknown flag', ['x', '--seed', '1'], /Unknown argument: seed; --help/],
+    ['an unknown flag', ['x', '--seed', '1'], /Unknown argument: seed; use --help/],
   ])('rejects %s in one line', async (_, args, expected) => {
     const { code, stdout, stderr } = await runCli(a.here, 'locate', ...args);
     expect(stderr).toMatch(expected);

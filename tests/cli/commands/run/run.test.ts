@@ -458,23 +458,29 @@ describe('--save and --events', () => {
       ['--events', '/dev/null'],
       '--events /dev/null: cannot be written: null is not a regular file',
     ],
-    [['--events', 'dbg.log'], '--events dbg.log: conflicts with another output file of this run'],
+    [
+      ['--events', 'dbg.log'],
+      '--events dbg.log: is also used for another output of this run; choose a different path',
+    ],
     [
       ['--save', 'k', '--events', 'k/run.json'],
-      '--events k/run.json: conflicts with another output file of this run',
+      '--events k/run.json: is also used for another output of this run; choose a different path',
     ],
     [
       ['--save', 'x.conf'],
       '--save x.conf: cannot be written: a file with that name already exists',
     ],
-    [['x.conf', '--events', 'e'], '--events: needs a single scenario; use --save for several'],
+    [
+      ['x.conf', '--events', 'e'],
+      '--events: can be used only with one scenario; to record the events of several, use --save',
+    ],
     [
       ['--level', 'messages'],
       '--level and --max-log: can be used only with --events FILE or --save DIR',
     ],
     [
       ['--events', 'e', '--max-log', '-1'],
-      '--max-log: invalid value "-1": expected a number of events, such as 1000',
+      '--max-log: must be an integer from 0 to 999999999, got "-1"',
     ],
   ])('rejects %j in one line', async (args, expected) => {
     const { code, stdout, stderr } = await runCli(a.here, 'run', 'x.conf', ...args);

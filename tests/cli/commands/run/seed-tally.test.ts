@@ -50,10 +50,10 @@ test("reports each check's failure count, first failing seed and commands", () =
   expect(tally.lines(false)).toEqual([
     'a failed in 2 of 4 runs of x, first with seed 2: seen with 2',
     '  Replay: run 2',
-    '  To see why: explain 2 a',
+    '  Explain: explain 2 a',
     'b failed in 1 of 4 runs of x, first with seed 3: seen with 3',
     '  Replay: run 3',
-    '  To see why: explain 3 b',
+    '  Explain: explain 3 b',
     'c is undecided in 1 of 4 runs of x, first with seed 1: seen with 1',
     '  Replay: run 1',
   ]);
@@ -79,7 +79,7 @@ test('lists at most 20 checks and counts the rest', () => {
   const fails = Array.from({ length: 23 }, (_, i) => String.fromCharCode(97 + i));
   const lines = tallyOf(runOf('1', { fails })).lines(false);
   expect(lines).toHaveLength(61);
-  expect(lines.at(-1)).toBe('... and 3 more: --json lists all');
+  expect(lines.at(-1)).toBe('... and 3 more; use --json to list them all');
 });
 
 test('lists idle steps, with a run count unless they were idle in every run', () => {

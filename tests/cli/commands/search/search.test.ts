@@ -28,16 +28,16 @@ test('groups identical failures and prints commands for the first seed of each',
   const [line = '', ...more] = lines.filter((each) => each.startsWith('noFalseRemovals'));
   expect(more).toEqual([]);
   const [, runs, seed = ''] =
-    /^noFalseRemovals, in (\d+) of 12 runs \(.+ %\), first with seed (\d+): … removed the live node … at …$/.exec(
+    /^noFalseRemovals, in (\d+) of 12 runs \(.+%\), first with seed (\d+): … removed the live node … at …$/.exec(
       line,
     ) ?? [];
   expect(lastLine).toMatch(`${runs} of 12 runs failed.`);
   const commandAfter = (words: string) =>
     new RegExp(`^ {2}${words}: (.+ --seed ${seed}\\b.*)$`, 'm').exec(stdout)?.[1] ?? '';
   expect((await runCliCommand(a.here, commandAfter('Replay'))).code).toBe(1);
-  const explained = await runCliCommand(a.here, commandAfter('To see why'));
+  const explained = await runCliCommand(a.here, commandAfter('Explain'));
   expect(explained.stdout).toContain('noFalseRemovals');
-  expect(commandAfter('To view the run')).toBe(`./Application view flaky.yaml --seed ${seed}`);
+  expect(commandAfter('View')).toBe(`./Application view flaky.yaml --seed ${seed}`);
 });
 
 test('reports success if no seed fails', async () => {
@@ -81,8 +81,10 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
   expect(code).toBe(1);
   expect(lines.slice(1)).toEqual([
     'crashed never happened',
-    'joined on n2 happened in 3 of 3 runs (100 %)',
-    expect.stringMatching(/^An event that must occur in at least one run never occurred\. Rerun: /),
+    'joined on n2 happened in 3 of 3 runs (100%)',
+    expect.stringMatching(
+      /^A "sometimes" check failed: its event did not occur in any run\. Rerun: /,
+    ),
   ]);
   expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
   for (const shard of ['1/2', '2/2']) {
@@ -129,7 +131,7 @@ test('--out with a directory writes the results and a minimal scenario for each 
   const { code, stdout } = await search(stale, '--seeds', '2', '--out', 'found');
   expect(code).toBe(1);
   expect(a.here.list('found')).toEqual(['1-acknowledgedWritesSurvive', 'search.json']);
-  const [, least = ''] = /^ {2}Minimal reproduction: (.+)$/m.exec(stdout) ?? [];
+  const [, least = ''] = /^ {2}Shrink: (.+)$/m.exec(stdout) ?? [];
   expect(least).toContain('found/1-acknowledgedWritesSurvive/');
   expect(await runCliCommand(a.here, least)).toMatchObject({ code: 0, stderr: '' });
   expect((await search('--merge', 'found', '--json')).json()).toMatchObject({ runs: 2 });
@@ -145,9 +147,9 @@ test('an exception in a node is reported as a failure', async () => {
   const { code, stdout } = await search('mine.yaml', '--seeds', '3', '--protocol', './mine.js');
   expect(code).toBe(1);
   expect(stdout).toMatch(
-    /^crash, in 3 of 3 runs \(100 %\), first with seed 1: Error: seen … times/m,
+    /^crash, in 3 of 3 runs \(100%\), first with seed 1: Error: seen … times/m,
   );
-  expect(stdout).not.toContain('To see why');
+  expect(stdout).not.toContain('Explain');
 });
 
 test.each([
@@ -156,7 +158,7 @@ test.each([
     '--shard: invalid value "4/3": expected a shard such as 3/10, with no more shards than seeds',
   ],
   [['flaky.yaml', '--jobs', '0'], '--jobs: must be an integer from 1 to 256, got "0"'],
-  [['testcases/read.conf'], 'testcases/read.conf: search takes .yaml scenarios'],
+  [['testcases/read.conf'], 'testcases/read.conf: search supports only .yaml scenarios'],
   [['nothing'], 'nothing:1:1: cannot be read: no such file or directory'],
   [['flaky.yaml', 'other.yaml'], 'other.yaml: search takes one scenario at a time'],
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],

@@ -20,14 +20,14 @@ beforeEach(() => {
 });
 
 test.each([
-  ['--host 0.0.0.0 --advertise a:1', 'accepts remote connections, so it requires --password-file'],
+  ['--host 0.0.0.0 --advertise a:1', 'is not a loopback address, so it requires --password-file'],
   [
     '--host 10.0.0.1 --password-file password',
     'requires --password-file (for clients) and --secret-file (for nodes)',
   ],
   ['--host 0.0.0.0', 'is a wildcard address; add --advertise host:port'],
   ['--advertise node1', '--advertise: must be host:port, got "node1"'],
-  ['--join localhost:99999', '--join: must be a port from 1 to 65535, got "99999"'],
+  ['--join localhost:99999', '--join: must be an integer from 1 to 65535, got "99999"'],
   ['--password-file empty', '--password-file empty: is empty'],
   ['--password-file nothing', 'nothing:1:1: cannot be read'],
   ['--secret-file short', 'cluster secret: must have at least 16 characters'],
@@ -39,7 +39,7 @@ test.each([
   ],
   ['--config nodes.yaml', 'nodes.yaml:1:12: cluster.nodes: applies only to simulations'],
   ['--bootstrap-expect 3', 'requires --join with the address of every founding node'],
-  ['--bootstrap-expect three', 'must be a number of nodes'],
+  ['--bootstrap-expect three', 'must be an integer from 1 to 999'],
   ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
   ['--log loud', '--log: invalid value "loud": expected one of text, json, words'],
 ])('rejects %s with a one-line error', async (flags, problem) => {

@@ -43,7 +43,7 @@ test.each<[string, string[], RegExp]>([
   [
     'a .conf file',
     ['testcases/read.conf'],
-    /^testcases\/read.conf: shrink takes .yaml scenarios; /,
+    /^testcases\/read.conf: shrink supports only .yaml scenarios, /,
   ],
   ['a missing file', ['kept'], /^kept:1:1: cannot be read: no such file or directory$/],
   ['two runs', ['good.yaml', 'good.yaml'], /shrink takes one run at a time$/],
