@@ -54,7 +54,7 @@ function merkleLine(): RepairLine {
     what: `Merkle exchange, ${KEYS} keys, ${DIFFERENCES} differences, one round in each direction`,
     figure: `${merkle.bytes} bytes, ${ms(merkle)}`,
     reference: `full exchange: ${full.bytes} bytes, ${ms(full)}`,
-    ratio: `${((100 * merkle.bytes) / full.bytes).toFixed(2)} % of the bytes`,
+    ratio: `${((100 * merkle.bytes) / full.bytes).toFixed(2)}% of the bytes`,
     goal: 'under 1 %',
   };
 }

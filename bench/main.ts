@@ -156,7 +156,7 @@ function events(): void {
     );
     print(`testcases/minority.yaml, ${variant}`, inMillions(pace), {
       reference: `no fingerprint: ${inMillions(bare)}`,
-      ratio: `${(100 * cost).toFixed(0)} % more time`,
+      ratio: `${(100 * cost).toFixed(0)}% more time`,
       goal: variant === 'outcomes' ? 'over 1 M events/s and under 20 % more time' : 'none',
     });
   }
