@@ -1,6 +1,6 @@
 /**
- * Entry point for `./Application FILE.conf...` without flags, which the course's graders run many
- * times. Its bundle omits the argument parser and all other commands, so that it starts faster.
+ * A fast entry point for `./Application FILE.conf...` without flags, which the course's grading
+ * scripts run many times. Its bundle omits the argument parser and all commands except `run`.
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';

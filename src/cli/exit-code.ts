@@ -26,7 +26,10 @@ export async function runForExitCode(
   }
 }
 
-/** Printed replay commands repeat the arguments, and cmd.exe cannot quote control characters. */
+/**
+ * Rejects arguments that contain control characters when the shell is cmd.exe. It cannot quote
+ * them, so the replay commands that ringsim prints would not work.
+ */
 function rejectUnquotableArguments(args: readonly string[]): void {
   const word = args.find((each) => escapeControlCharacters(each) !== each);
   if (word === undefined || detectShell() !== 'cmd') return;

@@ -1,4 +1,4 @@
-/** The complete CLI as a function from arguments to an exit code. */
+/** Runs the CLI with the given arguments and returns its exit code. */
 
 import { InputErrors } from '../common/input-error';
 import { runForExitCode } from './exit-code';

@@ -4,12 +4,15 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { IS_BUNDLE } from './bundle';
 
-/** The package root: one level above `dist` or, when running from source, two above this file. */
+/**
+ * The package's root directory. It is the parent of `dist` in a bundle, and the parent of `src`
+ * when running from source.
+ */
 export const PACKAGE_ROOT = resolve(__dirname, IS_BUNDLE ? '..' : '../..');
 
 /**
- * Resolves a path under `testcases/` to the bundled file if it does not exist in the working
- * directory.
+ * Resolves the path of a scenario file. If the path starts with `testcases/` and does not exist in
+ * the working directory, falls back to the bundled scenario of that name.
  */
 export function resolveScenarioPath(file: string): string {
   if (!/^(\.[\\/])?testcases[\\/]/.test(file) || existsSync(file)) return file;

@@ -3,8 +3,8 @@
 import type { Shell } from './shell-quote';
 
 /**
- * Number of PSModulePath entries that indicates PowerShell. Windows itself sets one or two, and
- * PowerShell prepends the user's module directory.
+ * The shell is assumed to be PowerShell if PSModulePath has at least this many entries. Windows
+ * itself sets one or two, and PowerShell adds the user's module directory.
  */
 const POWERSHELL_PATHS_MIN = 3;
 

@@ -49,8 +49,8 @@ export interface ParsedScenarioFile {
   /** Builds the scenario for a seed. */
   readonly scenarioFor: (seed: string) => Scenario;
   /**
-   * Returns the values that a seed samples once per run from the scenario's `low..high` ranges,
-   * keyed by field path.
+   * Returns the values that the given seed picks from the scenario's `low..high` ranges, keyed by
+   * field path.
    */
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
   /** Non-fatal problems in the file, one line each. */
@@ -71,7 +71,10 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   return scenarioFor(seed ?? DEFAULT_SEED);
 }
 
-/** @throws InputError if the file cannot be read or is not a valid scenario */
+/**
+ * Reads and parses a `.conf` or YAML scenario file.
+ * @throws InputError if the file cannot be read or is not a valid scenario
+ */
 export function readScenarioFile(
   file: string,
   part: Part | undefined,
@@ -87,7 +90,10 @@ export function readScenarioFile(
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
 }
 
-/** @throws InputError if the file cannot be read or is not a YAML file */
+/**
+ * Reads a YAML scenario file without parsing it.
+ * @throws InputError if the file cannot be read or is not a YAML file
+ */
 export function readYamlBytes(file: string): Uint8Array {
   if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
   return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
@@ -99,7 +105,10 @@ export function loadYamlReader(): typeof import('../scenario/formats/yaml/read')
   return require('../scenario/formats/yaml/read') as typeof import('../scenario/formats/yaml/read');
 }
 
-/** @throws InputError if the file cannot be read or is not a `.conf` file */
+/**
+ * Reads and parses a scenario file in the course's `.conf` format.
+ * @throws InputError if the file cannot be read or is not a `.conf` file
+ */
 export function readCourseFile(file: string, part: Part | undefined): ReadScenario {
   if (isYaml(file))
     throw new InputError(file, 'only .conf scenarios can be graded: use the run command for YAML');

@@ -6,8 +6,8 @@ import { escapeControlCharacters } from '../common/input-error';
 export type Shell = 'posix' | 'cmd' | 'powershell';
 
 /**
- * Arguments that need no quoting. cmd treats `=` as a separator, and zsh expands a leading `=` to a
- * path.
+ * For each shell, matches the arguments that need no quoting. The patterns restrict `=` because cmd
+ * treats it as a separator and zsh expands a leading `=` to a path.
  */
 const PLAIN: Readonly<Record<Shell, RegExp>> = {
   posix: /^[A-Za-z0-9_./:@%+,-][A-Za-z0-9_./:@%+,=-]*$/,
@@ -90,18 +90,18 @@ function quoteCmd(text: string): string {
 }
 
 /**
- * Formats a `set` command for cmd.exe. Its quoted form cannot protect `"` or `%`, so values that
- * contain them are escaped with carets.
+ * Formats a cmd.exe `set` command. The `set "NAME=value"` form cannot escape `"` or `%`, so values
+ * that contain those characters are escaped with carets instead.
  */
 function formatCmdAssignment(name: string, value: string): string {
   if (!/[%"]/.test(value)) return `set "${name}=${value}" && `;
-  // Without quotes, a space before `&&` would become part of the value.
+  // Put no space before `&&`, because cmd would include it in the unquoted value.
   return `set ${name}=${value.replace(/[()%!^"<>&|]/g, '^$&')}&& `;
 }
 
 /**
- * Quotes an argument for PowerShell, which also treats typographic quotes as quotes. Invisible
- * characters are written as `[char]0x...`.
+ * Quotes an argument for PowerShell. Curly quotes are escaped too, because PowerShell treats them
+ * as string delimiters. Invisible characters are written as `[char]0x...`.
  */
 function quotePowershell(text: string): string {
   const quoted = `'${text.replace(/['\u2018-\u201b]/g, '$&$&')}'`;

@@ -1,4 +1,4 @@
-/** Describes errors from the operating system for error messages. */
+/** Converts operating system errors into short messages for the user. */
 
 /** Node.js decodes invalid UTF-8 in a path to this character, so the original name is lost. */
 const REPLACEMENT_CHARACTER = '\ufffd';
@@ -17,7 +17,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EMFILE: 'too many open files',
 };
 
-/** @throws Error if the file name was not valid UTF-8 */
+/** Throws if a file name was not valid UTF-8. */
 export function requireUtf8Name(name: string): void {
   if (name.includes(REPLACEMENT_CHARACTER)) throw new Error(NOT_UTF8);
 }

@@ -15,8 +15,9 @@ export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdi
 }
 
 /**
- * Returns the check to explain, or undefined if its verdict has no explanation.
- * @param about for a membership check, the node to focus on
+ * Evaluates a check and returns a request to explain its result, or undefined if the result cannot
+ * be explained.
+ * @param about for a membership check, the node that the explanation should focus on
  */
 export function findCheckToExplain(
   expectation: Expectation,

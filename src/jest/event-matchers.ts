@@ -44,7 +44,8 @@ export function toHaveEventsInOrder(
 }
 
 /**
- * Throws if the history does not record this kind of event, since its absence would prove nothing.
+ * Throws if the run did not record events of the expected kind. Otherwise a `.not` assertion would
+ * pass even if such an event had occurred.
  */
 function requireRecorded(expected: ExpectedEvent, { events }: ObservedRun): void {
   const { kind } = expected as { readonly kind?: unknown };
@@ -52,7 +53,8 @@ function requireRecorded(expected: ExpectedEvent, { events }: ObservedRun): void
 }
 
 /**
- * Validates input from untyped callers. An empty list is rejected because it would always match.
+ * Whether the argument is a non-empty array of objects. An empty array is rejected because it would
+ * always match.
  */
 function isListOfEvents(expected: unknown): boolean {
   if (!Array.isArray(expected) || expected.length === 0) return false;

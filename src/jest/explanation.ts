@@ -1,5 +1,6 @@
 /**
- * The last part of a matcher's failure message: an explanation, or the command that produces one.
+ * Builds the end of a matcher's failure message: either an explanation of the failure, or a command
+ * that prints one.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -31,7 +32,8 @@ export function explanationLines(
   if (setting === '') return commandsFor(running, run, what !== undefined);
   if (setting.endsWith('.html')) return [writePage(setting, run)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
-  // Explanations mention the CLI's `--event` flag. In a test, the variable serves that purpose.
+  // Rewrite hints that mention the CLI's `--event` flag to use `RINGSIM_EXPLAIN`, its equivalent in
+  // tests.
   const replaceEventFlag = (line: string) =>
     line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
   const explained = id ?? what;
@@ -49,7 +51,9 @@ function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolea
   return [`Explain: ${commandWith('yes')}`, ...(isShown ? [page] : [])];
 }
 
-/** Writes the viewer for a run and returns a line that reports success or failure. */
+/**
+ * Writes the HTML viewer for a run, and returns a message that says whether the write succeeded.
+ */
 function writePage(file: string, run: ObservedRun): string {
   const why = whyNotShown(run.scenario);
   if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;

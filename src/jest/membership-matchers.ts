@@ -28,8 +28,9 @@ export interface Observers {
    */
   readonly by?: By;
   /**
-   * Time limit in ticks. For a join, it counts from the later of the two nodes' starts; for a
-   * removal, from the failure.
+   * Maximum number of ticks that an observer may take to see the change. For a join, the time is
+   * measured from when both the observer and the joining node have started. For a removal, it is
+   * measured from the node's failure.
    */
   readonly within?: number;
 }
@@ -81,7 +82,7 @@ function checkJoined(
   const joining = run.events.replayInto(new JoinTracker(subject));
   const { startedAt, failedAt, others, joinedAt } = joining;
   const eligible = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
-  // In a single-node cluster, the node is its own observer.
+  // If no other node could have seen the join, check the membership view of the node itself.
   const observerNodes = eligible.length === 0 ? [subject] : eligible.map(([other]) => other);
   const inTime = (other: number) => {
     const time = joinedAt.get(other);
@@ -130,7 +131,7 @@ export function toHaveRemoved(
     if (time === undefined || within === undefined) return time !== undefined;
     return failedAt !== undefined && time - failedAt <= within;
   };
-  // By default, `.not` asserts that no node removed the member.
+  // Under `.not`, `by` defaults to `any`, so the assertion is that no node removed the member.
   const { pass, who, whoNegated } = checkObservers(
     by ?? (this.isNot === true ? 'any' : 'all'),
     run,

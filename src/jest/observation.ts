@@ -5,7 +5,7 @@ import { type Address, nodeName, parseAddress } from '../node/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
 
-/** A finished or unfinished run. */
+/** The simulation run that a matcher inspects. It may be finished or still in progress. */
 export interface ObservedRun extends Observation {
   readonly scenario: Scenario;
   readonly seed: string;
@@ -16,7 +16,8 @@ export interface ObservedRun extends Observation {
  * @throws TypeError if it is not a run or if its history is truncated
  */
 export function requireRun(received: unknown, matcher: string): ObservedRun {
-  // `instanceof` would fail because the library and the matchers are separate bundles.
+  // Check the object's shape, because `instanceof` does not work across the separate bundles of the
+  // library and the matchers.
   const run = received as Partial<ObservedRun> | null | undefined;
   if (typeof run?.events?.replayInto !== 'function') {
     throw new TypeError(
@@ -32,7 +33,7 @@ export function requireRun(received: unknown, matcher: string): ObservedRun {
   return run as ObservedRun;
 }
 
-/** @throws TypeError if `name` is not a node of the run */
+/** Returns the address of the named node. Throws a TypeError if the run has no such node. */
 export function addressOf(name: unknown, run: ObservedRun): Address {
   const address = typeof name === 'string' ? parseAddress(name) : undefined;
   const { nodes } = run.scenario.cluster;
@@ -40,7 +41,7 @@ export function addressOf(name: unknown, run: ObservedRun): Address {
   throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has n1 to n${nodes}`);
 }
 
-/** @throws TypeError if the options are not an object or have a key that is not in `names` */
+/** Throws a TypeError unless the options are an object whose keys are all in `names`. */
 export function requireOptions(given: unknown, names: readonly string[]): void {
   const isObject = typeof given === 'object' && given !== null;
   const invalid = isObject ? Object.keys(given).find((name) => !names.includes(name)) : given;
@@ -52,7 +53,7 @@ export function requireOptions(given: unknown, names: readonly string[]): void {
   throw new TypeError(`invalid option ${JSON.stringify(invalid)}; ${valid}`);
 }
 
-/** @throws TypeError if `value` is defined and is not an integer of at least `min` */
+/** Throws a TypeError unless `value` is undefined or an integer of at least `min`. */
 export function requireNumber(value: number | undefined, name: string, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;
   // JSON.stringify would print NaN and Infinity as null.
@@ -75,7 +76,9 @@ export function formatRunDuration(ticks: number, { scenario }: ObservedRun): str
   return formatDuration(ticks, scenario.tickMicros);
 }
 
-/** Formats up to five node names in address order, followed by a count of the rest. */
+/**
+ * Formats a list of nodes in address order. Only the first five are named; the others are counted.
+ */
 export function names(nodes: Iterable<Address>): string {
   const all = [...nodes].sort((a, b) => a - b);
   const first = all.slice(0, 5).map(nodeName).join(', ');

@@ -8,9 +8,12 @@ export type By = string | readonly string[];
 
 export interface ObserverResult {
   readonly pass: boolean;
-  /** The observers, as worded in the message: `every node` or `n1, n2`. */
+  /** Describes the selected nodes in the failure message, for example `every node` or `n1, n2`. */
   readonly who: string;
-  /** The negation of `who`: `not every node` or `no node`. */
+  /**
+   * Describes the selected nodes in a negated failure message, for example `not every node` or `no
+   * node`.
+   */
   readonly whoNegated: string;
 }
 
@@ -26,7 +29,7 @@ export function checkObservers(
   predicate: (node: Address) => boolean,
 ): ObserverResult {
   const nodes = [...all];
-  // With no observers, fail instead of passing vacuously.
+  // `all` requires at least one eligible node, so that the assertion cannot pass vacuously.
   if (by === 'all') {
     const pass = nodes.length > 0 && nodes.every(predicate);
     return { pass, who: 'every node', whoNegated: 'not every node' };

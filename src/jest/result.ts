@@ -60,8 +60,8 @@ export function buildResult(
 }
 
 /**
- * Returns the fault steps that had no effect, excluding those that an unfinished run has not
- * reached.
+ * Returns the scheduled faults that had no effect. Faults that are not yet due in an unfinished run
+ * are excluded.
  */
 function idleSoFar({ idleSteps, now, scenario }: ObservedRun): ObservedRun['idleSteps'] {
   const isOver = now === scenario.durationTicks;

@@ -18,9 +18,9 @@ export interface SearchOptions {
 /** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
 export interface SearchingTest {
   /**
-   * Defines a test that runs a scenario with each seed until a run misses its expectations. That
-   * run is shrunk, and the error message includes the minimal failing scenario as YAML. If
-   * `RINGSIM_SEED` is set, only that seed runs.
+   * Defines a test that runs a scenario with each seed and fails at the first run whose checks do
+   * not give the expected results. The error message includes a minimized version of the failing
+   * scenario as YAML. If `RINGSIM_SEED` is set, only that seed runs.
    * @param scenario the scenario, or a function that builds one for each seed
    */
   search: (
@@ -55,7 +55,7 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
           running,
         );
       }
-      // A single seed is too few to require that every `sometimes` goal is reached.
+      // Fail if a `sometimes` condition occurred in none of the runs, unless only one seed was run.
       const missed = finding.results().goals.find(({ runs }) => runs === 0);
       if (missed === undefined || list.length === 1) return;
       throw new Error(
@@ -67,7 +67,7 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
   };
 }
 
-/** @throws Error if the run misses an expectation or a check is undecided */
+/** Runs a scenario with one seed. Throws if a check is undecided or has an unexpected result. */
 function runExpectingSuccess(scenario: Scenario, seed: string): RunEvaluation {
   const { failure, evaluation } = runAndCheck(scenario, seed);
   if (evaluation?.result === 'good') return evaluation;
@@ -83,8 +83,8 @@ function describeFailure(evaluation: RunEvaluation | undefined): string | undefi
 }
 
 /**
- * Shrinks a failing run and returns the result as message paragraphs, or none if shrinking yields
- * no scenario.
+ * Minimizes a failing scenario and formats it as paragraphs for the error message. Returns an empty
+ * list if no minimized scenario was found.
  */
 function formatShrunkScenario(
   scenario: Scenario,

@@ -93,21 +93,26 @@ export function replayCommand(seed: string, running: RunningTest, shell = detect
   return testCommand({ [VARIABLE]: seed }, running, shell);
 }
 
-/** Returns the `RINGSIM_SEED` setting if the running test is the `test.seeds` case for `seed`. */
+/**
+ * Returns the environment variables for rerunning the current test: `RINGSIM_SEED` if `test.seeds`
+ * created the test for this seed, otherwise none.
+ */
 export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
   return currentTestName.endsWith(nameFor('', seed)) ? { [VARIABLE]: seed } : {};
 }
 
 /** Appends a line to an error's message and to its stack, because jest prints the stack. */
 function appendToError(thrown: unknown, line: string): unknown {
-  // Errors thrown by Node.js itself come from a different realm, so `instanceof` misses them.
+  // Use `isNativeError` as well, because errors thrown by Node.js itself fail `instanceof Error`
+  // inside jest's sandbox.
   const isError = types.isNativeError(thrown) || thrown instanceof Error;
   const shown = typeof thrown === 'string' ? thrown : inspect(thrown);
   const error = isError ? thrown : new Error(`thrown: ${shown}`);
   if (Object.isFrozen(error)) return new Error(`${error.message}\n\n${line}`, { cause: error });
   const { message, stack = '' } = error;
   error.message = `${message}\n\n${line}`;
-  // Search for the first frame after the message, which may itself contain frame-like lines.
+  // Look for the first stack frame only after the error message, which may itself contain lines
+  // that look like frames.
   const end = stack.indexOf(message) + message.length;
   const frames = stack.slice(Math.max(end, 0)).search(/\n\s+at /) + Math.max(end, 0);
   if (stack !== '') error.stack = `${stack.slice(0, frames)}\n\n${line}${stack.slice(frames)}`;

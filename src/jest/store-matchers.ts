@@ -20,8 +20,8 @@ import { isEmpty, buildResult } from './result';
 /** Options for `toReplicate`. */
 export interface Replication {
   /**
-   * Number of replicas that must hold the key, in ring order. Defaults to the store's N, or 3
-   * without a store.
+   * Number of replicas that must hold the key. Defaults to the scenario's replication factor, or to
+   * 3 if the scenario does not configure a key-value store.
    */
   readonly copies?: number;
   /**
@@ -104,8 +104,8 @@ export function toHaveOutcome(
   const run = requireRun(received, 'toHaveOutcome');
   const id = idOf(operation);
   const found = run.operations.find((candidate) => candidate.id === id);
-  // Throw on an unknown step name, so that a typo cannot make `.not` pass. An operation handle
-  // cannot be mistyped; if it is not found, its operation has not started yet.
+  // Throw if no operation has the given step name, so that a typo cannot make `.not` pass. An
+  // unknown operation handle is not an error: it means that the operation has not started yet.
   if (found === undefined && typeof operation === 'string') {
     throw new TypeError(unknownOperation(id, run));
   }
@@ -129,7 +129,7 @@ export function toHaveOutcome(
   });
 }
 
-/** @throws TypeError if `operation` is neither a handle nor a step name */
+/** Returns the ID of an operation. Throws a TypeError if given neither a handle nor a step name. */
 function idOf(operation: unknown): string {
   const id: unknown =
     typeof operation === 'string'

@@ -1,4 +1,7 @@
-/** Type declarations for the matchers. Each entry point merges them into its framework's types. */
+/**
+ * Type declarations for the matchers. The jest and vitest entry points add them to the type of
+ * `expect`.
+ */
 
 import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';

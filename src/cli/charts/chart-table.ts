@@ -43,7 +43,7 @@ function part(name: keyof typeof ROLES, ...content: Content[]): Markup {
 }
 
 export interface ChartRow {
-  /** The row headers, one for each column before the chart. */
+  /** The header cells of this row, one for each column to the left of the chart. */
   readonly names: readonly Content[];
   readonly chart: Markup;
   readonly figures: readonly string[];

@@ -1,4 +1,4 @@
-/** The HTML report of `compare`: its table, with a histogram of the runs in each row. */
+/** Renders the HTML report of `compare`: a table with a histogram of one metric in each row. */
 
 import { escapeControlCharacters } from '../../common/input-error';
 import {
@@ -17,14 +17,17 @@ export interface ComparisonReport {
   readonly title: string;
   readonly facts: string;
   readonly verdict: string;
-  /** Names of the varied settings. */
+  /** Names of the scenario settings that were varied with `--vary`. */
   readonly names: readonly string[];
   readonly rows: readonly CompareRow[];
 }
 
 const VALUE_HEADINGS = ['median', '95% interval', 'predicted'];
 
-/** @param style the base CSS shared by all pages */
+/**
+ * Renders the results of `compare` as an HTML page.
+ * @param style the base CSS shared by all pages
+ */
 export function renderComparisonReport(comparison: ComparisonReport, style: string): string {
   const { title, facts, verdict, names, rows } = comparison;
   const groups = groupByMetric(rows).map(({ name, rows: ofOne }) => {

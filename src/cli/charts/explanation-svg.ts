@@ -1,6 +1,6 @@
 /**
- * Renders the explanation of an event as SVG: a headline, a space-time diagram and the causal
- * chain.
+ * Renders the explanation of an event as SVG: a headline, a diagram of the messages between hosts,
+ * and the chain of events that caused it.
  */
 
 import type { Picture } from '../../analysis/explain/types';
@@ -15,7 +15,7 @@ const MARGIN = 24;
 
 /** Vertical space between sections, in pixels. */
 const GAP = 14;
-/** Indent of an event's description, which leaves room for its time and id. */
+/** Indent of an event's description, in pixels. It leaves room for the event's time and ID. */
 const DESCRIPTION_INDENT = 196;
 
 /** Maximum character width and line height of each text style, in pixels. */
@@ -80,7 +80,7 @@ class TextFlow {
     });
   }
 
-  /** Adds a line. If it starts with a time and an event id, these go in a separate column. */
+  /** Adds a line of text. A leading time and event ID are placed in a separate column. */
   addEventLine(line: string): Markup[] {
     const [, tick, event, body] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
     if (body === undefined) return this.add(line, 'plain');

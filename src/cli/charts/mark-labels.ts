@@ -1,11 +1,11 @@
 /**
- * Expands the abbreviations of the text diagram into labels for the SVG diagram. For example, `-3`
- * becomes `removed n3`.
+ * Expands the abbreviations used in the plain-text message diagram into labels for the SVG diagram.
+ * For example, `-3` becomes `removed n3`.
  */
 
 import type { DiagramMark } from '../../analysis/explain/types';
 
-/** Labels for the text diagram's symbols that are followed by a node number, as in `-3`. */
+/** Maps each symbol that precedes a node number to its label. In `-3`, the `-` means "removed". */
 const NODE_SIGN_LABELS: Readonly<Record<string, string>> = {
   '<': 'from',
   '>': 'to',
@@ -36,12 +36,13 @@ export interface MarkLabel {
 }
 
 /**
- * Combines the diagram annotations of one host and tick into a single label, most important first.
+ * Builds one label from all annotations of a host at one tick, listing the most important first.
  * The label's text may be empty.
  */
 export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
   const texts = [...marks].sort((a, b) => b.weight - a.weight).map(({ text }) => text);
-  // Omit the timer symbol, and any outcome that is also shown as the client's result.
+  // Omit the timer symbol. Also omit an outcome if the label already says that the client received
+  // it.
   const significant = texts.filter((text) => text !== TIMER && !texts.includes(`=${text}`));
   const shown =
     significant.length === 0 && texts.includes(TIMER) ? ['timer'] : significant.map(expandMark);
@@ -52,7 +53,7 @@ export function labelMarks(marks: readonly DiagramMark[]): MarkLabel {
   };
 }
 
-/** Expands one abbreviation of the text diagram: `-3` becomes `removed n3`. */
+/** Expands an abbreviated diagram annotation into words: `-3` becomes `removed n3`. */
 function expandMark(text: string): string {
   if (text.startsWith('=')) return `client received ${text.slice(1)}`;
   const [, sign = '', node = '', rest = ''] = /^(\D)(c?\d+)(.*)$/.exec(text) ?? [];

@@ -15,8 +15,8 @@ export interface DiagramLayout {
 /** Size in pixels of the short arrow that represents a lost message. */
 const LOST = { across: 40, down: 11 };
 /**
- * Controls how far the arrow of an in-flight message extends. A message sent this many pixels above
- * the bottom of the diagram reaches halfway to its destination; older ones reach further.
+ * Scale of the arrows for in-flight messages, in pixels. A message sent this far above the bottom
+ * of the diagram is drawn halfway to its destination, and older messages are drawn closer to it.
  */
 const HALF_WAY = 96;
 
@@ -46,7 +46,10 @@ function endOf(id: string, d: string, refX: number): Markup {
   return element('marker', { id, ...size, orient: 'auto' }, path);
 }
 
-/** Draws a message. A lost or dropped one is labeled with its destination and the reason. */
+/**
+ * Draws a message as an arrow. An undelivered message is labeled with its destination and with
+ * "lost", "blocked" or "dropped".
+ */
 export function drawArrow(
   { from, to, fate, sentAt, fateAt }: DiagramMessage,
   layout: DiagramLayout,

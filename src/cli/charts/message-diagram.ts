@@ -33,7 +33,7 @@ export const DIAGRAM_STYLE = `
 .event { fill: var(--ink); }
 ${ARROW_STYLE}`;
 
-/** The bounds of the diagram. Its height depends on the number of rows. */
+/** The left, top and right edges of the diagram. The bottom edge depends on the number of rows. */
 interface Frame {
   readonly left: number;
   readonly top: number;
@@ -51,7 +51,7 @@ export function messageDiagram(
   const layout = new Grid(nodes, ticks, frame);
   const shown = marks.filter(({ time }) => ticks.includes(time));
   const ids = new Set(shown.map(({ message }) => message?.id));
-  // Look for messages in all rows, because a visible message may arrive in an omitted row.
+  // Search the hidden rows too, because a message sent in a visible row may arrive in a hidden one.
   const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
   const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
@@ -123,8 +123,8 @@ function drawLifeline(
 }
 
 /**
- * Returns the distinct messages between visible hosts. If a message appears both as in flight and
- * with its final status, the final status is used.
+ * Returns each message between the displayed hosts once. If a message has both an in-flight entry
+ * and a later entry for its delivery or loss, the later entry is used.
  */
 function messagesIn(marks: readonly DiagramMark[], nodes: readonly string[]): DiagramMessage[] {
   const messages = new Map<number, DiagramMessage>();
@@ -140,7 +140,7 @@ function isArrow({ from, to }: DiagramMessage, nodes: readonly string[]): boolea
   return from !== to && nodes.includes(from) && nodes.includes(to);
 }
 
-/** Draws the labels of one row. Each label is truncated before the next labeled host. */
+/** Draws the labels of one row. Each label is truncated so that it does not overlap the next. */
 function drawLabels(tick: number, marks: readonly DiagramMark[], layout: Grid): Markup[] {
   const { nodes, frame } = layout;
   const y = layout.y(tick);

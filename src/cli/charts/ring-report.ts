@@ -1,4 +1,7 @@
-/** The HTML report of `ring`: the ring and each node's load, before and after each change. */
+/**
+ * Renders the HTML report of `ring`: the token ring and each node's load, before and after a node
+ * joins or leaves.
+ */
 
 import {
   type LoadTheory,
@@ -53,7 +56,7 @@ interface State {
   readonly lines: readonly string[];
   readonly ring: TokenRing;
   readonly load: RingLoad;
-  /** Token ranges whose primary differs from that in the current ring. */
+  /** Token ranges that get a different primary replica as a result of the ring change. */
   readonly changed: readonly TokenRange[];
 }
 
@@ -98,7 +101,7 @@ export function renderRingReport(
   return renderHtmlPage({ title: name, facts: describeRing(found), body, style: style + STYLE });
 }
 
-/** Returns the range, in percent of the ring, that contains a node's share with 90% probability. */
+/** Returns the 90% probability interval for the percentage of the ring that one node owns. */
 function expectedOf({ ofNode: [low, high] }: LoadTheory, nodes: number): [number, number] {
   return [(100 * low) / nodes, (100 * high) / nodes];
 }

@@ -7,12 +7,14 @@ import type { TokenRing } from '../../node/ring/placement/token-ring';
 import { element, type Markup } from './markup';
 
 const SIZE = 320;
-/** Inner and outer radii of the bands for moved ranges, primary ranges and tokens. */
+/** Inner and outer radius of the band that highlights token ranges whose primary has changed. */
 const CHANGED = [87, 90] as const;
 const PRIMARIES = [94, 118] as const;
 const TOKENS = [122, 129] as const;
 const LABEL_RADIUS = 143;
-/** A node is labeled only if its longest range covers at least this fraction of the ring. */
+/**
+ * A node gets a label only if its longest token range covers at least this fraction of the ring.
+ */
 const NAMED_SHARE = 0.02;
 
 const arcPath = arc();
@@ -89,7 +91,7 @@ function pathOf(
     .join('');
 }
 
-/** Places a node's label next to its longest range. */
+/** Draws a node's name next to its longest token range. */
 function drawLabel(ring: TokenRing, arcs: readonly TokenRange[], name: string): Markup[] {
   const lengthOf = ({ first, last }: TokenRange) => last + 1 - first;
   const [longest] = [...arcs].sort((a, b) => lengthOf(b) - lengthOf(a));

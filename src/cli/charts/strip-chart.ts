@@ -1,12 +1,17 @@
-/** A strip chart that fills a table cell: a histogram, a marker and intervals on one scale. */
+/**
+ * Draws a small chart that fits in a table cell: a histogram overlaid with a marker line and
+ * intervals.
+ */
 
 import { groups, max, mean } from 'd3-array';
 import { element, type Markup } from './markup';
 import type { ChartScale } from './scale';
 
-/** Height of the view box. Its width is 100, stretched to fit the cell. */
+/**
+ * Height of the SVG viewBox. The viewBox is 100 units wide and is stretched to fit the table cell.
+ */
 const HEIGHT = 40;
-/** Width of a histogram bin. `BAR_WIDTH` is the width of the bar drawn for it. */
+/** Width of a histogram bin, as a percentage of the chart's width. */
 const BIN_WIDTH = 1.25;
 const BAR_WIDTH = 1;
 /** The y coordinate of the bars' baseline. */
@@ -73,7 +78,10 @@ export function strip(
   );
 }
 
-/** Draws one bar per bin at the mean of its values, with heights relative to the fullest bin. */
+/**
+ * Draws the histogram bars. Each bar is centered on the mean of its bin, and its height is relative
+ * to the bin with the most values.
+ */
 function barsOf(values: readonly number[], { at }: ChartScale): string {
   const places = values.filter((value) => value !== Infinity).map(at);
   const near = groups(places, (place) => Math.round(place / BIN_WIDTH));

@@ -16,13 +16,15 @@ interface CommandDefinition<Flags> {
   readonly run: (flags: ArgumentsCamelCase<Flags>) => number | Promise<number>;
 }
 
-/** A command with the type of its flags erased, so that all commands fit in one list. */
+/** A CLI command. It has no type parameter for its flags, so that all commands fit in one list. */
 export interface Command {
   readonly name: string;
   readonly words: string;
   readonly describe: string;
   readonly flags: (flags: Argv) => unknown;
-  /** Registers the command under `names`. `onEnd` receives its exit code. */
+  /**
+   * Registers the command with yargs under `names`. `onEnd` is called with the command's exit code.
+   */
   readonly addTo: (parser: Argv, names: string[], onEnd: (exitCode: number) => void) => void;
 }
 
@@ -45,7 +47,7 @@ export function command<Flags>(definition: CommandDefinition<Flags>): Command {
   };
 }
 
-/** Returns the positional arguments before and after `--`. */
+/** Returns all positional arguments, including those that follow a `--` separator. */
 export function collectPositionals(
   words: readonly string[] = [],
   rest: readonly (string | number)[],
@@ -68,7 +70,7 @@ export function requirePositionals(
   throw new InputError(PROGRAM, `no ${what} given; see --help, or try ${example}`);
 }
 
-/** @throws InputError if the command was given a positional argument */
+/** Throws an InputError if the command was given a positional argument. */
 export function requireNoPositionals(rest: readonly (string | number)[], name: string): void {
   const [word] = collectPositionals([], rest, name);
   if (word === undefined) return;

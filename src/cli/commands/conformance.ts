@@ -148,8 +148,8 @@ function selectProtocol(
 }
 
 /**
- * Runs one case with one seed. A custom protocol that violates the protocol contract fails the
- * case.
+ * Runs one conformance test case with one seed. The test case fails if a custom protocol violates
+ * the rules of the protocol API.
  */
 async function runCase(
   each: ConformanceCase,

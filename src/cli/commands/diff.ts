@@ -91,8 +91,8 @@ async function runWithChecks(seeded: SeededScenario) {
 type Both<T> = Readonly<Record<Side, T>>;
 
 /**
- * Finds the first differing event by repeating both runs from their last common checkpoint to the
- * next.
+ * Finds the first event at which two runs differ. It repeats both runs and compares their events
+ * between the last matching checkpoint and the first mismatching one.
  */
 async function findFirstDifference(
   scenarios: Both<SeededScenario>,

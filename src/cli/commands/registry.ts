@@ -46,7 +46,7 @@ const LOADERS = new Map(Object.values(GROUPS).flatMap((loaders) => Object.entrie
 
 export const COMMAND_NAMES: readonly string[] = [...LOADERS.keys()];
 
-/** Loads a command by one of `COMMAND_NAMES`. */
+/** Loads the command with the given name, which must be in `COMMAND_NAMES`. */
 export function loadCommand(name: string): Promise<Command> {
   return LOADERS.get(name)!();
 }

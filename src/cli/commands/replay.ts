@@ -33,7 +33,7 @@ import { loadColors, printLine } from '../terminal/terminal';
 import { formatCheckResult } from '../terminal/verdict-line';
 
 const NOT_DETERMINISTIC = 4;
-/** Maximum number of edited steps or changed check results to list. */
+/** Maximum number of edited faults, or of changed check results, that the output lists. */
 const NAMED_MAX = 5;
 
 export const replay = command({
@@ -59,7 +59,7 @@ export const replay = command({
   },
 });
 
-/** Returns the exit code. */
+/** Replays a saved run, prints how it compares with the original, and returns the exit code. */
 async function replayCommand(kept: SavedRunFile, protocol: string | undefined): Promise<number> {
   const { saved, directory } = kept;
   const { scenario, seed } = saved;
@@ -101,7 +101,8 @@ async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>
     printLine('The seed or the scenario was edited after the run was saved.');
     return;
   }
-  // Recover the original plan by running the unedited scenario with the same seed.
+  // Only the fault schedule was edited. Rerun the scenario with the same seed to get the original
+  // schedule for comparison.
   const original = await driveRun(saved, []);
   const steps = differingSteps(original.plan, saved.plan);
   const named = steps.slice(0, NAMED_MAX).join('; ');
@@ -119,8 +120,8 @@ interface CheckResults {
 }
 
 /**
- * Keys verdicts by expectation, or by check name for default checks that the scenario does not
- * list.
+ * Builds a map of check results, so that two runs can be compared. A check that the scenario lists
+ * is keyed by its name and parameters; a default check is keyed by its name alone.
  */
 function indexVerdicts({ verdicts, expected }: CheckResults): Map<string, Verdict> {
   const named = new Set(expected.map(({ verdict }) => verdict.check));
@@ -178,7 +179,8 @@ async function describeFirstDifference(file: string, saved: SavedRun): Promise<s
       `  now:    ${formatEventLine(difference.now, saved)}`,
     ];
   } catch (error) {
-    // The divergence is already established, so an unreadable events file is not fatal.
+    // The fingerprints already prove that the runs differ, so an unreadable events file is not
+    // fatal.
     if (!(error instanceof InputError)) throw error;
     return [`Cannot find the first event that differs: ${error.message}`];
   }

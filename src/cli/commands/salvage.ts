@@ -72,7 +72,7 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
  * not count toward read quorums.
  */
 function requireNoPeers(directory: string, { id, peers }: Identity): void {
-  // Forking clears the addresses of the peers, which leaves their ports at 0.
+  // Ignore peers that have left, and peers with port 0, whose addresses were cleared by `fork`.
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
   throw new InputErrors([
     `${directory}: ${id} has peers, but salvage works only on single-node clusters.`,

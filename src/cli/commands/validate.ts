@@ -36,7 +36,7 @@ function validateFlags(flags: Argv) {
     .example('$0 validate testcases/*', 'Validate all files in a directory');
 }
 
-/** Returns the exit code: 0 if every file is a valid scenario, otherwise 2. */
+/** Validates each file. Returns exit code 0 if all are valid scenarios, otherwise 2. */
 async function validateFiles(
   files: readonly string[],
   protocol: string | undefined,

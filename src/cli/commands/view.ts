@@ -98,7 +98,7 @@ function viewCommand(
   return writePage({ path, inputs, title, text: renderViewerHtml(...runs), shouldOpen });
 }
 
-/** Writes the playground, an editor that is preloaded with the bundled scenarios. */
+/** Writes the playground, an HTML scenario editor that is preloaded with the bundled scenarios. */
 function viewPlayground(out: string | undefined, shouldOpen: boolean): number {
   const title = 'Playground: edit scenarios and watch them run';
   const path = out ?? 'playground.html';
@@ -138,7 +138,10 @@ function loadSavedRun(given: string): GivenRun {
   return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
 }
 
-/** Returns the message that the viewer shows if its run diverges from the saved run. */
+/**
+ * Returns the warning that the viewer shows if replaying a saved run in the browser gives a
+ * different result.
+ */
 function describeDivergence(saved: SavedRun): string {
   const { world, plan } = detectEdits(saved);
   if (world || plan)

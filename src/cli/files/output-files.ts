@@ -21,7 +21,7 @@ import { onExit } from '../process/exit-hooks';
 import { describeSystemError, requireUtf8Name } from '../../io/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 
-/** Characters buffered per file before a write. */
+/** Number of characters to buffer for each file before writing them to disk. */
 const CHUNK = 1 << 16;
 
 /** Sets of output files that have been neither committed nor discarded. */
@@ -40,9 +40,7 @@ interface OutputFile {
 
 export class OutputFiles {
   private readonly files = new Map<string, OutputFile>();
-  /**
-   * Paths of files from an earlier run that this run does not write. They are deleted on commit.
-   */
+  /** Paths of leftover output files from an earlier run. They are deleted on commit. */
   private readonly stale: readonly string[];
 
   /**
@@ -79,7 +77,7 @@ export class OutputFiles {
     });
   }
 
-  /** True if `path` resolves to one of these files. */
+  /** Whether `path` refers to one of the output files in this set. */
   has(path: string): boolean {
     return [...this.files.values()].some(
       (file) => resolveRealPath(file.path) === resolveRealPath(path),

@@ -14,8 +14,8 @@ const PACKAGE = /[\\/]node_modules[\\/]/;
 let loads = 0;
 
 /**
- * A resolve hook that passes the fragment on to the module's local imports, so that they reload
- * too.
+ * Source code of a module resolution hook. It copies a module's `#loadN` URL fragment to the local
+ * files that the module imports, so that they bypass the module cache too.
  */
 const RESOLVE_HOOK = `export async function resolve(specifier, context, next) {
   const found = await next(specifier, context);
@@ -25,25 +25,28 @@ const RESOLVE_HOOK = `export async function resolve(specifier, context, next) {
 }`;
 
 /**
- * Returns a module's exports, with the state of the module and of its local imports reinitialized.
+ * Loads a fresh instance of a module and of the local files that it imports, and returns its
+ * exports.
  */
 export async function reloadModule(file: string): Promise<unknown> {
   const require = createRequire(file);
-  // Keep packages cached, because some cannot be loaded twice.
+  // Evict everything from the cache except npm packages, some of which cannot be loaded twice.
   const files = Object.keys(require.cache).filter((name) => !PACKAGE.test(name));
   for (const name of files) Reflect.deleteProperty(require.cache, name);
   // Handle any pending Ctrl-C first, because it would be lost once the time-limited call starts.
   await flushSignals();
   try {
     const loaded = withTimeLimit(() => require(file) as unknown);
-    // Newer Node.js versions can `require` an ES module, but always return the cached instance.
+    // Newer Node.js versions can `require` an ES module, but they return the cached instance. In
+    // that case, fall through to the `import()` below.
     if (!types.isModuleNamespaceObject(loaded)) return loaded;
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (!ESM_ERROR_CODES.includes(code)) throw error;
   }
   if (loads === 0) {
-    // Node.js 20.5 and older lack `register`, so there the module's imports are loaded only once.
+    // Node.js 20.5 and older lack `register`. On those versions, the module's imports are not
+    // reloaded.
     const given = register as typeof register | undefined;
     given?.(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`);
   }

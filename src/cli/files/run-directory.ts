@@ -19,8 +19,8 @@ export interface RunDirectory {
 
 const LOGS = ['dbg.log', 'stats.log'];
 /**
- * The log of message counts. It has an entry per node and tick, so it is written only for the
- * course's short scenarios.
+ * Name of the log of message counts. It has an entry per node and tick, so it is written only for
+ * the course's scenarios, which are short.
  */
 const COURSE_LOG = 'msgcount.log';
 
@@ -60,7 +60,10 @@ function warnIfLogIsLarge(scenario: Scenario): void {
   );
 }
 
-/** Formats the flag that makes a replay write to the same directory, with a leading space. */
+/**
+ * Formats the `--save`, `--out` or `--no-logs` flag that makes a replay use the same output
+ * directory. The flag is preceded by a space.
+ */
 export function formatOutputFlag(directory: RunDirectory | undefined): string {
   if (directory === undefined) return NO_LOGS;
   const { path, isSaved } = directory;

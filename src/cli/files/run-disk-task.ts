@@ -11,7 +11,8 @@ const MIB = 1024 * 1024;
 
 /**
  * Runs a storage task on a data directory, showing progress while it reads a large file.
- * @throws InputError for any disk error; on a full disk, after the task has cleaned up
+ * @throws InputError if a disk operation fails. If the disk is full, the task is allowed to clean
+ * up first.
  */
 export async function runDiskTask<T>(directory: string, task: DiskTask<T>): Promise<T> {
   let onResult: (result: DiskResult) => void;

@@ -1,4 +1,4 @@
-/** Reads saved runs from disk: run.json in one piece, and the events line by line. */
+/** Reads the files of a saved run: run.json is loaded whole, and the events file line by line. */
 
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -59,13 +59,16 @@ function readBytes(file: string): Uint8Array {
 }
 
 const CHUNK_BYTES = 1 << 16;
-/** Maximum line length. It exceeds any valid event, because key and value sizes are limited. */
+/**
+ * Maximum length of a line in the events file. Any valid event fits, because key and value sizes
+ * are limited.
+ */
 const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
 
 /** Reads a file of any size line by line. */
 export class FileLineReader {
-  /** The 1-based number of the line returned last. */
+  /** The 1-based line number of the most recently returned line. */
   line = 0;
   private readonly descriptor: number;
   private readonly buffer = Buffer.alloc(CHUNK_BYTES);
@@ -75,7 +78,10 @@ export class FileLineReader {
   private rest: Uint8Array = new Uint8Array();
   private isAtEnd = false;
 
-  /** @throws InputError if the file cannot be opened */
+  /**
+   * Opens the file for reading.
+   * @throws InputError if the file cannot be opened
+   */
   constructor(private readonly file: string) {
     this.descriptor = openRegularFile(file);
   }

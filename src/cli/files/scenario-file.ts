@@ -58,7 +58,7 @@ function rejectSavedRun(file: string): void {
   );
 }
 
-/** Like `readScenarios`, for `.conf` files that will be graded. */
+/** Reads the course's `.conf` scenario files for grading. */
 export function readCourseScenarios(
   files: readonly string[],
   part: Part | undefined,
@@ -100,7 +100,10 @@ export function viewCommand(
   return `${formatCommand('view', file)} ${formatFlag('seed', seed)}`;
 }
 
-/** Formats a command that runs `files` with `seeds`, which must be consecutive. */
+/**
+ * Formats a command line that runs the scenario files with a range of seeds. The seeds must be
+ * consecutive.
+ */
 export function formatSeedRangeCommand(
   name: string,
   files: readonly string[],
@@ -118,7 +121,7 @@ function partFlag(part: Part | undefined): string {
 /** Formats a ringsim command with file arguments, quoted for the user's shell. */
 export function formatCommand(name: string, ...files: readonly string[]): string {
   const shell = detectShell();
-  // A path that starts with a dash would be parsed as a flag.
+  // Prefix a path that starts with a dash, so that it is not parsed as a flag.
   const paths = files.map((file) =>
     quoteShellArg(file.startsWith('-') ? `./${file}` : file, shell),
   );

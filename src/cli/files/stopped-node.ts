@@ -11,7 +11,8 @@ export async function withStoppedNode(
   directory: string,
   action: (identity: Identity) => Promise<void>,
 ): Promise<void> {
-  // Checked first, because locking would create a mistyped directory.
+  // Validate the directory before locking it, because locking creates the directory if the path is
+  // mistyped.
   await requireIdentity(directory);
   const { lockDirectory } = await import('../../server/host/directory-lock.js');
   const lock = await lockDirectory(directory);
@@ -23,7 +24,7 @@ export async function withStoppedNode(
 }
 
 async function requireIdentity(directory: string): Promise<Identity> {
-  // Imported on demand, because it loads zod.
+  // Import this module lazily, because its dependency zod slows down startup.
   const { readIdentity } = await import('../../server/host/identity-file.js');
   const identity = readIdentity(directory);
   if (identity !== undefined) return identity;

@@ -1,5 +1,6 @@
 /**
- * Temporary output files: hidden, in the same directory as their target, and named with the PID.
+ * Names and cleans up temporary output files. Each is a hidden file next to its target, with the
+ * process ID in its name.
  */
 
 import { readdirSync, rmSync } from 'node:fs';
@@ -17,7 +18,7 @@ export function removeLeftovers(directory: string, names: readonly string[]): vo
   }
 }
 
-/** Signal 0 tests whether a process exists without affecting it. */
+/** Whether a process exists. Sending signal 0 checks this without affecting the process. */
 function isRunning(id: number): boolean {
   try {
     process.kill(id, 0);

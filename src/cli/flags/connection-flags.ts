@@ -47,7 +47,9 @@ export function readClientCredentials({
   };
 }
 
-/** Adds a hint on starting a cluster to a "connection refused" error. */
+/**
+ * Awaits a connection. If it is refused, extends the error with a hint on how to start a cluster.
+ */
 export async function withConnectionHint<T>(connecting: Promise<T>): Promise<T> {
   try {
     return await connecting;

@@ -35,7 +35,8 @@ export function readDeclarations({ flags: declare }: Command): Declarations {
   const flags: DeclaredOption[] = [];
   const positionals: DeclaredOption[] = [];
   const examples: [string, string][] = [];
-  // Stands in for the yargs builder: every method returns the recorder, so that calls can be chained.
+  // A fake yargs builder that records the declared flags and examples. Every method returns the
+  // recorder, so that calls can be chained.
   const recorder: object = new Proxy(
     {},
     {

@@ -18,7 +18,7 @@ const GAP = '  ';
 const ABOUT =
   'ringsim simulates a Dynamo-style cluster deterministically, and runs the same node code as a real server.';
 
-/** The top-level help: all commands by group, then the flags of the default command. */
+/** Formats the top-level help: all commands by group, then the flags of the default command. */
 export function formatProgramHelp(
   groups: readonly CommandGroup[],
   defaultCommand: Command,

@@ -8,7 +8,7 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** @throws InputError if the text is not a valid port */
+/** Parses a port number. Throws an InputError if the text is not a valid port. */
 export function parsePort(flag: string, text: string): number {
   return parseIntegerFlag(flag, text, 1, 65_535);
 }

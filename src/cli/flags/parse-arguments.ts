@@ -35,7 +35,8 @@ export async function parseArguments(args: string[]): Promise<number> {
     .parserConfiguration({
       'parse-numbers': false,
       'parse-positional-numbers': false,
-      // `--no-logs` is a separate flag, not the negation of `--logs`.
+      // Treat `--no-logs` as a flag in its own right. By default, yargs parses it as
+      // `--logs=false`.
       'boolean-negation': false,
     })
     .strictOptions()
@@ -51,10 +52,11 @@ export async function parseArguments(args: string[]): Promise<number> {
       if (error instanceof InputError) throw error;
       throw toUsageError((message ?? String(error)).split('\n').join(' '), declared);
     });
-  // Unless a command name comes first, it may be a flag's value or a file for the default command.
+  // If the first argument is a command name, load only that command. Otherwise load the default
+  // command and every command named in the arguments, and let yargs choose.
   const candidates = name === args[0] ? [name!] : [DEFAULT_COMMAND, ...args];
   for (const each of COMMAND_NAMES.filter((known) => candidates.includes(known))) {
-    // `$0` makes a command the default.
+    // In yargs, the alias `$0` marks the default command.
     const names = each === DEFAULT_COMMAND ? [each, '$0'] : [each];
     (await loadCommand(each)).addTo(parser, names, (code) => {
       exitCode = code;
@@ -98,7 +100,7 @@ function rejectRepeatedFlags(flags: Record<string, unknown>, declared: Declarati
     if (typeof value !== 'object') continue;
     const known = findFlag(declared, flag);
     if (known?.isRepeatable === true) continue;
-    // A positional argument of one command may have the same name as a flag of another.
+    // Allow positional arguments that are arrays, unless this command has a flag of the same name.
     if (known === undefined && ARRAY_POSITIONALS.includes(flag)) continue;
     const problem = Array.isArray(value) ? 'given more than once' : 'does not support dot notation';
     throw new InputError(`--${known?.name ?? flag}`, problem);

@@ -21,7 +21,10 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
   } as const);
 }
 
-/** Formats the flag for a printed command, with a leading space. Empty if there is no module. */
+/**
+ * Formats the `--protocol` flag with a leading space, or returns an empty string if `path` is
+ * undefined.
+ */
 export function formatProtocolFlag(path: string | undefined): string {
   return path === undefined ? '' : ` ${formatFlag('protocol', path)}`;
 }
@@ -36,7 +39,10 @@ export async function loadProtocols(path: string | undefined): Promise<Protocols
   return new Map([...PROTOCOLS, [name, protocol]]);
 }
 
-/** Returns the module's export. If the export is a factory function, calls it with `{ fields }`. */
+/**
+ * Loads the protocol that a module exports. If the module exports a factory function, calls it and
+ * returns the result.
+ */
 async function loadExport(path: string): Promise<unknown> {
   try {
     const loaded = (await reloadModule(resolve(path))) as { readonly default?: unknown };

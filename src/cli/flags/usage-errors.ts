@@ -5,7 +5,10 @@ import { nearestWord } from '../../common/nearest-word';
 import { type Declarations, findFlag, flagNames } from './declared-flags';
 import { PROGRAM } from '../process/program-name';
 
-/** Extracts the first name from yargs' unknown-argument error, which lists `--a-b` as `a-b, aB`. */
+/**
+ * Matches yargs' "Unknown argument" error and captures the first name. For `--a-b`, yargs lists
+ * both `a-b` and `aB`.
+ */
 const UNKNOWN = /^Unknown arguments?: ([^,]+)/;
 const WITHOUT_VALUE = /^Not enough arguments following: (.+)$/;
 const EXCLUSIVE = /^Arguments (.+) and (.+) are mutually exclusive$/;

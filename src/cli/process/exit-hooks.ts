@@ -8,7 +8,7 @@ const SIGNALS: readonly [NodeJS.Signals, number][] = [
 ];
 
 const tasks = new Set<() => void>();
-/** Set while a command wants to handle the next signal itself. */
+/** If set, the next termination signal aborts this controller instead of exiting the process. */
 let interceptor: AbortController | undefined;
 let isListening = false;
 
@@ -21,8 +21,9 @@ export function onExit(task: () => void): void {
 }
 
 /**
- * Returns an AbortSignal that the next termination signal aborts instead of exiting the process. A
- * second termination signal exits. The abort reason is the signal's exit code.
+ * Intercepts the next termination signal, such as Ctrl-C. That signal aborts the returned
+ * AbortSignal, with the exit code as the reason, and the process keeps running. A second signal
+ * exits the process.
  */
 export function interceptNextSignal(): AbortSignal {
   listen();

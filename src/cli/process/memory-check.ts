@@ -50,7 +50,9 @@ export function requireMemory(
   }
 }
 
-/** Returns how many runs fit in memory at once. Throws if not even one fits. */
+/**
+ * Returns how many concurrent runs fit in memory. Throws if there is not enough memory for one run.
+ */
 export function maxConcurrentRuns(
   scenario: Scenario,
   memory: MemoryLimits = machineMemory(),

@@ -19,7 +19,7 @@ export function openInBrowser(path: string): boolean {
   const hasScreen = process.platform !== 'linux' || Boolean(DISPLAY ?? WAYLAND_DISPLAY);
   if (!process.stdout.isTTY || !hasScreen || opener === undefined) return false;
   const browser = spawn(opener, [resolve(path)], { detached: true, stdio: 'ignore' });
-  // A missing opener is not an error: the user can open the file by hand.
+  // Ignore a failure to launch the browser, because the user can still open the file manually.
   browser.on('error', () => undefined);
   browser.unref();
   return browser.pid !== undefined;

@@ -43,8 +43,9 @@ function killAllGroups(): void {
 }
 
 /**
- * Disables core dumps and limits file size (in 512-byte blocks) and CPU seconds. The kernel
- * enforces these limits even if ringsim itself is killed.
+ * A shell script that runs a command with core dumps disabled and with limits on file size (in
+ * 512-byte blocks) and CPU seconds. The kernel enforces these limits even if ringsim itself is
+ * killed.
  */
 const ULIMIT_SCRIPT = 'ulimit -c 0; ulimit -f "$1"; ulimit -t "$2"; shift 2; exec "$@"';
 const BLOCKS_PER_MEGABYTE = 2048;

@@ -1,4 +1,4 @@
-/** The program's version, and the name by which printed commands invoke it. */
+/** The program's version, and the program name to use in the command lines that ringsim prints. */
 
 import { posix, win32 } from 'node:path';
 import { type Shell, quoteShellArg } from '../../io/shell-quote';

@@ -15,14 +15,15 @@ export const YES_FLAG = {
 } as const;
 
 /**
- * Prints what may be lost, then requires `--yes` or a typed "yes" on a terminal. Call it before changing anything.
- * @param warnings paragraphs, wrapped to the output width
+ * Prints data loss warnings and asks the operator to type "yes", unless `--yes` was given. Call
+ * this before changing any data.
+ * @param warnings paragraphs to print, wrapped to the output width
  * @throws InputError (exit code 2) unless the operator confirms
  */
 export async function confirm(warnings: readonly string[], hasYesFlag: boolean): Promise<void> {
   for (const warning of warnings) printProse(warning);
   if (hasYesFlag) return;
-  // With stdout redirected, the operator has not seen the warnings.
+  // Prompt only if stdout is also a terminal. Otherwise the operator has not seen the warnings.
   const isInteractive = process.stdout.isTTY && process.stdin.isTTY;
   if (isInteractive && (await prompt('Type "yes" to proceed: ')) === 'yes') return;
   throw new InputError('not confirmed', 'nothing was changed; to proceed, run again with --yes');

@@ -11,7 +11,7 @@ export interface Column {
 export type Cell = string | number;
 
 const COLUMN_GAP = '  ';
-/** Columns are not made narrower than this. */
+/** Minimum width to which a column is narrowed when the table is too wide. */
 const WIDTH_MIN = 8;
 
 /**
@@ -44,9 +44,9 @@ export function formatTable(
 }
 
 /**
- * Narrows the widest columns until the total fits in `maxWidth`, keeping each at or above its
- * minimum.
- * @returns whether the columns were too wide
+ * Narrows the widest columns until the table fits in `maxWidth`. No column goes below its minimum
+ * width.
+ * @returns true if the table was wider than `maxWidth` before the call
  */
 function narrowColumns(widths: number[], least: readonly number[], maxWidth: number): boolean {
   let excess = widths.reduce((sum, width) => sum + width, 0) - maxWidth;

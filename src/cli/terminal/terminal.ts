@@ -21,7 +21,7 @@ export async function loadColors(): Promise<Colors> {
   return (await loadChalk()) ?? PLAIN;
 }
 
-/** Enough colors to tell the course's ten nodes apart. */
+/** Colors for node output. There are enough to distinguish the nodes of a ten-node cluster. */
 const NODE_COLORS = [
   'cyan',
   'yellow',
@@ -58,8 +58,8 @@ let isStdoutWritable = true;
 const BAD_INPUT = 2;
 
 /**
- * Ignores EPIPE, as caused by `| head`, and lets the run finish. Any other write error, such as a
- * full disk, exits with a message.
+ * Installs handlers for output errors. EPIPE, as caused by `| head`, is ignored so that the run can
+ * finish. Any other write error, such as a full disk, prints a message and exits.
  */
 export function handleWriteErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
@@ -74,8 +74,8 @@ export function handleWriteErrors(): void {
 }
 
 /**
- * Whether stdout is still open. Commands that only print use this to stop once the reader has
- * closed the pipe.
+ * Whether stdout is still open. Commands that only produce output check this to stop early when the
+ * pipe is closed.
  */
 export function isStdoutOpen(): boolean {
   return isStdoutWritable;
@@ -94,8 +94,8 @@ export function printLine(line: string): void {
 }
 
 /**
- * Prints prose wrapped to the terminal width, or to 80 columns if stdout is not a terminal.
- * @param command appended to the last line; wrapped only on a terminal
+ * Prints a paragraph wrapped to the terminal width, or to 80 columns if stdout is not a terminal.
+ * @param command a shell command to append to the last line; it is wrapped only on a terminal
  */
 export function printProse(prose: string, command = ''): void {
   const lines = process.stdout.isTTY ? [prose] : wrapLine(prose);
@@ -135,7 +135,10 @@ export function wrapToTerminal(
 /** True while a progress bar is on the terminal. */
 let isBarShown = false;
 const ERASE_LINE = '\r\u001b[K';
-/** Saves the cursor position, which cli-progress restores when it clears the bar. */
+/**
+ * ANSI escape sequence that saves the cursor position. cli-progress restores that position when it
+ * clears the progress bar.
+ */
 const SAVE_CURSOR = '\u001b7';
 
 /** Erases the progress bar before writing; the bar is then redrawn below the new text. */
@@ -166,7 +169,7 @@ export function yieldToEventLoop(): Promise<void> {
 
 const PROGRESS_AFTER_MS = 1000;
 const BAR_COLUMNS = 30;
-/** Columns reserved for the text next to the bar. */
+/** Number of terminal columns reserved for the text next to the progress bar. */
 const TEXT_COLUMNS = 45;
 
 /**

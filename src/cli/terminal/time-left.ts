@@ -6,13 +6,13 @@ interface Sample {
 }
 
 /**
- * No estimate is given before this fraction is done, because a run starts slowly while all nodes
- * join.
+ * Fraction of the work that must be done before the remaining time is estimated. Earlier estimates
+ * would be too high, because a simulation is slow while its nodes are joining.
  */
 const SHARE_MIN = 0.01;
 /**
- * A new progress sample is kept only when progress has grown by this factor, which keeps the number
- * of samples small.
+ * Factor by which the completed work must grow before another progress sample is stored. This keeps
+ * the number of samples small.
  */
 const SAMPLE_RATIO = 1.05;
 
@@ -22,9 +22,9 @@ export class TimeLeft {
   constructor(private readonly total: number) {}
 
   /**
-   * Returns the estimated seconds left, or undefined if it is too early to tell. Models elapsed
-   * time as a power of the work done. The exponent is fitted to the latest half of that work and
-   * capped at 1, which discounts an expensive start.
+   * Returns the estimated seconds left, or undefined if it is too early to tell. It assumes that
+   * elapsed time is proportional to `done ** power`, and fits `power` (at most 1) to the most
+   * recent half of the completed work, so that a slow start does not inflate the estimate.
    */
   estimate(done: number, seconds: number): number | undefined {
     const half = this.samples.findLast((mark) => mark.done <= done / 2);

@@ -5,7 +5,10 @@ import type { Scenario } from '../../scenario/model/scenario';
 
 export const RESULT_LABELS = { pass: 'passed', fail: 'failed', unknown: 'undecided' } as const;
 
-/** Returns `passed`, `failed`, `undecided`, or `failed as expected` for a check under `expectFailure`. */
+/**
+ * Formats a check's result as `passed`, `failed` or `undecided`. A failure that the scenario lists
+ * in `expectFailure` is shown as `failed as expected`.
+ */
 export function formatCheckResult({ check, verdict }: Verdict, scenario: Scenario): string {
   const isSameCheck = (expectation: { readonly check: string }) => expectation.check === check;
   // A check listed under both `expect` and `expectFailure` is ambiguous, so its failure is not
@@ -14,7 +17,7 @@ export function formatCheckResult({ check, verdict }: Verdict, scenario: Scenari
   return verdict === 'fail' && isExpected ? 'failed as expected' : RESULT_LABELS[verdict];
 }
 
-/** Returns `CHECK: RESULT: REASON`. */
+/** Formats the result of a check as one line: `CHECK: RESULT: REASON`. */
 export function formatVerdictLine(verdict: Verdict, scenario: Scenario): string {
   return `${verdict.check}: ${formatCheckResult(verdict, scenario)}: ${verdict.reason}`;
 }

@@ -3,14 +3,18 @@
 import { PROGRAM } from '../process/program-name';
 import { detectShell } from '../../io/detect-shell';
 
-/** A line's prefix: its indentation and, in an aligned list, the label of the row. */
+/**
+ * Matches a line's indentation and, if present, a leading label that is followed by two or more
+ * spaces.
+ */
 const LABEL = /^ *(?:\S+(?: \S+)* {2,})?/;
 const LABEL_MAX = 20;
 /** Indentation of continuation lines when there is no label. */
 const INDENT = 2;
 
 /**
- * One argument as `quoteShellArg` writes it for a POSIX shell, including quotes and quoted spaces.
+ * Matches one POSIX shell argument as quoted by `quoteShellArg`, including any spaces inside
+ * quotes.
  */
 const WORD = /(?:"\$\(printf '[^']*'\)"|'[^']*'|\\.|[^\s'"\\])+/g;
 const CONTINUATION = ' \\';
@@ -65,7 +69,7 @@ function wrapCommand(
   widthOf: (text: string) => number,
 ): string[] {
   const words = command.match(WORD) ?? [];
-  // Other shells have different quoting rules, so their commands are not wrapped.
+  // Wrap commands only for POSIX shells, because other shells have different quoting rules.
   const isKnown = detectShell() === 'posix' && words.join(' ') === command;
   if (!isKnown || widthOf(before + command) <= columns) return [before + command];
   const indent = ' '.repeat(widthOf(before) + INDENT);

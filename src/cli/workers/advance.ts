@@ -1,5 +1,6 @@
 /**
- * Advances a run. A custom protocol is guarded against endless loops, promises and nondeterminism.
+ * Advances a simulation. With a custom membership protocol, it also detects infinite loops,
+ * asynchronous code and nondeterminism.
  */
 
 import { basename } from 'node:path';
@@ -11,12 +12,16 @@ import { LeakError, withLeakGuard } from '../../simulation/leak-guard';
 import { ProgramError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
 
-/** Number of events that a custom protocol must process within one time limit. */
+/**
+ * Number of events per batch when a custom protocol runs. Each batch must finish within the time
+ * limit.
+ */
 const WATCHED_EVENTS = 2000;
 
 /**
  * Processes about `maxEvents` events and returns true if the run is complete.
- * @throws InputError if a custom protocol misbehaves; the message includes what it was handling
+ * @throws InputError if a custom protocol throws, hangs, or is asynchronous or nondeterministic.
+ * The message names the event that the protocol was handling.
  */
 export async function advance(
   application: Application,
@@ -32,8 +37,8 @@ export async function advance(
     left -= WATCHED_EVENTS;
     return isDone || left <= 0 ? isDone : undefined;
   };
-  // A timeout aborts the run without executing `finally` blocks, so the globals that are patched to
-  // detect nondeterminism must be restored outside the time limit.
+  // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
+  // opposite nesting the guard could not restore the globals that it patches.
   const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
   for (;;) {
     await flushSignals();

@@ -35,7 +35,7 @@ export interface CheckedRun {
   readonly explain: (shortfall: UnmetExpectation) => string | undefined;
 }
 
-/** Runs and checks every scenario with every seed, in that order. */
+/** Runs each scenario with each seed, and yields every run with its check results. */
 export async function* runAndCheckAll(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
@@ -48,7 +48,8 @@ export async function* runAndCheckAll(
     for (const { file, scenarioFor } of scenarios) {
       for (const seed of seeds) {
         const flags = formatProtocolFlag(protocol);
-        // This run writes no logs, so its replay must not overwrite existing ones either.
+        // This run writes no logs, so add `--no-logs` to its replay command to avoid overwriting
+        // existing logs.
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable ? explainCommand(file, seed, name, flags) : undefined;

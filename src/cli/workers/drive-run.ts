@@ -1,6 +1,6 @@
 /**
- * Runs a scenario in batches of events, yielding between batches for signals, output and the
- * progress bar.
+ * Runs a scenario in batches of events. Between batches it yields to the event loop to handle
+ * signals, flush output and update the progress bar.
  */
 
 import type { Passes } from '../../analysis/explain/explain-event';
@@ -47,7 +47,7 @@ export class RunProgress extends Progress {
 
 /**
  * Runs a scenario to its end, or until `shouldStop` returns true after a batch of events.
- * @param sinks the event sinks, or a function that creates them from the application
+ * @param sinks listeners for the simulation's events, or a function that creates them
  */
 export async function driveRun(
   { scenario, seed }: SeededScenario,
@@ -70,8 +70,8 @@ export async function driveRun(
 }
 
 /**
- * Reruns a scenario as many times as an explanation needs, each time with the event listeners that
- * it requests.
+ * Runs a multi-pass analysis of a scenario. Each time the `passes` generator yields a set of event
+ * listeners, the scenario is rerun with those listeners attached. Returns the generator's result.
  */
 export async function runPasses<T>(seeded: SeededScenario, passes: Passes<T>): Promise<T> {
   let pass = passes.next();

@@ -21,7 +21,8 @@ export class TimeLimitError extends Error {
 }
 
 /**
- * Thrown on a worker thread when work timed out but used little CPU time. The work can be retried.
+ * Thrown on a worker thread when work timed out but used little CPU time, which suggests that the
+ * process was suspended. The caller can retry the work.
  */
 export class SuspendedError extends Error {
   override readonly name = 'WasStopped';
@@ -66,8 +67,9 @@ export function runSlicesWithTimeLimit<T>(
 }
 
 /**
- * Handles pending signals, which would be lost once time-limited work starts. Yields twice, because
- * the event loop is guaranteed to poll for signals only between two immediates.
+ * Runs the handlers of pending signals, which would otherwise be lost when time-limited work
+ * starts. It yields twice, because Node.js is guaranteed to poll for signals only between two
+ * `setImmediate` callbacks.
  */
 export async function flushSignals(): Promise<void> {
   if (CAN_BE_INTERRUPTED) shared ??= startWatchdog();
@@ -97,8 +99,8 @@ function codeOf(error: unknown): string | undefined {
 }
 
 /**
- * The original `process.cpuUsage`. It is saved at load time because it is blocked during a run, to
- * keep custom protocols deterministic.
+ * The original `process.cpuUsage`, saved at load time. Calls to the global one are blocked during a
+ * run, to keep custom protocols deterministic.
  */
 const cpuUsage = process.cpuUsage.bind(process);
 
@@ -119,28 +121,33 @@ function withWallClockLimit<T>(work: () => T, limitMs: number): T {
     return callInScript(work, { timeout: limitMs * timeoutFactor });
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    // Treat it as a real timeout if the work used at least half of the limit in CPU time; on a busy
-    // machine it does not get a whole core.
+    // On a worker thread, report a timeout only if the work used at least half of the limit in CPU
+    // time. Half is enough because the work may share a core on a busy machine.
     if (isMainThread || cpuMs(before) >= limitMs / 2) throw new TimeLimitError(limitMs);
     timeoutFactor *= 2;
     throw new SuspendedError('the process was suspended during the run');
   }
 }
 
-/** Two integers shared by the main thread and its watchdog, and their indexes in the array. */
+/**
+ * State shared by the main thread and the watchdog thread: an array that holds a sequence number
+ * and the time limit, plus the array index of each.
+ */
 interface WatchdogState {
   readonly numbers: Int32Array;
-  /** Index of the sequence number, which is odd while work is running and even while idle. */
+  /**
+   * Array index of the sequence number, which is odd while time-limited work is running and even
+   * otherwise.
+   */
   readonly PIECE: 0;
   readonly LIMIT_MS: 1;
 }
 
-/**
- * Amounts added to the shared sequence number when the work finishes (`DONE`), starts its next
- * batch (`NEXT`) or is aborted by the watchdog (`ENDED`).
- */
+/** Added to the watchdog's sequence number when the work finishes. */
 const DONE = 1;
+/** Added to the watchdog's sequence number when the work starts its next batch. */
 const NEXT = 2;
+/** Added to the watchdog's sequence number when the watchdog aborts the work. */
 const ENDED = 3;
 
 /** The exit code after Ctrl-C. */

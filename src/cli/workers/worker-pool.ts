@@ -8,8 +8,8 @@ import { yieldToEventLoop } from '../terminal/terminal';
 import { SuspendedError } from './time-limit';
 
 /**
- * Minimum number of tasks at which even a single worker thread is faster than the main thread,
- * because of the garbage collector tuning in `startThread`.
+ * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs
+ * tasks faster than the main thread because `startThread` tunes its garbage collector.
  */
 const MANY_TASKS = 100;
 
@@ -62,8 +62,8 @@ export async function* runTasks<Data, Result>(
 }
 
 /**
- * Starts a worker thread with a large young generation and pretenuring disabled. Everything that a
- * run allocates is garbage when it ends, so the collector then has almost nothing to copy.
+ * Starts a worker thread with a large V8 young generation and pretenuring disabled. A simulation's
+ * objects then usually die before they are collected, which makes garbage collection cheap.
  */
 function startThread(workerData: WorkerData): Worker {
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -1,5 +1,6 @@
 /**
- * Chooses the ID, port and directory of each node of `cluster`, reusing the data of earlier runs.
+ * Assigns an ID, a port and a data directory to each node that `cluster` starts. Existing data
+ * directories are reused.
  */
 
 import { join } from 'node:path';

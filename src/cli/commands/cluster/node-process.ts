@@ -21,7 +21,10 @@ export class NodeProcess {
   private readonly child: ChildProcess;
   isRunning = true;
 
-  /** @param onLine receives each line of the child's stdout and stderr */
+  /**
+   * Starts the node's process.
+   * @param onLine receives each line of the child's stdout and stderr
+   */
   constructor(
     readonly planned: PlannedNode,
     onLine: (line: string) => void,
@@ -31,8 +34,8 @@ export class NodeProcess {
     const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
     this.args = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
     this.child = spawn(process.execPath, [process.argv[1]!, ...this.args], {
-      // Detached, so that Ctrl-C reaches only the parent, which then stops the nodes. If the parent
-      // is killed, the nodes detect that through the IPC channel.
+      // Detach the child, so that Ctrl-C reaches only the parent, which then stops the nodes. If
+      // the parent is killed, each node exits when its IPC channel closes.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });

@@ -20,7 +20,7 @@ export class ClusterSupervisor {
     private readonly colorize: (node: number, text: string) => string,
   ) {}
 
-  /** Starts the nodes and resolves once all have exited, with true if a signal stopped them. */
+  /** Starts the nodes and waits until all have exited. Returns true if a signal stopped them. */
   async run(): Promise<boolean> {
     for (const signal of SIGNALS) {
       process.once(signal, () => {

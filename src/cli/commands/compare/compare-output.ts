@@ -5,8 +5,8 @@ import type { CompareRow } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 
 /**
- * Formats the results as a text table. Unlike CSV and JSON, it omits the rows for individual
- * message kinds.
+ * Formats the results as a text table. The table omits the traffic breakdown by message type, which
+ * only the CSV and JSON outputs include.
  */
 export function formatComparisonTable(
   names: readonly string[],
@@ -35,7 +35,7 @@ export interface MetricRows {
   readonly rows: readonly CompareRow[];
 }
 
-/** Groups rows by metric, omitting the metrics for individual message kinds. */
+/** Groups the result rows by metric, omitting the traffic breakdown by message type. */
 export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
   const figures = [...new Set(rows.map(({ figure }) => figure))];
   return figures
@@ -43,13 +43,13 @@ export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
     .map((figure) => {
       const ofOne = rows.filter((row) => row.figure === figure);
       const { unit } = ofOne[0]!;
-      // JSON and CSV keep the stored unit name for compatibility.
+      // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
       const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
       return { name: `${figure}, ${shownUnit}`, rows: ofOne };
     });
 }
 
-/** Formats the median, the confidence interval and the predicted range. */
+/** Formats a metric's median, its confidence interval and its theoretically predicted range. */
 export function formatStatistics({ median, interval, predicted }: CompareRow): string[] {
   return [formatMetricValue(median), formatRange(interval), formatRange(predicted)];
 }
@@ -60,7 +60,7 @@ function formatRange(range: readonly [low: number, high: number] | undefined): s
   return low === high ? low! : `${low!} to ${high!}`;
 }
 
-/** Rounds to three significant digits, which is all the precision that these samples have. */
+/** Formats a metric to three significant digits, or as an integer if it is 1000 or more. */
 export function formatMetricValue(value: number): string {
   if (value === Infinity) return 'never';
   return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));

@@ -7,18 +7,18 @@ import type { Latency } from '../../../analysis/measures/operation-counts';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ComparedRun } from './compared-run';
 
-/** Runs that differ only in their seed. */
+/** All runs of one combination of settings. The runs differ only in their seed. */
 export interface ComparedRuns {
-  /** The value of each varied setting. */
+  /** The value that these runs use for each `--vary` setting. */
   readonly values: readonly string[];
-  /** The scenario of the first seed. */
+  /** The scenario as built for the first seed. */
   readonly scenario: Scenario;
   readonly runs: readonly ComparedRun[];
 }
 
 /**
- * One metric over runs that differ only in their seed. Infinity means that the measured event never
- * happened.
+ * Statistics of one metric across all seeds of one combination of settings. A value of Infinity
+ * means that the event being timed never happened.
  */
 export interface CompareRow {
   readonly figure: string;
@@ -27,7 +27,10 @@ export interface CompareRow {
   readonly values: readonly string[];
   /** Number of runs that measured this metric. */
   readonly runs: number;
-  /** The value in each run; empty if the metric is a percentage of runs. */
+  /**
+   * The metric's value in each run. Empty for aggregate metrics, such as the percentage of runs
+   * that passed.
+   */
   readonly sample: readonly number[];
   readonly median: number;
   /** 95% confidence interval of the median; undefined if there are too few runs. */
@@ -69,7 +72,7 @@ function figureColumns(): Column[] {
   }));
 }
 
-/** Metrics of client operations; they produce no rows if the scenario has no operations. */
+/** Metrics of client operations. They are omitted if the scenario has no client operations. */
 const OPERATIONS: readonly Column[] = [
   latencyColumn('p50'),
   latencyColumn('p99'),
@@ -90,7 +93,7 @@ function latencyColumn(percentile: keyof Latency): Column {
   };
 }
 
-/** Message and byte rates for every message kind that occurs in any run. */
+/** Returns a message-rate and a byte-rate metric for each message type that was sent in any run. */
 function kindColumns(compared: readonly ComparedRuns[]): Column[] {
   const loads = compared.flatMap(({ runs }) => runs.flatMap(({ load }) => Object.keys(load)));
   return [...new Set(loads)].flatMap((kind) =>
@@ -130,7 +133,10 @@ function buildRow(
   ];
 }
 
-/** Converts ticks to seconds if the scenario defines a tick length. */
+/**
+ * Returns the unit in which to display a metric, and a function that converts values to it. Ticks
+ * are shown as seconds if the scenario defines a tick length.
+ */
 function displayUnit(
   unit: MetricUnit,
   { tickMicros }: Scenario,
@@ -140,8 +146,8 @@ function displayUnit(
 }
 
 /**
- * Builds rows with the percentage of runs that satisfy the predicate. Only runs that have
- * expectations are counted.
+ * Builds one row per combination of settings, giving the percentage of its runs that satisfy
+ * `predicate`. Runs whose scenario declares no expected results are ignored.
  */
 function buildShareRows(
   figure: string,

@@ -237,9 +237,9 @@ function parseWorkers(text: string | undefined): number | undefined {
 }
 
 /**
- * Parses the scenario file with every combination of settings, before anything runs. Warnings go to
- * stderr.
- * @throws InputErrors listing the errors in the file or, if it is valid, in the combinations
+ * Parses the scenario file once for each combination of settings, so that errors are reported
+ * before any run starts. Prints warnings to stderr.
+ * @throws InputErrors if the file itself or any combination of settings is invalid
  */
 function readAll(
   read: (settings?: Combination) => ScenarioFile,
@@ -256,7 +256,7 @@ function readAll(
       if (!(error instanceof InputError)) throw error;
       const given = settings.map(({ text }, i) => `${names[i]!}=${text}`).join(', ');
       for (const line of error.message.split('\n')) {
-        // The file is valid on its own, so name the overrides that caused the error.
+        // The file is valid without the `--vary` values, so add those values to the error message.
         problems.add(line.startsWith('--vary') ? line : `${line} (with ${given})`);
       }
     }
@@ -270,7 +270,10 @@ function readAll(
 interface Verdict {
   readonly isGood: boolean;
   readonly text: string;
-  /** A hint for reproducing the first failure, with a leading space. Empty if all runs passed. */
+  /**
+   * A hint on how to reproduce the first failed run, starting with a space. Empty if all runs
+   * passed.
+   */
   readonly next: string;
 }
 

@@ -15,7 +15,7 @@ import type { RunEvaluation } from '../../../experiment/run-evaluator';
 export interface ComparedRun {
   /** The value of each metric in `RUN_METRICS`, in the same order. */
   readonly figures: readonly (number | undefined)[];
-  /** Send rate per node and second, by message kind. */
+  /** Traffic sent per node per second, keyed by message type. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
   /** Latency of successful operations; undefined if none succeeded. */
   readonly latencyTicks: Latency | undefined;

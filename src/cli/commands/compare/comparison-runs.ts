@@ -1,4 +1,4 @@
-/** Executes a comparison: every combination of settings with every seed, in that order. */
+/** Executes the runs of `compare`: one run for each combination of settings and each seed. */
 
 import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, InputErrors } from '../../../common/input-error';
@@ -10,13 +10,15 @@ import { loadProtocols } from '../../flags/protocol-module';
 import { Progress } from '../../terminal/terminal';
 import { runTasks, type WorkerJob } from '../../workers/worker-pool';
 
-/** One value for each varied setting. */
+/** A combination of settings: one value for each `--vary` flag. */
 export type Combination = readonly Override[];
 
 /** Describes a comparison as plain data, so that it can be sent to worker threads. */
 export interface Comparison {
   readonly file: string;
-  /** The file's content, read once so that later edits do not affect the comparison. */
+  /**
+   * The contents of the scenario file, read once so that later edits do not affect the comparison.
+   */
   readonly bytes: Uint8Array;
   readonly combinations: readonly Combination[];
   readonly seeds: readonly string[];
@@ -27,7 +29,10 @@ export interface Comparison {
 /** A worker's result: the run's metrics, or the input error that prevented the run. */
 type RunResult = { readonly run: ComparedRun } | { readonly problem: string };
 
-/** Executes the runs of a comparison by index, parsing each combination only once. */
+/**
+ * Executes individual runs of a comparison. It parses the scenario only once for each combination
+ * of settings.
+ */
 class Runner {
   private readonly readings = new Map<number, (seed: string) => Scenario>();
 
@@ -72,8 +77,8 @@ export const compareJob: WorkerJob<Comparison, RunResult> = {
 };
 
 /**
- * Executes all runs. The results do not depend on the number of threads.
- * @throws InputErrors if the values that a seed samples from the scenario's ranges conflict
+ * Executes all runs of a comparison. The results do not depend on the number of threads.
+ * @throws InputErrors if a seed picks values from `low..high` ranges that make the scenario invalid
  */
 export async function executeComparison(
   comparison: Comparison,

@@ -8,14 +8,15 @@ export const COMPLETION_SHELLS = ['bash', 'zsh'] as const;
 export type CompletionShell = (typeof COMPLETION_SHELLS)[number];
 
 /**
- * The file pattern to complete for each flag or positional argument. Directories are offered too.
+ * Maps each flag or positional argument that takes a file to the glob pattern used to complete it.
+ * Directory names are always completed as well.
  */
 const FILE_PATTERNS: ReadonlyMap<string, string> = new Map([
   // Matches .conf, .yaml and .yml without needing extended globbing.
   ['files', '*.[cy]*[fl]'],
   ['scenario', '*.[cy]*[fl]'],
   ['log', '*dbg.log'],
-  // A saved run is a directory or its run.json; `explain` and `view` also accept scenarios.
+  // Matches .json files for saved runs, plus the scenario files that `explain` and `view` accept.
   ['run', '*.[cjy]*[fln]'],
   ['runs', '*.[cjy]*[fln]'],
   ['protocol', '*js'],
@@ -31,7 +32,9 @@ const DIRECTORY_OPTIONS: ReadonlySet<string> = new Set([
   'save',
 ]);
 
-/** The program names to register. Shells match them regardless of the path. */
+/**
+ * The executable names that the script completes, regardless of the directory they are run from.
+ */
 const PROGRAMS = 'Application ringsim';
 
 /**
@@ -85,7 +88,10 @@ complete -o filenames -F _ringsim ${PROGRAMS}
 `;
 }
 
-/** One `case` branch for each flag that takes a value, and one for any other position. */
+/**
+ * Returns the bash `case` branches for a command: one for each flag that takes a value, and a
+ * fallback that completes flag names and positional arguments.
+ */
 function bashCases(command: Command): string[] {
   const { flags, positionals } = readDeclarations(command);
   const values = flags.filter(({ takesValue }) => takesValue);

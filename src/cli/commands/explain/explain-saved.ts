@@ -1,6 +1,6 @@
 /**
- * Explains a saved run from its saved events, for runs that this version of ringsim cannot
- * reproduce.
+ * Explains a saved run by reading its events file. This is the fallback when the current version of
+ * ringsim cannot reproduce the run.
  */
 
 import { join } from 'node:path';
@@ -20,8 +20,8 @@ import { EVENTS_FILE, type SavedRunFile, FileLineReader } from '../../files/save
 import { formatVerdictLine } from '../../terminal/verdict-line';
 
 /**
- * Whether a saved run can be explained by rerunning it. This is always true if the user edited the
- * run, because the rerun is then expected to differ from the saved events.
+ * Whether this version of ringsim can reproduce a saved run. A run that the user has edited counts
+ * as reproducible, because it is not expected to match the saved events.
  */
 export async function isReproducible(saved: SavedRun): Promise<boolean> {
   const edits = detectEdits(saved);
@@ -60,7 +60,8 @@ function* readEvents(lines: FileLineReader, file: string): Generator<SimulationE
 }
 
 /**
- * Returns the saved result of a check and an explanation of its first evidence event.
+ * Returns the saved result of a check, followed by a description of the first event that the check
+ * cites as evidence.
  * @throws InputError if the saved run has no such check
  */
 export function describeSavedCheck(kept: SavedRunFile, name: string): string[] {

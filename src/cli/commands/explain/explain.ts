@@ -110,7 +110,7 @@ export const explain = command({
 interface ExplainRequest {
   readonly seeded: SeededScenario;
   readonly file: string;
-  /** The command to rerun, without `--event` or `--check`. */
+  /** The command line that repeats this `explain` invocation, without `--event` or `--check`. */
   readonly again: string;
   /** The `--svg` file, if requested. */
   readonly picture: SingleOutputFile | undefined;

@@ -1,4 +1,4 @@
-/** `grade --log DIR`: grades the logs of a class, with one subdirectory per student. */
+/** `grade --log DIR`: grades the logs of many students, with one subdirectory per student. */
 
 import { relative } from 'node:path';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
@@ -65,7 +65,8 @@ async function gradeStudents(
         graded.push(await gradeFoundLog(log, given));
         await progress.update(++done);
       }
-      // With --scenario, the logs do not form a whole assignment, so assignment totals are omitted.
+      // With --scenario, all logs are graded against one scenario, so omit the per-assignment
+      // totals.
       reports.push(buildStudentReport(name, graded, given === undefined));
     }
     return reports;
@@ -74,7 +75,10 @@ async function gradeStudents(
   }
 }
 
-/** Reports an unreadable log as a problem, so that the remaining logs are still graded. */
+/**
+ * Grades one log. If the log is unreadable, returns the error instead of throwing, so that the
+ * remaining logs are still graded.
+ */
 async function gradeFoundLog(
   { path: log, problem }: FoundLog,
   given: NamedScenario | undefined,
@@ -97,7 +101,10 @@ const COLUMNS: readonly Column[] = [
   { head: 'note', align: 'left' },
 ];
 
-/** Returns, for each student, one row per log, one per assignment and one with the total. */
+/**
+ * Builds the table rows. Each student gets one row per log, one per assignment and one for the
+ * total.
+ */
 function buildRows(students: readonly StudentReport[], directory: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');

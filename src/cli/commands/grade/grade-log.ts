@@ -25,7 +25,7 @@ export interface GradeLogFlags {
 
 const MEGABYTE = 1 << 20;
 
-/** Returns the exit code: 0 if every log earned full points, otherwise 1. */
+/** Runs `grade --log`. Returns exit code 0 if every log earned full points, otherwise 1. */
 export async function gradeLogCommand(flags: GradeLogFlags): Promise<number> {
   const { log, scenario, part } = flags;
   const given = scenario === undefined ? undefined : readCourseScenarios([scenario], part)[0];

@@ -19,7 +19,7 @@ export interface GradeProgramFlags {
   /** The directory that contains the program's Makefile. */
   readonly program: string;
   readonly runs: string | undefined;
-  /** Selects the assignment if the program has the scenarios of both. */
+  /** The assignment to grade (membership or key-value store). It is detected if undefined. */
   readonly part: Part | undefined;
   readonly json: boolean;
 }
@@ -27,7 +27,7 @@ export interface GradeProgramFlags {
 const RUNS = '20';
 const RUNS_MAX = 1000;
 
-/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
+/** Runs `grade --program`. Returns exit code 0 if every run earned full points, otherwise 1. */
 export async function gradeProgramCommand(
   { program: folder, runs = RUNS, part: given, json }: GradeProgramFlags,
   limits: ProcessLimits = RUN_LIMITS,
@@ -74,8 +74,8 @@ interface ProgramScenarios {
 }
 
 /**
- * Finds the course's scenarios in a program's `testcases` directory. If it has those of both
- * assignments, the presence of MP2Node.cpp selects the store assignment.
+ * Finds the scenarios to grade in a student's `testcases` directory. If the directory has scenarios
+ * for both assignments, picks the key-value store if MP2Node.cpp exists, and membership otherwise.
  */
 function findScenarios(directory: string, given: Part | undefined): ProgramScenarios {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {

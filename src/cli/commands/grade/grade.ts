@@ -1,4 +1,6 @@
-/** `grade`: grades scenarios by the course's rubric over many seeds. */
+/**
+ * `grade`: runs scenarios with many seeds and scores each run against the course's grading rubric.
+ */
 
 import type { Argv } from 'yargs';
 import type { LogLines } from '../../../course/grade/line-sample';
@@ -151,7 +153,7 @@ export interface GradeFlags {
   readonly json: boolean;
 }
 
-/** The totals of one rubric test in one scenario, over all seeds. */
+/** The points that one graded test of a scenario earned, summed over all seeds. */
 interface TestTotals {
   readonly file: string;
   readonly scenario: string;
@@ -177,7 +179,7 @@ interface LostPoints {
   readonly replay: string;
 }
 
-/** Returns the exit code: 0 if every run earned full points, otherwise 1. */
+/** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
 export async function gradeCommand(flags: GradeFlags): Promise<number> {
   const scenarios = readCourseScenarios(flags.files, flags.part).map(({ file, scenario }) => ({
     file,

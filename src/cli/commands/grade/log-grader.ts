@@ -24,7 +24,7 @@ const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 export interface GradedLog {
   readonly log: string;
   readonly scenario: string;
-  /** How the scenario was determined. */
+  /** A short description of how the log was matched to its scenario. */
   readonly why: string;
   readonly nodes: number;
   readonly grade: Grade;
@@ -65,7 +65,7 @@ export async function gradeLog(
   }
 }
 
-/** Detects the scenario in a first pass over the log; grading then reads the log again. */
+/** Reads the log to detect which scenario produced it. Grading reads the log a second time. */
 async function detectScenario(
   log: string,
   descriptor: number,
@@ -85,7 +85,8 @@ async function detectScenario(
         : 'cannot detect the scenario from the file name or the logged operations and failures';
     throw new InputError(log, `${problem}; to grade it anyway, add --scenario FILE.conf`);
   }
-  // Use the course's node count, not the log's: points are easier to earn with fewer nodes.
+  // Grade against the course's fixed cluster size. Taking the size from the log would let a student
+  // earn points more easily by running fewer nodes.
   return { ...found, rubric: COURSE_RUBRICS[found.name], cluster: { nodes: COURSE_NODES } };
 }
 
@@ -107,7 +108,8 @@ function openLog(log: string): number {
 }
 
 /**
- * Reads only up to the file's initial size, so that reading ends even if the file keeps growing.
+ * Reads a log in chunks. It stops at the file's initial size, so that it finishes even if the file
+ * keeps growing.
  */
 async function readLog(
   descriptor: number,

@@ -3,9 +3,7 @@
 import type { LogLines } from '../../../course/grade/line-sample';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 
-/**
- * Explains the placeholders for run-specific values in the log lines that are reported as missing.
- */
+/** The legend printed when a grade lists missing log lines, which use letters as placeholders. */
 export const PLACEHOLDER_LEGEND =
   'Placeholders in missing log lines: A = node, t = tick, n = transID, k = key, v = value.';
 

@@ -20,7 +20,7 @@ interface TestReport extends PointSpread {
   readonly test: string;
 }
 
-/** The lowest-scoring run of a scenario that lost points. */
+/** Details of a scenario's lowest-scoring run. It is reported only if that run lost points. */
 interface WorstReport {
   readonly run: number;
   readonly points: number;
@@ -28,7 +28,7 @@ interface WorstReport {
   readonly said: string;
   /** The tests that lost points in this run. */
   readonly lost: readonly RubricRow[];
-  /** Path of the saved log, if the run wrote one. `again` is the command that regrades it. */
+  /** Path of the saved log, if the run wrote one. */
   readonly log: string | undefined;
   readonly again: string | undefined;
 }
@@ -42,14 +42,14 @@ interface ScenarioReport extends PointSpread {
 
 export interface ProgramReport {
   readonly scenarios: readonly ScenarioReport[];
-  /** Statistics of the points summed over all scenarios in each round. */
+  /** Statistics of the total score per round, where a round runs every scenario once. */
   readonly total: PointSpread;
 }
 
 /**
  * Summarizes the grades of all runs of a student's program.
- * @param logs temporary directory with the worst run's log for each scenario; it is moved so that
- * it survives cleanup
+ * @param logs temporary directory that holds the log of each scenario's lowest-scoring run. This
+ * function moves the directory so that it is not deleted on exit.
  */
 export function buildProgramReport(
   scenarios: readonly ScenarioRuns[],
@@ -115,7 +115,8 @@ function buildWorstReport(
 }
 
 /**
- * Returns the `--scenario` and `--part` flags if the scenario differs from the course's original.
+ * Returns the `--scenario` and `--part` flags needed to regrade a log. They are needed only if the
+ * student's scenario file differs from the one that the course provides.
  */
 function scenarioFlag({ name, conf: { file, scenario } }: ScenarioRuns): string {
   const { rubric, cluster } = scenario;

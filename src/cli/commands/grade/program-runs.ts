@@ -27,7 +27,7 @@ export interface GradedRun {
   readonly said: string;
 }
 
-/** The runs of one scenario. */
+/** Collects the graded runs of a student's program for one scenario. */
 export class ScenarioRuns {
   readonly runs: GradedRun[] = [];
   /** The first run with the lowest score; undefined if no run lost points. */
@@ -77,7 +77,10 @@ export class ScenarioRuns {
   }
 }
 
-/** Runs the scenarios round-robin for `count` rounds. Stops early if one keeps timing out. */
+/**
+ * Runs every scenario once per round, for `count` rounds. Stops early if a scenario times out
+ * repeatedly.
+ */
 export async function runRoundRobin(
   program: Runnable,
   scenarios: readonly ScenarioRuns[],

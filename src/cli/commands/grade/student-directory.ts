@@ -1,4 +1,4 @@
-/** Finds the logs of a class: one directory per student, each with any number of logs. */
+/** Finds the logs to grade in a directory that has one subdirectory per student. */
 
 import { type Dirent, opendirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -43,8 +43,9 @@ function listStudents(directory: string): Student[] {
     throw new InputError(directory, `cannot be read: ${describeSystemError(error, directory)}`);
   }
   const directories = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  // Decide whether the directory holds one student's logs or a whole class. A single partial match
-  // with a scenario name is not enough, because `team-update` may be a student's directory.
+  // Decide whether the directory belongs to one student or has a subdirectory per student. One
+  // subdirectory name that merely contains a scenario name is not conclusive: `team-update`
+  // contains `update` but may be a team's name.
   const isOne =
     entries.some((entry) => !entry.isDirectory() && isLog(entry.name)) ||
     directories.some((name) => scenarioInFileName(name) === name.toLowerCase()) ||
@@ -71,7 +72,7 @@ function isLog(name: string): boolean {
 }
 
 /**
- * Finds all logs of a student. An unreadable directory is reported without hiding the other logs.
+ * Finds all logs of one student. If a subdirectory is unreadable, records the error and continues.
  */
 function findLogs(directory: string): FoundLog[] {
   const search = new DirectoryLister();

@@ -25,7 +25,10 @@ const ERRORS_SHOWN = 5;
 const ERROR_BYTES = 1 << 16;
 /** Exit codes of sh for a program that is not executable or not found. */
 const [NOT_EXECUTABLE, NOT_FOUND] = [126, 127];
-/** A shell reports death by signal as an exit code above this value. */
+/**
+ * Highest normal exit code. A shell reports a process killed by a signal as 128 plus the signal
+ * number.
+ */
 const CODE_MAX = 128;
 
 /** Temporary directories to remove on exit. */
@@ -53,10 +56,13 @@ export class StudentProgram {
   readonly directory: string;
   private readonly copy: string;
   private readonly errors: string;
-  /** The wall-clock second in which the previous run ended. */
+  /** Unix time, in whole seconds, at which the previous run ended. */
   private lastSecond = NaN;
 
-  /** @param original the directory that contains the program's Makefile */
+  /**
+   * Creates a temporary directory in which to build and run a student's program.
+   * @param original the directory that contains the program's Makefile
+   */
   constructor(private readonly original: string) {
     onExit(removeDirectories);
     try {
@@ -69,7 +75,10 @@ export class StudentProgram {
     this.errors = join(this.directory, 'errors.txt');
   }
 
-  /** @throws InputError if the directory cannot be copied or the build fails */
+  /**
+   * Copies the student's program to the temporary directory and builds it with make.
+   * @throws InputError if the directory cannot be copied or the build fails
+   */
   async build(): Promise<void> {
     const { original, copy, errors } = this;
     try {
@@ -77,8 +86,8 @@ export class StudentProgram {
     } catch (error) {
       throw new InputError(original, `cannot be copied: ${describeSystemError(error)}`);
     }
-    // Do not inherit the flags of a parent make. LC_ALL=C keeps compiler errors in English for
-    // matching.
+    // Do not inherit the flags of a parent make. Set LC_ALL=C so that compiler errors are in
+    // English and can be recognized.
     const own = Object.entries(process.env).filter(([name]) => !/^(MAKE|MFLAGS)/.test(name));
     const env = { ...Object.fromEntries(own), LC_ALL: 'C' };
     // Like the course's graders, ignore a failing `make clean`.
@@ -94,8 +103,9 @@ export class StudentProgram {
   }
 
   /**
-   * Runs the program once. Course programs seed their random generator with the current second, so
-   * each run waits for a later second than the one in which the previous run ended.
+   * Runs the student's program once. These programs seed their random number generator with the
+   * time in seconds, so this first waits for the clock to advance to avoid reusing the previous
+   * seed.
    * @param scenario the name of a file in `testcases`, without its extension
    */
   async run(scenario: string, limits: ProcessLimits): Promise<ProgramRun> {

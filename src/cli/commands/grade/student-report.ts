@@ -12,17 +12,19 @@ export type LogReport = GradedLog | { readonly log: string; readonly problem: st
 
 export interface StudentReport {
   readonly student: string;
-  /** Total over the scenarios that have a log. */
+  /** Points earned, summed over all scenarios for which the student has a log. */
   readonly points: number;
   readonly of: number;
-  /** Scenarios with more than one log. The log with the fewest points counts. */
+  /**
+   * Scenarios for which the student has more than one log. Only the lowest-scoring log is counted.
+   */
   readonly severalLogsOf: readonly string[];
   /** The assignments that have at least one graded log. */
   readonly assignments: readonly AssignmentReport[];
   readonly logs: readonly LogReport[];
 }
 
-/** The total for an assignment. A scenario without a log earns no points. */
+/** A student's total score for one assignment. A scenario without a log earns no points. */
 interface AssignmentReport {
   readonly assignment: Assignment;
   readonly points: number;

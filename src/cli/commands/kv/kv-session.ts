@@ -11,7 +11,9 @@ import type { Contact } from '../../../node/cluster/identity';
 
 export interface KvResult {
   readonly text: string;
-  /** The exit code that `kv` would return for this command alone. */
+  /**
+   * The exit code for this input line: 0 on success, 1 if the request failed, 2 for invalid input.
+   */
   readonly exitCode: number;
 }
 
@@ -100,7 +102,7 @@ function formatMembers(info: string): string {
   ].join('\n');
 }
 
-/** The request failed, or its outcome is unknown. */
+/** Thrown when a request fails or its outcome is unknown. */
 class RequestError extends Error {}
 
 export class KvSession {
@@ -150,7 +152,7 @@ export class KvSession {
         this.client = await RespClient.connect(this.server, this.access);
       isSent = true;
       const { isError, bytes } = await this.client.send(...words.map(toByteString));
-      // Strip the error prefix, such as ERR, which is meant for programs.
+      // Strip the machine-readable error code, such as ERR, from the start of the message.
       if (isError) throw new RequestError(String(bytes).replace(/^[A-Z]+ /, ''));
       return bytes?.toString();
     } catch (error) {

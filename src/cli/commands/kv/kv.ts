@@ -38,7 +38,7 @@ export const kv = command({
   },
 });
 
-/** Returns the highest exit code of any command. */
+/** Executes each input line as a command, and returns the highest of their exit codes. */
 async function executeLines(session: KvSession, lines: AsyncIterable<string>): Promise<number> {
   let worst = 0;
   for await (const line of lines) {

@@ -27,7 +27,10 @@ function statsOf(path: string): Stats {
   }
 }
 
-/** @throws InputError if the file cannot be read */
+/**
+ * Yields the contents of a file in chunks.
+ * @throws InputError if the file cannot be read
+ */
 export async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
   try {
     yield* createReadStream(path, { highWaterMark: CHUNK_BYTES }) as AsyncIterable<Uint8Array>;

@@ -104,7 +104,7 @@ async function logCommand(path: string, filter: LogFilter, all: boolean): Promis
   const readable = new ReadableLog(filter, !all, await loadNodeColors());
   let text = '';
   const reader = new DbgLogReader((entry) => {
-    // Skip malformed lines; the reader counts them.
+    // Skip malformed lines. The log parser has already counted them.
     if (Number.isNaN(entry.time)) return;
     if (readable.entries === 0) text += `${wrapToTerminal(formatTitle(path, filter))}\n`;
     const line = readable.formatEntry(entry);

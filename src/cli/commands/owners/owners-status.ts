@@ -12,17 +12,17 @@ export interface OwnersStatus {
   readonly members: readonly string[];
   readonly owners: readonly string[];
   /**
-   * The current ring change followed by the queued ones, in wire format. For example, `node4 comes
-   * for node2` means that node4 replaces node2.
+   * The ring change in progress, followed by the queued changes, as RING STATUS reports them. For
+   * example, `node4 comes for node2` means that node4 replaces node2.
    */
   readonly changes: readonly string[];
   /** Nodes that are still receiving data for the current ring change. */
   readonly awaited: readonly string[];
-  /** Force-removed owners whose token ranges are being restored. */
+  /** Force-removed nodes whose token ranges are still being re-replicated. */
   readonly forceRemoving: readonly string[];
   /** Problems with the ring that the node reports. Older server versions report none. */
   readonly problems: readonly RingProblem[];
-  /** Whether a problem stops ring changes until a node returns or an operator acts. */
+  /** Whether ring changes are blocked until a down node comes back or an operator intervenes. */
   readonly isBlocked: boolean;
 }
 
@@ -40,7 +40,7 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     const field = (name: string) => lines.get(`${name}_${i}`) ?? '';
     problems.push({ problem: field('problem'), fix: field('fix'), command: field('command') });
   }
-  // A suspected node is still a member.
+  // The `members` field includes nodes that are suspected to be down, so filter those out.
   const down = listOf('down');
   return {
     members: listOf('members').filter((id) => !down.includes(id)),
@@ -70,7 +70,10 @@ export function describeProgress(status: OwnersStatus): string | undefined {
   return `Ring change (${describeChange(change)}): ${waits}${later}`;
 }
 
-/** Translates a change from the wire format: `ID comes`, `ID comes for OLD` or `ID goes`. */
+/**
+ * Converts a ring change from RING STATUS into readable text. The input is `ID comes` (join), `ID
+ * comes for OLD` (replacement) or `ID goes` (removal).
+ */
 function describeChange(change: string): string {
   const [id, verb, , replaced] = change.split(' ');
   if (replaced !== undefined) return `replace ${replaced} with ${id}`;

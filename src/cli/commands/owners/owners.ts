@@ -1,4 +1,4 @@
-/** `owners`: shows or changes the ring owners of a real cluster. */
+/** `owners`: lists, adds, removes or replaces the nodes that own token ranges in a real cluster. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Argv } from 'yargs';
@@ -133,7 +133,9 @@ function parseSubcommand(name: string, ids: readonly string[]): OwnersSubcommand
   throw new InputError(name, `wrong number of node IDs; usage: ${PROGRAM} owners ${change.usage}`);
 }
 
-/** The flags that make a suggested command reach the same cluster. */
+/**
+ * Formats the user's connection flags, so that a suggested command connects to the same cluster.
+ */
 function connectionFlags(
   given: Record<'host' | 'port' | 'passwordFile' | 'tlsCa', string | undefined>,
 ): string {
@@ -216,7 +218,8 @@ function exitOnInterrupt(): never {
 }
 
 /**
- * Polls until none of the nodes is part of a ring change, printing the progress when it changes.
+ * Polls the ring status until the ring changes for the given nodes have finished, printing progress
+ * updates.
  */
 async function pollUntilDone(
   ring: RingClient,

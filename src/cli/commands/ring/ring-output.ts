@@ -29,13 +29,18 @@ export interface ScenarioRing {
   readonly minOwners: number;
 }
 
-/** Counts the replicas of all token ranges, which determines the size of the JSON output. */
+/**
+ * Returns the number of token ranges times the replicas per range, as a measure of the size of the
+ * JSON output.
+ */
 export function countListedReplicas({ ring: of, tokens, replicas }: ScenarioRing): number {
   const nodes = of.owners.length;
   return nodes * tokens * Math.min(replicas, nodes);
 }
 
-/** Returns the full text output. Each table is one multi-line entry. */
+/**
+ * Returns the text output of `ring` as a list of lines. A whole table counts as one list element.
+ */
 export function ringLines(
   found: ScenarioRing,
   load: RingLoad,
@@ -78,10 +83,13 @@ function tokenRangeLines(found: ScenarioRing): string[] {
   ];
 }
 
-/** Column headings of the load table, after the node name. */
+/** Headings of the per-node load table, excluding the first column, which holds the node name. */
 export const LOAD_HEADS = ['primary share', 'x mean', 'replica share', 'x mean'];
 
-/** @param nodes the number of nodes on the ring */
+/**
+ * Formats the cells of one node's row in the load table.
+ * @param nodes the number of nodes on the ring
+ */
 export function loadCells(
   { primary, copies }: NodeLoad,
   nodes: number,
@@ -111,7 +119,10 @@ function loadLines({ loads }: RingLoad, found: ScenarioRing): string[] {
   ];
 }
 
-/** Compares the ring's load with the expected load of a random ring of the same size. */
+/**
+ * Returns lines that compare how evenly this ring spreads load with what is expected for random
+ * tokens.
+ */
 export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
   const { loads, peakToMean, deviation, copiesPeakToMean, theory } = load;
   const nodes = loads.length;
@@ -156,7 +167,10 @@ export function moveLines({
   ];
 }
 
-/** Points to `--json` for the omitted rows, unless the ring is too large for it. */
+/**
+ * Returns a hint to use `--json` to see all rows, or an empty string if the ring is too large for
+ * JSON output.
+ */
 function jsonHint(found: ScenarioRing): string {
   return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; use --json to list them all' : '';
 }

@@ -12,16 +12,17 @@ export interface RunDocument {
   /** The path of the scenario file, as given on the command line. */
   readonly file: string;
   /**
-   * The values sampled once per run from the scenario's `low..high` ranges, keyed by field path.
+   * The values that this run picked at random from the scenario's `low..high` ranges, keyed by
+   * field path.
    */
   readonly drawn: Readonly<Record<string, string>>;
-  /** The run's `scenario`, `seed`, `plan`, `counts`, `fingerprint` and `checkPoints`. */
+  /** The record of the run, with its scenario, seed, fault schedule, counters and event hashes. */
   readonly run: RunRecord;
   /** Count and latency of the operations for each outcome: `ok`, `fail` or `unknown`. */
   readonly operations: OperationCounts;
   /** Failure detection times, false positives and message load. */
   readonly measures: Measures;
-  /** The steps of the fault plan that had no effect, each with the reason. */
+  /** The scheduled faults that had no effect, each with the reason. */
   readonly idleSteps: readonly IdleStep[];
   /** The wall-clock duration of the run, in seconds. */
   readonly wallSeconds: number;
@@ -31,7 +32,10 @@ export interface RunDocument {
   readonly explain?: string | undefined;
   /** The points earned. Present only for course scenarios. */
   readonly grade?: Grade | undefined;
-  /** The expectations and their results. Absent for course scenarios. */
+  /**
+   * The checks that the scenario declares, with their results. Absent for the course's graded
+   * scenarios.
+   */
   readonly expected?: readonly ExpectationResult[] | undefined;
   /** The directory of the log files, if any were written. */
   readonly logs?: string | undefined;

@@ -27,7 +27,7 @@ export interface SaveOptions {
   readonly maxLog: number;
 }
 
-/** One file within a set of output files. */
+/** Identifies an output file by its name and the `OutputFiles` set that it belongs to. */
 interface Target {
   readonly files: OutputFiles;
   readonly name: string;
@@ -80,7 +80,7 @@ export class RunSaver {
     this.buffered = '';
   }
 
-  /** Writes the outputs that need the completed run. */
+  /** Writes the HTML viewer and run.json, if requested, once the run has finished. */
   finish(run: RunRecord): void {
     const { lines, checks } = this;
     if (this.pageFile !== undefined) {
@@ -116,8 +116,8 @@ export class RunSaver {
   }
 
   /**
-   * Renames the events file and the HTML viewer into place. The caller does the same for the files
-   * in the run's output directory.
+   * Renames the temporary events file and HTML viewer to their final names. The caller must commit
+   * the files in the run's output directory separately.
    */
   commit(): void {
     this.eventsFile?.commit();

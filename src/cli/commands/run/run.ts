@@ -182,7 +182,10 @@ export interface RunFlags {
 
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
-/** Returns the exit code: 0 if every scenario earned full points or met its expectations. */
+/**
+ * Runs the scenarios. Returns exit code 0 if each one earned full points or had the expected check
+ * results.
+ */
 export async function runCommand(flags: RunFlags): Promise<number> {
   const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
   if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
@@ -215,8 +218,8 @@ export async function runCommand(flags: RunFlags): Promise<number> {
 }
 
 /**
- * Chooses each scenario's output directory. With several scenarios, each gets a subdirectory named
- * after it.
+ * Chooses each scenario's output directory. If there are several scenarios, each gets its own
+ * subdirectory, named after the scenario.
  */
 function outputDirectories(scenarios: readonly ScenarioFile[], out: string): string[] {
   if (scenarios.length === 1) return [out];
@@ -359,7 +362,8 @@ async function printReport(
   }
   for (const line of ineffectiveStepLines(report.idleSteps))
     printLine(escapeControlCharacters(line));
-  // With --quiet, list only undecided checks; the verdict line already reports failures.
+  // With --quiet, list only undecided checks, because the final result line already reports
+  // failures.
   const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
   for (const { line } of told) printLine(line);
   const { saveOptions, part, seed } = flags;

@@ -1,4 +1,4 @@
-/** Aggregates many runs into a few lines per failed or undecided check. */
+/** Summarizes the runs of many seeds by counting how often each check failed or was undecided. */
 
 import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
 import type { IdleStep } from '../../../experiment/faults/idle-steps';
@@ -16,14 +16,14 @@ interface CheckTally {
   runs: number;
 }
 
-/** A fault step of a scenario, and the number of runs in which it had no effect. */
+/** A scheduled fault, and the number of runs in which it had no effect. */
 interface IdleStepTally extends IdleStep {
   readonly file: string;
   runs: number;
 }
 
 export class SeedTally {
-  /** Tallies of unmet checks, keyed by file, index of the check, and whether it is undecided. */
+  /** Run counts for failed and undecided checks, keyed by scenario file, check index and result. */
   private readonly shortfalls = new Map<string, CheckTally>();
   private readonly idle = new Map<string, IdleStepTally>();
   /** Number of runs per file. */
@@ -46,14 +46,17 @@ export class SeedTally {
     }
   }
 
-  /** Returns the fault steps that had no effect, each with its number of runs. */
+  /**
+   * Returns the scheduled faults that had no effect, each with the number of runs in which that
+   * happened.
+   */
   idleSteps(): readonly IdleStepTally[] {
     return [...this.idle.values()];
   }
 
   /**
    * Formats the failed and undecided checks for printing.
-   * @param isBrief omit the commands and list only undecided checks, as `--quiet` does
+   * @param isBrief true for `--quiet`: lists only undecided checks and omits the suggested commands
    */
   lines(isBrief: boolean): string[] {
     const all = [...this.shortfalls.values()];

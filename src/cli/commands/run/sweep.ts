@@ -13,7 +13,7 @@ import { formatSeedRangeCommand, type ScenarioFile } from '../../files/scenario-
 import { SeedTally } from './seed-tally';
 import { loadColors, printLine } from '../../terminal/terminal';
 
-/** Maximum number of failing runs or lost-point entries to report; the rest are only counted. */
+/** Maximum number of individual failures to list in a report. Further failures are only counted. */
 export const REPORTED_MAX = 10_000;
 
 interface SweepFlags {
@@ -70,7 +70,7 @@ export async function sweep(
   return exitCodeOf(results);
 }
 
-/** Returns the subject of a sentence: `The run` or `All 5 runs`. */
+/** Formats a run count for the start of a sentence: `The run` for one run, or `All 5 runs`. */
 export function formatAllRuns(runs: number): string {
   return runs === 1 ? 'The run' : `All ${runs} runs`;
 }

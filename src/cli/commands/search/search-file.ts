@@ -19,7 +19,10 @@ export function resolveSearchFile(path: string): string {
   return path.endsWith('.json') ? path : join(path, SEARCH_FILE);
 }
 
-/** @throws InputError if the file is missing or is not a search result */
+/**
+ * Reads and validates the result file of a search.
+ * @throws InputError if the file is missing or is not a search result
+ */
 export function readSearchFile(path: string): SavedSearch {
   const file =
     statSync(path, { throwIfNoEntry: false })?.isDirectory() === true

@@ -36,16 +36,22 @@ const PRINTED_MAX = 20;
 
 export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
-  /** The directory for shrunk scenarios, and a signal that stops shrinking. */
+  /**
+   * The output directory for minimized failing scenarios, and a signal that cancels the
+   * minimization.
+   */
   readonly shrunk?: { readonly directory: string; readonly signal: AbortSignal } | undefined;
 }
 
-/** Commands for investigating the first seed of a failure. */
+/** Shell commands for investigating the first seed that triggered a failure. */
 interface Commands {
   readonly replay: string;
   readonly explain?: string | undefined;
   readonly view?: string | undefined;
-  /** Shrinks the failure or, if it was already shrunk, runs the shrunk scenario. */
+  /**
+   * The command that minimizes the failing scenario, or that runs the minimized scenario if one
+   * exists.
+   */
   readonly shrink?: string | undefined;
 }
 
@@ -61,7 +67,8 @@ export async function printSearch(
   const { search, found, missing } = report;
   const { runs, unknown, failures, goals } = found;
   const short = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  // A `sometimes` goal that no run reached is a failure only once all seeds have run.
+  // A `sometimes` condition must occur in at least one run. Report it as missed only after all
+  // seeds have run.
   const isWhole = runs === countOf(search.seeds);
   const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
   const results: RunEvaluation['result'][] = [];
@@ -157,8 +164,8 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
     : `${formatCommand('shrink', file)} ${formatFlag('seed', seed)}${formatProtocolFlag(protocol)}`;
   const shrink = shrunk ?? toShrink;
   if (hasGeneratedFaults) return { replay, shrink };
-  // There is nothing to explain for a crash, or for a check that passed when it was expected to
-  // fail.
+  // Suggest `explain` only for a check that should have passed. It cannot explain a crash, or a
+  // check that passed unexpectedly.
   const isExplained = scenario.expect.some((expectation) => expectation.check === check);
   return {
     replay,
@@ -171,8 +178,8 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
 }
 
 /**
- * Shrinks a failure and returns the command that runs the result; undefined if not requested or
- * interrupted.
+ * Minimizes a failing scenario and returns the command that runs the minimized version. Returns
+ * undefined if the user did not request shrinking or has interrupted it.
  */
 async function shrinkFailure(
   { check, reason, seed: number }: FailureGroup,
@@ -180,8 +187,8 @@ async function shrinkFailure(
   { search: { protocol }, found, shrunk }: PrintableSearch,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
-  // With a custom protocol, the search's failure message also names the event being handled. Rerun
-  // the seed to get the message in the form that the shrinker compares.
+  // Rerun the seed if the protocol is a custom one. The search added the current event to the
+  // failure message, but the shrinker needs the original message to recognize the same failure.
   const failure = protocol === undefined ? { check, reason } : await findFailure(seeded);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;

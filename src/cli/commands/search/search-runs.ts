@@ -17,7 +17,7 @@ import { SuspendedError } from '../../workers/time-limit';
 /** Describes a search as plain data, so that it can be sent to worker threads. */
 export interface SearchJobData {
   readonly file: string;
-  /** The file's content, read once so that later edits do not affect the search. */
+  /** The contents of the scenario file, read once so that later edits do not affect the search. */
   readonly bytes: Uint8Array;
   /** Path of the module given to `--protocol`. */
   readonly protocol: string | undefined;
@@ -77,15 +77,16 @@ function withFaults(scenario: Scenario, seed: string, faults: FaultMode): Scenar
 async function runSeed(scenario: Scenario, seed: string, written: Scenario): Promise<SeedResult> {
   try {
     const hasGeneratedFaults = scenario !== written;
-    // A run with generated faults normally stops once the cluster is quiescent. A custom protocol
-    // runs to the end instead, because only a full run is guarded against infinite loops.
+    // A run with generated faults normally stops early, once the cluster is quiescent. With a
+    // custom protocol it runs for its full duration, because only that code path detects infinite
+    // loops.
     const isWhole =
       !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
     const evaluation = isWhole
       ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).evaluation
       : runUntilQuiescent(scenario, seed, written.durationTicks);
-    // Checks added by the fault generator may have nothing to verify, so report only the scenario
-    // file's own checks as undecided.
+    // Report a check as undecided only if the scenario file declares it. Checks added along with
+    // generated faults may legitimately have nothing to verify.
     return seedResultOf(evaluation, hasGeneratedFaults ? written.expect : undefined);
   } catch (error) {
     if (error instanceof SuspendedError) throw error;

@@ -153,7 +153,8 @@ function requireYamlScenario(words: readonly string[]): string {
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
   if (more.length > 0) throw new InputError(more[0]!, 'search takes one scenario at a time');
   if (isYaml(file)) return file;
-  // Report a missing file before complaining about its extension.
+  // Try to read the file first, so that a missing file is not reported as having the wrong
+  // extension.
   readLimited(file, 0);
   throw new InputError(
     file,
@@ -190,8 +191,7 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
       'cannot be combined with --resume, which uses the scenario of the saved search',
     );
   const saved = readSearchFile(path);
-  // Searches saved by version 0.2.0 can be resumed, because it generates the same faults as this
-  // version.
+  // Also accept searches saved by version 0.2.0, which generates the same faults as this version.
   if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
   throw new InputError(

@@ -12,7 +12,9 @@ import { print, printLine } from '../../terminal/terminal';
 /** The values of `--log`. `words` is an older alias of `text`. */
 export const LOG_FORMATS = ['text', 'json', 'words'] as const;
 
-/** Rate limit for the "disk is full" message, which every rejected write would otherwise repeat. */
+/**
+ * Minimum interval between "disk is full" messages. Without it, every rejected write would log one.
+ */
 const DISK_FULL_INTERVAL_MS = 60_000;
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -47,7 +49,8 @@ export class ServeLog {
     if (kind === 'diskFull') this.writeDiskFull(nodeEvents.plain(event));
     if (kind === 'startup') {
       const { step, text } = event as StartupEvent;
-      // Do not log a halt here: `serve` reports it after the node has stopped.
+      // Skip the `halted` event, because `serve` reports that error itself after the node has
+      // stopped.
       if (step !== 'halted') this.write(kind, text, { step });
     }
     const formatter = FORMATTERS.get(kind);

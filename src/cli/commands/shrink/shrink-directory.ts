@@ -27,10 +27,10 @@ const ALL = [SCENARIO, EXPLANATION, PICTURE, PAGE, TEST];
 
 export class ShrinkDirectory {
   /**
-   * Creates the directory immediately, so that a bad path is reported before anything runs.
+   * Creates the output directory immediately, so that a bad path is reported before anything runs.
    * @param inputs input files, which must not be overwritten
-   * @param protocol path of a custom protocol's module; if set, no test is written, because the
-   * test could not load it
+   * @param protocol path of a custom protocol's module. If it is set, no regression test is
+   * written, because the generated test cannot load custom protocols.
    * @throws InputError if the files cannot be written
    */
   constructor(
@@ -98,11 +98,15 @@ function wrapText(lines: readonly string[]): string {
   return `${lines.flatMap(wrapLine).join('\n')}\n`;
 }
 
-/** Generates a Jest test that passes as long as the run fails. */
+/**
+ * Generates a Jest regression test. It is marked `test.failing`, so it passes until the bug is
+ * fixed.
+ */
 function generateTest({ scenario: { expectFailure }, seed }: SeededScenario): string {
   const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
   const [expected] = expectFailure;
-  // A scenario without an expected failure reproduces a crash.
+  // If the scenario lists no failing check, the failure is a crash, so the test only runs the
+  // scenario.
   const { check, ...options } = expected ?? { check: undefined };
   const given = Object.keys(options).length === 0 ? '' : JSON.stringify(options);
   return `const { join } = require('node:path');

@@ -81,7 +81,7 @@ function loadScenarioInput(
   protocols: Protocols,
 ): ShrinkInput {
   const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
-  // Report a missing file before complaining about its extension.
+  // Read the file first, so that a missing file is not reported as having the wrong extension.
   const [named] = readScenarios([file], undefined, protocols);
   if (!isYaml(file)) {
     throw new InputError(file, 'shrink supports only .yaml scenarios, not .conf files');
@@ -134,7 +134,8 @@ export async function findFailure({
 }
 
 /**
- * Calls `work`, which executes at most one run, with a time limit if the protocol is a custom one.
+ * Calls `work`, applying a time limit if the scenario uses a custom protocol. The limit is sized
+ * for a single run.
  */
 async function withProtocolTimeLimit<T>({ cluster }: Scenario, work: () => T): Promise<T> {
   const users = customProtocolOf(cluster.membership);
@@ -160,8 +161,8 @@ interface ShrinkOutput {
 }
 
 /**
- * Shrinks a failing run and writes the result. If `signal` aborts, writes the smallest scenario so
- * far.
+ * Minimizes a failing scenario and writes the result. If `signal` is aborted, writes the smallest
+ * failing scenario found so far.
  */
 export async function shrinkAndWrite(
   seeded: SeededScenario,
