@@ -1,12 +1,12 @@
 /**
- * A node's address: an integer id from 1 to 2^31 - 1. The course's six-byte addresses also have a
- * port, which is always 0 and appears only in output and on the wire.
+ * A node's address: an integer id from 1 to 2^31 - 1. Logs and the wire format add a port, which is
+ * always 0, to match the course's six-byte addresses.
  */
 export type Address = number;
 
 export const ADDRESS_MAX = 0x7fffffff;
 
-/** The maximum number of simulated clients, in addition to the first one, `c0`. */
+/** The highest client number. Simulated clients are named `c0` to `c1000`. */
 export const CLIENTS_MAX = 1000;
 /**
  * The address of the first client, `c0`. It is higher than the address of every simulated node, so

@@ -33,7 +33,7 @@ export const KERNEL_EVENTS = {
    * message type.
    */
   dropped: 6,
-  /** A timer fired. Field `data` is its name, and `a` the number that it was set with. */
+  /** A timer fired. Field `data` is the timer's name, and `a` the number passed to `setTimer`. */
   timer: 7,
   /** A disk operation completed. Field `a` is the token that identifies the operation. */
   stored: 8,
@@ -179,8 +179,8 @@ export class EventLog {
   }
 
   /**
-   * Emits an event and returns its id. The digest must cover any content that is not in the numeric
-   * fields `a`, `b` and `c`.
+   * Emits an event and returns its id. The run's fingerprint does not hash `data` directly, so the
+   * caller passes a hash of it in `digestLow` and `digestHigh`.
    */
   emit(
     kind: number,

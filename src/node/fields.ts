@@ -4,7 +4,7 @@ import { nodeName } from './address';
 import { compileCodec } from './struct-codec';
 import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
 const { imul } = Math;
 
 /**
@@ -28,7 +28,7 @@ export class Digest {
     this.high = high ^ (high >>> 13);
   }
 
-  /** Adds a safe integer, as two words. */
+  /** Hashes an integer of up to 53 bits, as two 32-bit words. */
   addLong(value: number): void {
     this.add(value | 0);
     this.add(Math.floor(value / 0x1_0000_0000));
@@ -133,7 +133,7 @@ export class ByteWriter {
     this.position += bytes.length;
   }
 
-  /** Returns the buffer. Throws unless it was filled exactly. */
+  /** Returns the buffer. Throws if the number of bytes written differs from the buffer's size. */
   bytes(): Uint8Array {
     const { content, position } = this;
     if (position === content.length) return content;
@@ -160,7 +160,7 @@ export class ByteReader {
     this.isInvalid = false;
   }
 
-  /** Whether all reads were valid and consumed the input exactly. */
+  /** Whether the whole input has been read without errors. */
   isFullyRead(): boolean {
     return !this.isInvalid && this.position === this.end;
   }
@@ -170,7 +170,7 @@ export class ByteReader {
     this.isInvalid = true;
   }
 
-  /** The number of unread bytes. Every decoded length must be checked against it. */
+  /** Returns the number of unread bytes. Check a decoded length against it before reading. */
   remaining(): number {
     return this.end - this.position;
   }
@@ -195,13 +195,14 @@ export class ByteReader {
   }
 
   /**
-   * Reads UTF-8, or returns undefined if it is malformed. The caller must check `remaining` first.
+   * Reads a UTF-8 string, or returns undefined if it is malformed. The caller must first check that
+   * enough bytes remain.
    */
   utf8(bytes: number): string | undefined {
     return utf8Text(this.next(bytes));
   }
 
-  /** Reads one character per byte. The caller must check `remaining` first. */
+  /** Reads a Latin-1 string. The caller must first check that enough bytes remain. */
   narrow(bytes: number): string {
     return decodeLatin1(this.next(bytes));
   }
@@ -232,8 +233,8 @@ export interface Field<T> {
   /** Decodes a value. Marks the reader as invalid if the value is out of range. */
   read(reader: ByteReader): T;
   /**
-   * Converts the value to plain data for display and export, with nodes given by name. By default
-   * the value is used unchanged.
+   * Converts the value to plain data for display and export, replacing node addresses with names
+   * such as `n3`. If this method is omitted, the value is used unchanged.
    */
   plain?(value: T): unknown;
 }
@@ -242,7 +243,7 @@ export function plainValue<T>(field: Field<T>, value: T): unknown {
   return field.plain === undefined ? value : field.plain(value);
 }
 
-/** An integer from 0 to `max`, encoded in 1, 2 or 4 bytes as `max` requires. */
+/** A field for integers from 0 to `max`. It takes 1, 2 or 4 bytes, depending on `max`. */
 export function unsigned(max: number): Field<number> {
   requireUnsigned(max, 0xffff_ffff);
   const bytes = max <= 0xff ? 1 : max <= 0xffff ? 2 : 4;
@@ -386,7 +387,7 @@ export function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]>
   };
 }
 
-/** A plain object of typed fields, in declared order. */
+/** A field for an object whose properties are encoded in the order in which they are declared. */
 export function struct<T extends object>(fields: {
   readonly [K in keyof T]: Field<T[K]>;
 }): Field<T> {
@@ -416,7 +417,10 @@ export function optional<T>(field: Field<T>): Field<T | undefined> {
   };
 }
 
-/** Validates a decoded length against `max` and the remaining input. Returns 0 if it is invalid. */
+/**
+ * Returns a decoded length if it is within both `max` and the remaining input. Otherwise marks the
+ * input as invalid and returns 0.
+ */
 function boundedLength(
   announced: number,
   max: number,

@@ -3,7 +3,7 @@
  * allow a binary search for the point at which two runs diverge.
  */
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
 const { imul } = Math;
 
 /** The value of a run's fingerprint after a given number of events. */
@@ -16,7 +16,10 @@ export interface FingerprintCheckpoint {
   readonly fingerprint: string;
 }
 
-/** At this many checkpoints, every other one is dropped and the interval between them doubles. */
+/**
+ * The maximum number of stored checkpoints. When it is reached, every second checkpoint is dropped
+ * and the interval between checkpoints doubles.
+ */
 const CHECKPOINTS_MAX = 128;
 const FIRST_INTERVAL = 1024;
 
@@ -29,9 +32,8 @@ export class Fingerprint {
   private points: FingerprintCheckpoint[] = [];
 
   /**
-   * Hashes one event into the fingerprint. Its words are multiplied independently, so that the CPU
-   * can overlap the work. The two halves of its digest go into different sums, so that they cannot
-   * cancel each other. Both sums are chained across events, so the result depends on event order.
+   * Hashes one event into the fingerprint. The result depends on the order of the events.
+   * `digestLow` and `digestHigh` go into separate sums, so that they cannot cancel each other out.
    */
   add(
     kindAndNode: number,
@@ -61,7 +63,7 @@ export class Fingerprint {
     if (--this.untilCheckpoint === 0) this.checkPoint(time);
   }
 
-  /** The number of events added. */
+  /** The number of events hashed so far. */
   get events(): number {
     return this.added;
   }

@@ -7,8 +7,8 @@
 import { murmur3 } from './ring/placement/murmur3';
 
 /**
- * A leaf with more keys than this splits. The limit is small to keep pauses short, because all
- * leaves fill up at about the same time.
+ * The maximum number of keys in a leaf before it splits. All leaves fill up at about the same time,
+ * so a small limit keeps the pauses for splitting short.
  */
 const KEYS_MAX = 1_024;
 const HASH_BITS = 32;
@@ -53,9 +53,9 @@ export class HashTrie<V> {
   }
 
   /**
-   * Iterates over all entries, in insertion order until the first split. Entries added during
-   * iteration may or may not be visited. A key is visited twice only if it is deleted and added
-   * again.
+   * Iterates over all entries. Small maps, which have not split yet, iterate in insertion order.
+   * Entries added during iteration may or may not be visited. A key is visited twice only if it is
+   * deleted and added again.
    */
   [Symbol.iterator](): Generator<readonly [string, V], void> {
     return entriesOf(this.root);
@@ -66,7 +66,7 @@ export class HashTrie<V> {
   }
 
   private entriesFor(key: string): Map<string, V> {
-    // Until the first split, there is no need to hash the key.
+    // A small map consists of a single leaf, so there is no need to hash the key.
     return this.root.children === undefined ? this.root.entries : this.findLeaf(key).part.entries;
   }
 
@@ -104,7 +104,8 @@ function* entriesOf<V>(part: TrieNode<V>): Generator<readonly [string, V], void>
   const { size } = part.entries;
   const visited: string[] = [];
   for (const entry of part.entries) {
-    // Stop at the initial size, so that concurrent inserts cannot prolong the iteration forever.
+    // Visit no more entries than the leaf had at the start, so that concurrent inserts cannot
+    // prolong the iteration forever.
     if (visited.length === size) break;
     visited.push(entry[0]);
     yield entry;

@@ -51,7 +51,10 @@ export type FileOperation =
    * file.
    */
   | { readonly kind: 'append' | 'writeFile'; readonly file: string; readonly bytes: Uint8Array }
-  /** Rewrites bytes that the file already has at `offset` (0 by default), so that the next fsync includes them. */
+  /**
+   * Writes existing bytes of a file again at `offset` (0 by default). After a failed fsync, this
+   * marks them dirty so that the next fsync persists them.
+   */
   | {
       readonly kind: 'writeAgain';
       readonly file: string;
@@ -152,10 +155,14 @@ export interface Host {
 export interface Program {
   start(): void;
   /**
-   * Called before a graceful, permanent departure. Messages sent from this handler still go out.
+   * Called just before the node leaves the cluster gracefully and permanently. Messages sent from
+   * this handler are still transmitted.
    */
   leave(): void;
-  /** Returns false for an unknown message kind. The message is then counted as dropped. */
+  /**
+   * Handles a message from another node. Returns false if its kind is unknown, in which case the
+   * message is counted as dropped.
+   */
   onMessage(from: Address, message: Message): boolean;
   onTimer(kind: TimerKind, data: number): void;
   onDisk(token: DiskToken, result: DiskResult): void;

@@ -18,11 +18,11 @@ export type RecordedEvent = Kinded;
 
 type Fields<T> = { readonly [K in Exclude<keyof T, 'kind'>]: Field<T[K]> };
 
-/** Declares one kind: its wire number (1..255) and its fields in wire order. */
+/** Declares one kind of message or event: its wire number (1 to 255) and its fields in order. */
 export interface Declaration<T extends Kinded> {
   readonly number: number;
   readonly fields: Fields<T>;
-  /** Whether the network may fragment the message if it exceeds the size limit. Default: false. */
+  /** Whether the network may fragment a message that exceeds the size limit. Default: false. */
   readonly isDivisible?: boolean;
 }
 
@@ -48,13 +48,15 @@ export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWr
   readonly fieldTypes: readonly Field<unknown>[];
 }
 
-/** Size of the header, which holds the kind's number. */
+/** The size of a message's header, which holds the number that identifies the message kind. */
 const KIND_BYTES = 1;
 
 export class Catalog {
   private readonly byName = new Map<string, DeclaredKind>();
   private readonly byNumber = new Map<number, DeclaredKind>();
-  /** Lookup cache: the most recently used kind for each name length. */
+  /**
+   * Caches recently used message kinds, indexed by the length of their name, to avoid a map lookup.
+   */
   private readonly latest: (DeclaredKind | undefined)[] = [];
 
   private constructor(kinds: readonly DeclaredKind[]) {
@@ -100,17 +102,17 @@ export class Catalog {
     return [...this.byName.values()];
   }
 
-  /** Returns the number of a kind. Throws if the kind is not declared. */
+  /** Returns the wire number of a message or event kind. Throws if the kind is not declared. */
   numberOf(name: string): number {
     return this.declared(name).number;
   }
 
-  /** Returns a kind's full declaration, so that callers can avoid repeated lookups. */
+  /** Returns the declaration of a message's kind. Callers can keep it to avoid repeated lookups. */
   kindOf({ kind }: Kinded): DeclaredKind {
     return this.declared(kind);
   }
 
-  /** Returns the name of the kind with this number. */
+  /** Returns the name of the message or event kind that has this wire number. */
   nameOf(number: number): string {
     return this.byNumber.get(number)?.name ?? `#${number}`;
   }
@@ -128,7 +130,7 @@ export class Catalog {
     return KIND_BYTES + kind.size(value);
   }
 
-  /** Adds kind and fields to a digest, in declared order. */
+  /** Hashes a message's kind and fields into `digest`, in declaration order. */
   digest(value: Kinded, digest: Digest, kind = this.declared(value.kind)): void {
     digest.add(kind.number);
     kind.digest(value, digest);
@@ -156,7 +158,7 @@ export class Catalog {
   }
 
   private declared(name: string): DeclaredKind {
-    // A protocol written in JavaScript may omit the kind.
+    // `name` can be undefined if a user's JavaScript protocol sends a message without a `kind`.
     if (typeof name === 'string') {
       const latest = this.latest[name.length];
       if (latest?.name === name) return latest;

@@ -51,8 +51,8 @@ export interface NodeOptions {
   readonly storage?: StorageOptions | undefined;
   readonly ring: RingOptions;
   /**
-   * Whether a peer runs an older release that does not answer clock probes. By default, no peer
-   * does.
+   * Returns true if a peer runs an older release that does not respond to clock probes. If omitted,
+   * all peers are assumed to respond.
    */
   readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
 }
@@ -202,7 +202,7 @@ export class Node implements Program {
     return this.ring?.facts?.();
   }
 
-  /** Returns about `count` local keys, possibly more, starting at a ring position. */
+  /** Returns a page of about `count` keys stored on this node, starting at a ring position. */
   keysFrom(token: number, count: number): LocalKeyPage {
     return this.store!.keysFrom(token, count);
   }
@@ -225,7 +225,7 @@ export class Node implements Program {
     return this.clockGuard?.isTrusted() ?? true;
   }
 
-  /** Whether the node is still waiting for the first comparison of its clock with its peers'. */
+  /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean {
     return this.clockGuard?.currentState() === 'unchecked';
   }
@@ -258,8 +258,8 @@ export class Node implements Program {
   }
 
   /**
-   * Returns the other ring owners. Returns undefined if the ring may be incomplete because this
-   * node is still recovering or rebuilding it.
+   * Returns the other ring owners. Returns undefined if the list may be incomplete because this
+   * node is still recovering or rebuilding its data.
    */
   private otherOwners(): Address[] | undefined {
     const { isRecovered, isRebuilding } = this.store!.status();
@@ -269,8 +269,8 @@ export class Node implements Program {
   }
 
   /**
-   * Reports the members that this node started with to the ring policy. All of them are on their
-   * first boot.
+   * Notifies the ring policy of the members that are already in the view at startup. All of them
+   * are on their first boot, so their incarnation is 0.
    */
   private reportInitialView(ring: RingPolicy): void {
     const { view } = this.membership;

@@ -13,8 +13,8 @@ export function utf8Bytes(text: string): Uint8Array {
 }
 
 /**
- * Fast path: most keys are short ASCII strings, for which calling TextEncoder costs more than a
- * loop.
+ * Encodes an ASCII string, or returns undefined for any other string. For short keys, this loop is
+ * faster than TextEncoder.
  */
 function asciiBytes(text: string): Uint8Array | undefined {
   const bytes = new Uint8Array(text.length);
@@ -58,7 +58,10 @@ export function utf8Text(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Fast path for short ASCII input, for which calling TextDecoder costs more than a loop. */
+/**
+ * Decodes ASCII bytes, or returns undefined for any other input. For short input, this loop is
+ * faster than TextDecoder.
+ */
 function asciiText(bytes: Uint8Array): string | undefined {
   const codes: number[] = [];
   for (const byte of bytes) {

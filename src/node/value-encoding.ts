@@ -58,7 +58,10 @@ export function byteText(maxBytes: number): Field<string> {
   };
 }
 
-/** Decodes a value. Returns undefined unless the input is in canonical form. */
+/**
+ * Decodes a stored value. Returns undefined if the input is malformed or differs from what the
+ * encoder would produce for that value.
+ */
 function readValue(reader: ByteReader, maxBytes: number): string | undefined {
   const short = reader.u16();
   const form = short === LONG ? reader.u8() : NARROW;

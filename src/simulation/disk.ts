@@ -54,9 +54,9 @@ export interface DiskOptions {
    * message deliveries.
    */
   readonly latencyTicks: number;
-  /** Additional ticks for an fsync. Default: 0. */
+  /** Extra latency of an fsync in ticks, on top of `latencyTicks`. Default: 0. */
   readonly fsyncTicks?: number;
-  /** Capacity in records; further writes fail. Does not apply to files. */
+  /** The maximum number of records that the disk can store. Files are not limited. */
   readonly maxRecords: number;
 }
 
@@ -77,7 +77,7 @@ export class SimulatedDisk {
   slowSyncTicks = 0;
   /** Whether the disk is full. If so, record writes fail and file writes store only a prefix. */
   isFull = false;
-  /** The operations that currently fail. */
+  /** The kinds of disk operation that fault injection is currently making fail. */
   errors: readonly DiskError[] = [];
   private records = new Map<string, unknown>();
   private files = new Files();

@@ -1,6 +1,6 @@
 /**
- * Tracks the running node and the event it is handling, which is the cause of every event that it
- * emits.
+ * Tracks which node is running and which event it is handling. That event is recorded as the cause
+ * of every event that the node emits.
  */
 
 import type { Address } from '../node/address';

@@ -30,8 +30,8 @@ const UNSYNCED_NAMES_MAX = 64;
 
 export class Files {
   /**
-   * Directory states that a power failure could leave. The first is durable, and the last is
-   * visible.
+   * Successive versions of the directory since its last fsync. The first version is durable, and
+   * the last is the one that processes see. A power failure can leave any of them.
    */
   private states: Names[] = [new Map()];
 
@@ -157,7 +157,7 @@ class SimulatedFile {
   private size = 0;
   /** Unsynced changes, in order. */
   private changes: Change[] = [];
-  /** Changes whose fsync failed. Their bytes become zeros on disk. */
+  /** Writes whose fsync failed. They stay readable, but reach the disk as zeros. */
   private readonly failed = new Set<Change>();
   private weight = 0;
 
@@ -206,7 +206,7 @@ class SimulatedFile {
     const { weight } = this;
     const changes = this.takeChanges();
     if (unsynced === 'lost') return;
-    // Keep a random prefix of the changes, at byte granularity.
+    // Choose a random byte at which the power fails, and persist only the writes before it.
     let left = draws.below(weight + 1);
     for (const change of changes) {
       if (left < weightOf(change)) {

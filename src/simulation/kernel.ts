@@ -45,7 +45,7 @@ export interface KernelOptions {
   readonly nodeOrder: 'arrival' | 'falling';
   /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
-  /** Whether to compute the run's fingerprint, a hash of all events. Turning it off is faster. */
+  /** Whether to compute the run's fingerprint, a hash of all events. Runs are faster without it. */
   readonly hasFingerprint?: boolean;
 }
 
@@ -56,7 +56,9 @@ const DEFERRED_MAX = 10_000;
 /** Maximum client commands queued for a paused node. Further commands are dropped. */
 const DEFERRED_COMMANDS_MAX = 10_000;
 
-/** More events than this in one tick are treated as an infinite loop. */
+/**
+ * If one tick processes more events than this, the simulation assumes an infinite loop and fails.
+ */
 const EVENTS_PER_TICK_MAX = 50_000_000;
 
 export class Kernel {
@@ -151,9 +153,9 @@ export class Kernel {
   }
 
   /**
-   * Stops a node abruptly. Throws if it is down.
-   * @param unsynced the fate of unsynced file writes: `kept` for a process crash, otherwise a power
-   * failure
+   * Crashes a node. Throws if it is already down.
+   * @param unsynced what happens to unsynced file writes. `kept` simulates a process crash, and
+   * `lost` or `torn` simulates a power failure.
    */
   crash(node: Address, unsynced: Unsynced | 'kept' = 'kept'): void {
     const host = this.host(node);
@@ -206,13 +208,16 @@ export class Kernel {
     return this.host(node).deferred !== undefined;
   }
 
-  /** Exposes a node's clock and disk to fault injection. Record any change with `changed`. */
+  /**
+   * Returns a node's clock and disk, for fault injection. After modifying them, call `changed` to
+   * log the fault.
+   */
   machineOf(node: Address): { readonly clock: NodeClock; readonly disk: SimulatedDisk } {
     const { clock, storage } = this.host(node).machine;
     return { clock, disk: storage };
   }
 
-  /** Records a change made by fault injection. `node` is 0 for changes to the network. */
+  /** Logs an event for an injected fault. `node` is the affected node, or 0 for a network fault. */
   changed(node: Address, step: string, text: string): void {
     this.digest.reset();
     this.digest.addText(step);
@@ -260,7 +265,7 @@ export class Kernel {
     });
   }
 
-  /** Records a line of application output. `node` may be 0. */
+  /** Logs a line of application output. `node` is 0 if the output belongs to no node. */
   note(node: Address, text: string): void {
     this.digest.reset();
     this.digest.addText(text);
@@ -269,8 +274,8 @@ export class Kernel {
   }
 
   /**
-   * Schedules an action for a tick. It runs in the fault injection phase or in the application
-   * phase, which is the last.
+   * Schedules `action` for tick `time`. `lane` selects the phase of the tick in which it runs:
+   * `faults` runs after the nodes' own events, and `application` runs last.
    */
   at(time: number, lane: 'faults' | 'application', action: () => void): void {
     this.scheduler.schedule(time, LANE[lane], 0, ENTRY.action, 0, 0, 0, 0, 0, action);
@@ -287,9 +292,9 @@ export class Kernel {
   }
 
   /**
-   * Processes events up to and including tick `limit`, or stops after about `maxEvents`. Returns
-   * true if it reached the limit. Nondeterministic globals, such as `Date.now`, throw while it
-   * runs.
+   * Runs the simulation through tick `limit`, but stops early after about `maxEvents` events.
+   * Returns true if it reached `limit`. During the call, nondeterministic globals such as
+   * `Date.now` throw.
    */
   advance(limit: number, maxEvents = Infinity): boolean {
     if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);

@@ -62,7 +62,10 @@ interface Saved {
   readonly own: PropertyDescriptor | undefined;
 }
 
-/** Runs a function while nondeterministic globals throw, and always restores them afterward. */
+/**
+ * Calls a function with nondeterministic globals replaced by stubs that throw. The globals are
+ * always restored afterward.
+ */
 export function withLeakGuard<T>(slice: () => T): T {
   const saved: Saved[] = [];
   const forbidAll = (owner: object, ownerName: string, names: readonly string[]) => {

@@ -24,7 +24,7 @@ export interface Deferred {
 export class Machine {
   readonly clock = new NodeClock();
   readonly storage: SimulatedDisk;
-  /** The interface that programs use to reach `storage`. */
+  /** The `Disk` interface through which the node's program submits operations to `storage`. */
   readonly disk: Disk;
   diskTokens = 0;
   /** Completion time of the latest disk operation. Operations complete in order. */

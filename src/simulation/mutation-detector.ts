@@ -23,7 +23,7 @@ export class MutationDetector {
     this.held.push(message);
   }
 
-  /** Records a delivery. Throws if the message has changed. */
+  /** Checks a message on delivery. Throws if it has been modified since it was sent. */
   onDeliver(message: Message): void {
     this.requireUnchanged(message);
     this.held.push(message);

@@ -5,7 +5,7 @@ const MILLION = 1_000_000;
 export class NodeClock {
   /** Drift of both clocks in parts per million; greater than -1,000,000. */
   private driftPpm = 0;
-  /** The monotonic reading, in millionths of a tick, when the drift last changed. */
+  /** The value of the monotonic clock when the drift was last changed, in millionths of a tick. */
   private reading = 0;
   private readingAt = 0;
   /** Offset of the wall clock from the monotonic clock, in ticks. */

@@ -4,7 +4,7 @@
  * the CPU can prefetch the data that later pairs refer to.
  */
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** Local references to Math functions, because looking up a global is slow in Jest's sandbox. */
 const { clz32, min } = Math;
 
 const NONE = -1;
@@ -99,7 +99,10 @@ export class PairLists {
     return chunks[begin]!;
   }
 
-  /** Copies the first numbers of the leading pairs without removing them, and returns the count. */
+  /**
+   * Fills `into` with the first number of each pair at the front of a list, without removing the
+   * pairs. Returns how many numbers it copied.
+   */
   peek(list: number, into: Int32Array): number {
     const { lists, chunks } = this;
     const at = list * LIST_WORDS;

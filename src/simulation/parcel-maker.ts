@@ -1,6 +1,6 @@
 /**
- * Attaches the size, digest and type that the simulated network needs to each message. Consecutive
- * sends of one message reuse them.
+ * Computes the size, digest and type of each message for the simulated network. If the same message
+ * is sent several times in a row, they are computed only once.
  */
 
 import { Digest } from '../node/fields';

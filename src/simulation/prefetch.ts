@@ -19,7 +19,10 @@ const EVENTS = 16;
 const PENDING_MIN = 5_000;
 
 export class Prefetcher {
-  /** Accumulates all reads, so that the compiler cannot eliminate them. */
+  /**
+   * The sum of the last prefetched values. It exists only so that the compiler cannot optimize the
+   * reads away.
+   */
   seen = 0;
   private readonly entries = new Int32Array(EVENTS);
   private untilNext = 0;

@@ -6,7 +6,7 @@
 
 import seedrandom from 'seedrandom';
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
 const { imul } = Math;
 
 /** One round of a 32-bit mixer with low bias (Wellons, "hash prospector", lowbias32). */
@@ -25,12 +25,17 @@ export class RandomRoot {
     this.words = [expand.int32(), expand.int32(), expand.int32(), expand.int32()];
   }
 
-  /** An independent sequence of random numbers for this name. */
+  /**
+   * Returns the random number stream with this name. Streams with different names are independent.
+   */
   stream(name: string): Stream {
     return new Stream(...this.keys(name));
   }
 
-  /** A stateless function from keys to random numbers for this name. */
+  /**
+   * Returns the stateless random generator with this name. It computes each number by hashing its
+   * arguments.
+   */
   keyed(name: string): KeyedRandom {
     return new KeyedRandom(...this.keys(name));
   }
@@ -97,7 +102,7 @@ export class KeyedRandom {
     private readonly key1: number,
   ) {}
 
-  /** The random number for this key, uniform in [0, 2^32). */
+  /** Hashes the arguments to a pseudorandom integer that is uniform in [0, 2^32). */
   of(a: number, b: number, time: number, order: number): number {
     let x = round(a ^ this.key0);
     // Truncate the operands to 32 bits, or the addition would use floating point.

@@ -1,19 +1,21 @@
 /**
  * The virtual clock and event queue: a hierarchical timing wheel (Varghese and Lauck, 1987) on
- * typed arrays. Entries are ordered by time, lane, rank and insertion order.
+ * typed arrays. Entries are ordered by time, then by execution phase within the tick (lane), then
+ * by priority (rank), and then by insertion order.
  *
  * The wheel has four levels of 256 slots. An entry's level is the highest byte in which its time
  * differs from the clock, and it cascades down when the clock enters its slot. The level depends
  * only on the time and the clock, so all entries of one tick are always in one list, in insertion
  * order. Entries beyond the wheel's window of 2^31 ticks wait in a heap.
  *
- * Entries for near ticks are kept outside the wheel, in one list per tick and bucket (lane and
- * rank). With few buckets these lists replace the lowest level, so most entries never cascade. With
- * many buckets, only the current tick is near.
+ * Entries that are due soon are kept outside the wheel, in one list for each combination of tick,
+ * phase and priority. If there are few phases and priorities, these lists cover 256 ticks and
+ * replace the lowest level, so most entries never cascade. Otherwise they cover only the current
+ * tick.
  *
- * With a million entries, almost every access is a cache miss. So each payload is one contiguous
- * record, and the lists store the entry's time next to its index. A record is not read between
- * being queued and becoming near.
+ * With a million entries, almost every access is a cache miss. Each payload is therefore one
+ * contiguous record, and the lists store the entry's time next to its index, so that a record is
+ * not read until it is about to be due.
  */
 
 import { PairLists } from './pair-lists';
@@ -27,13 +29,15 @@ const LEVELS = 4;
 const SLOTS = 256;
 const FEW_BUCKETS = 8;
 /**
- * The maximum number of queued entries. A handle is generation * CAPACITY_MAX + the entry's index.
+ * The maximum number of queued entries. It is also the multiplier that packs an entry's generation
+ * counter and index into one handle.
  */
 const CAPACITY_MAX = 0x400_0000;
 const GENERATION_MAX = 0x3ff_ffff;
 const NONE = -1;
 /**
- * Canceled entries are freed in bulk when they outnumber both this value and the queued entries.
+ * The threshold for freeing canceled entries in bulk. They are freed once their number exceeds both
+ * this threshold and the number of queued entries.
  */
 const SWEEP_FROM = 1024;
 
@@ -73,13 +77,14 @@ export class Scheduler {
 
   private windowStart = 0;
   /**
-   * The queues of entries. Imminent ticks have one queue per execution phase and priority, followed
-   * by one queue per slot of the timing wheel.
+   * The queues of entries. The first `nearLists` queues hold entries that are due soon, with one
+   * queue for each tick, execution phase and priority. The remaining queues are the slots of the
+   * timing wheel.
    */
   private readonly lists: PairLists;
   private readonly overflow = new OverflowHeap();
   private readonly buckets: number;
-  /** The number of imminent ticks whose entries are kept outside the timing wheel, ready to run. */
+  /** How many ticks are stored in ready-to-run queues instead of the timing wheel. */
   private readonly nearTicks: number;
   private readonly nearLists: number;
   /** The index at which to start searching for the next entry. All earlier lists are empty. */
@@ -130,7 +135,8 @@ export class Scheduler {
     return generation * CAPACITY_MAX + entry;
   }
 
-  // Payload accessors, valid from `take` until the next call of `schedule`.
+  // The accessors below read an entry's payload. It stays valid from `take` until the next call to
+  // `schedule`.
 
   tag(entry: number): number {
     return this.words[entry * RECORD_WORDS + TAG]!;
@@ -170,7 +176,7 @@ export class Scheduler {
     return ref;
   }
 
-  /** The handle that the entry just returned by `take` had while it was queued. */
+  /** Returns the handle that `schedule` issued for an entry that `take` has just dequeued. */
   handleOfTaken(entry: number): Handle {
     return ((this.generation(entry) - 1) & GENERATION_MAX) * CAPACITY_MAX + entry;
   }
@@ -237,8 +243,8 @@ export class Scheduler {
   }
 
   /**
-   * Advances the clock toward the next entry, once the imminent ticks have none left. Returns false
-   * if that entry is past the limit.
+   * Advances the clock toward the next entry in the timing wheel, after the ready-to-run queues
+   * have emptied. Returns false if no entry is due by tick `limit`.
    */
   private moveClock(limit: number): boolean {
     if (limit <= this.now) return false;
@@ -261,8 +267,9 @@ export class Scheduler {
   }
 
   /**
-   * Advances the clock toward the limit when nothing is due. Returns true if the clock entered a
-   * new 2^31-tick window of the timing wheel.
+   * Advances the clock to `limit` when no entry is due before it, and returns false. If `limit`
+   * lies beyond the ticks that the timing wheel covers, moves the wheel forward instead and returns
+   * true.
    */
   private stopAt(limit: number): boolean {
     if (limit >= this.windowStart + WINDOW) {
@@ -274,8 +281,8 @@ export class Scheduler {
   }
 
   /**
-   * Advances the timing wheel to a new window. All of the window's entries leave the overflow heap
-   * at once, so that later insertions queue behind them.
+   * Moves the timing wheel forward to cover the 2^31 ticks from `start`. All entries due in that
+   * period move from the overflow heap to the wheel at once, which preserves insertion order.
    */
   private enterWindow(start: number): void {
     this.windowStart = start;

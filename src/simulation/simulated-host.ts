@@ -1,7 +1,7 @@
 /**
  * Implements `Host` on the virtual clock, the emulated network and a simulated disk. Each node has
- * one host. Every boot runs a new program on it, and pending events of earlier boots are fenced
- * off.
+ * one host. Every boot runs a new program on it, and that program receives no events from earlier
+ * boots.
  */
 
 import type { Address } from '../node/address';

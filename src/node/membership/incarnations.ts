@@ -5,14 +5,14 @@
 
 export const INCARNATION_MAX = 0x7fffffff;
 /**
- * The number of boots that get a large block of incarnation numbers, which leaves room to refute
- * many suspicions.
+ * Each of a node's first 16,384 boots reserves a large block of incarnation numbers, enough to
+ * refute many suspicions. Later boots reserve small blocks.
  */
 const LARGE_BLOCKS = 0x4000;
 const LARGE_BLOCK_SIZE = 0x1_0000;
 /**
- * The number of incarnations reserved for each later boot. It is small so that a node in a restart
- * loop does not run out of them.
+ * How many incarnation numbers a boot reserves once the large blocks are used up. The block is
+ * small so that a node in a restart loop does not run out of incarnations.
  */
 const SMALL_BLOCK_SIZE = 0x200;
 const FIRST_SMALL_BLOCK = LARGE_BLOCKS * LARGE_BLOCK_SIZE;

@@ -27,8 +27,8 @@ export const membershipEvents = Catalog.of<MembershipEvent>({
   /** A member announced that it is leaving. */
   left: { number: 39, fields: { member: address, incarnation: counter } },
   /**
-   * A node started with all `members` initial nodes already in its view, so it did not need to
-   * join. Each of those nodes records this event.
+   * A node started with all initial nodes already in its view, so it did not need to join.
+   * `members` is the number of those nodes.
    */
   knewAll: { number: 40, fields: { members: counter } },
 });

@@ -18,7 +18,8 @@ export interface ParameterProblem<Name extends string = string> {
 }
 
 /**
- * A protocol's guarantees, which checks and tests verify. They assume that messages are delivered.
+ * The failure detection guarantees of a membership protocol, which checks and tests verify. The
+ * time bounds assume that no messages are lost.
  */
 export interface Guarantees<Options> {
   /** Maximum ticks until every member has detected a failure. */
@@ -55,17 +56,17 @@ export interface MembershipProtocol<
   /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
   readonly leastMessageBytes?: number;
   /**
-   * Returns a function that overrides the size charged for the protocol's messages, which is
-   * normally their encoded length. That function returns undefined for messages of other protocols.
+   * Returns a function that computes each message's size for traffic statistics, in place of its
+   * encoded length. That function returns undefined for messages of other protocols.
    */
   bytesOf?(options: Options): ((message: Message) => number | undefined) | undefined;
   /** For a user-defined protocol, the module that defines it. Used in error messages. */
   readonly origin?: string;
   /**
-   * Checks individually valid parameters against each other. Returns undefined if they are
-   * consistent.
+   * Checks for conflicts between parameters. Returns the first conflict, or undefined if there is
+   * none.
    * @param roundTripTicks the minimum network round-trip time, or 0 if unknown
-   * @param roundTripText that time in the scenario's units, for error messages
+   * @param roundTripText the same time formatted for error messages
    */
   problem(
     options: Options,
@@ -80,8 +81,8 @@ export interface MembershipProtocol<
     start: 'joining' | 'converged',
   ): { readonly objects: number; readonly columns: number };
   /**
-   * Creates the view storage for one cluster. If omitted, each node stores its own view and must
-   * join.
+   * Creates the storage for the membership views of all nodes in a cluster. If this method is
+   * omitted, each node stores its own view, which starts empty.
    * @param converged nodes that start with each other already in their views
    * @param isShared whether to deduplicate state across nodes, which saves memory but never changes
    * behavior

@@ -14,16 +14,17 @@ export type Parameter = {
 } & (
   | {
       /**
-       * A duration. Scenario objects give it in whole ticks. Scenario files give it with a unit and
-       * drop the `Ticks` suffix from its name.
+       * Marks the parameter as a duration. Code specifies it in whole ticks. YAML scenarios specify
+       * it with a unit, such as `5s`, and omit the `Ticks` suffix from its name.
        */
       readonly kind: 'time';
-      /** The minimum in ticks: 0 or 1. */
+      /** The shortest allowed duration in ticks: 0 or 1. */
       readonly min: number;
       /** The default, written as in a scenario file, such as `5s`. */
       readonly default: string;
       /**
-       * The default for course scenarios, in ticks. If omitted, `default` applies at 1 ms per tick.
+       * The default in ticks for the course's scenarios. If omitted, they use `default`, converted
+       * at 1 ms per tick.
        */
       readonly inCourse?: number;
     }

@@ -10,7 +10,10 @@ import type { PhiOptions } from './phi/phi';
 import { lifeguard, swim } from './swim/swim-protocol';
 import type { SwimOptions } from './swim/swim-options';
 
-/** A protocol with its options type erased. Validation ensures that the options match it. */
+/**
+ * Any membership protocol, regardless of its options type. Scenario validation ensures that a
+ * protocol receives options of the right type.
+ */
 export type AnyProtocol = MembershipProtocol<MembershipOptions>;
 export type Protocols = ReadonlyMap<string, AnyProtocol>;
 
@@ -56,7 +59,10 @@ export function customProtocolOf(options: object): AnyProtocol | undefined {
   return (options as { readonly [CUSTOM_PROTOCOL]?: AnyProtocol })[CUSTOM_PROTOCOL];
 }
 
-/** Attaches the selected protocol to the options if it is user-defined. */
+/**
+ * Returns the options, with the protocol's definition attached if they select a user-defined
+ * protocol.
+ */
 export function withProtocol<T extends { readonly protocol: string }>(
   options: T,
   protocols: Protocols,

@@ -11,11 +11,15 @@ import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './placement/token-ring';
 
 export class AutoRing implements RingPolicy {
-  /** Always true, because this policy does not use consensus. */
+  /**
+   * Whether this node can vote on ring changes. Always true, because this policy needs no
+   * consensus.
+   */
   readonly hasVotes = true;
   private version: RingVersion;
   /**
-   * View changes since `version`: each member's new incarnation, or undefined if it was removed.
+   * Membership changes that are not yet applied to the ring. Maps each member to its new
+   * incarnation, or to undefined if it was removed.
    */
   private readonly changes = new Map<Address, number | undefined>();
 

@@ -21,7 +21,7 @@ import { splitRanges, type TokenRing } from './placement/token-ring';
 /** One node's knowledge of the ring and its owners. */
 export interface RingFacts {
   readonly state: RingState;
-  /** The current ring of `state`. */
+  /** The token ring of the owners in `state`, without any change that is still in progress. */
   readonly ring: TokenRing;
   readonly replicas: number;
   readonly readQuorum: number;
@@ -84,15 +84,17 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
 /** How much data may be lost, as fractions of the key space from 0 to 1. */
 export interface Exposure {
   /**
-   * The fraction of keys that have lost a whole write quorum of replicas, so acknowledged writes
-   * may be gone. Includes `lost`.
+   * The fraction of keys that have lost at least W replicas, so acknowledged writes may be gone. It
+   * includes the keys counted in `lost`.
    */
   readonly atRisk: number;
   /** The fraction of keys that have lost all of their replicas. */
   readonly lost: number;
 }
 
-/** The data that may be lost because owners are down, force-removed or still rebuilding. */
+/**
+ * Estimates how much data may be lost because owners are down, force-removed or still rebuilding.
+ */
 export function exposureOf(facts: RingFacts): Exposure {
   const isIntact = (node: Address) =>
     isServing(facts, node) && !facts.conditionsOf(node).includes('rebuilding');
@@ -120,8 +122,8 @@ function effectOfOutage(facts: RingFacts, down: readonly Address[]): RingProblem
 }
 
 /**
- * Whether enough owners are up to agree on a ring change, counting those that must first regain
- * their right to vote.
+ * Whether enough owners are up for Paxos to decide a ring change. An owner that has lost its Paxos
+ * state needs a majority of the other owners to regain its vote.
  */
 function canDecide(facts: RingFacts): boolean {
   const voters = votersOf(facts.state);
@@ -132,8 +134,8 @@ function canDecide(facts: RingFacts): boolean {
 }
 
 /**
- * Whether a node's rebuild is blocked. A rebuild needs N - W + 1 intact replicas of each range, or
- * else all replicas must be up.
+ * Whether some node cannot finish rebuilding its lost data. For each token range, a rebuild
+ * requires that N - W + 1 replicas are up and intact, or that all replicas are up.
  */
 function isRebuildStuck(facts: RingFacts): boolean {
   const { replicas, writeQuorum, isUp } = facts;

@@ -1,6 +1,7 @@
 /**
- * Tells peers about conditions that block ring changes and that only this node can see, so that any node can explain a
- * stuck ring. Reports are advisory: no protocol decision depends on them. A healthy node sends none.
+ * Reports local conditions that block ring changes, such as a failing disk, to the other nodes, so
+ * that any node can explain why a change is stuck. The reports are only used for diagnosis. A
+ * healthy node sends none.
  */
 
 import type { Address } from '../address';

@@ -23,7 +23,7 @@ export class ObservedRing {
   private ring: TokenRing;
   private readonly initial: TokenRing;
   private epoch = 1;
-  /** The running nodes, if they have changed since `ring` was last updated. */
+  /** The latest list of running nodes, or undefined if `ring` already reflects it. */
   private up: readonly Address[] | undefined;
 
   constructor(private readonly plan: RingPlan) {
@@ -36,7 +36,10 @@ export class ObservedRing {
     return this.ring;
   }
 
-  /** Sets the running nodes. Returns true if the ring depends on them. */
+  /**
+   * Updates the list of running nodes. Returns true under the `auto` ring policy, where this list
+   * determines the ring. Otherwise ignores the list and returns false.
+   */
   onUp(up: Iterable<Address>): boolean {
     if (this.plan.owners !== undefined) return false;
     this.up = [...up];

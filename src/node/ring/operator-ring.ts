@@ -5,17 +5,17 @@
  * A restarted node keeps its tokens but counts as a new owner, because it may have lost its data.
  *
  * Owners are added and removed one at a time, in two epochs that the owners decide by Paxos. The
- * first epoch starts a movement, during which both the current and the next ring are in use. Once
- * all new replicas have streamed their ranges, the second epoch switches to the next ring and
- * starts the next queued movement, if any. With `pending: none`, the first epoch is skipped.
+ * first epoch starts the ring change, during which both the current and the next ring are in use.
+ * Once all new replicas have streamed their ranges, the second epoch switches to the next ring and
+ * starts the next queued change, if any. With `pending: none`, the first epoch is skipped.
  *
  * The node that receives a command proposes it. The leader, which is the first live owner, collects
- * streaming reports and proposes the end of the movement. Two nodes may both act as leader; this is
+ * streaming reports and proposes to complete the change. Two nodes may both act as leader; this is
  * safe because Paxos decides only one state per epoch.
  *
- * A join is canceled if the joining node stays down for too long. No writes are lost: they also
- * reached enough current owners, and the cancellation and the completion compete for the same
- * epoch.
+ * A join is canceled if the joining node stays down for too long. This loses no writes, because
+ * every write also reached a quorum of the current owners. A join cannot be both canceled and
+ * completed, because the two proposals compete for the same epoch.
  *
  * After the first change, each node gossips its newest state to one member per retry period, so
  * that nodes that were down or partitioned catch up. A node uses a state only after persisting it.
@@ -77,13 +77,21 @@ export interface OperatorOptions {
   readonly members: () => Iterable<Address>;
   /** Whether this node considers a peer to be up. */
   readonly isUp: (node: Address) => boolean;
-  /** Access to the store's state. If set, the node sends health reports and supports diagnosis. */
+  /**
+   * The state of this node's key-value store. If set, the node sends health reports to its peers
+   * and can diagnose ring problems.
+   */
   readonly store?: DiagnosedStore | undefined;
-  /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
+  /**
+   * Writes the ring state to disk, then calls `then` with whether the write succeeded. Writes must
+   * complete in order.
+   */
   persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
 }
 
-/** What diagnosis needs to know about this node's store. */
+/**
+ * The settings and state of this node's key-value store that are needed to diagnose ring problems.
+ */
 interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
   status(): {
     readonly isRebuilding: boolean;
@@ -101,14 +109,14 @@ const JOINER_DOWN_PERIODS_MAX = 150;
 /** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
 /**
- * The maximum encoded size of a ring state. One WAL record must fit two states (the decided and the
- * accepted one), and storing them can double their size.
+ * The maximum encoded size of a ring state. One WAL record must hold two ring states, the last
+ * decided and the last accepted, and the storage encoding can double their size.
  */
 const STATE_BYTES_MAX = 15_000;
 
 /** A ring state that this node proposes for the next epoch. */
 interface PlannedState extends ChangeQueueResult {
-  /** Whether this proposal results from the first queued operator command. */
+  /** Whether this proposal executes the operator command at the head of the command queue. */
   readonly isCommand: boolean;
 }
 
@@ -135,7 +143,10 @@ export class OperatorRing implements RingPolicy {
    */
   private proposed: PlannedState | undefined;
   private movement: Movement | undefined;
-  /** The start epoch of the latest ring change for which this node has finished streaming. */
+  /**
+   * Identifies the latest ring change for which this node has finished streaming, by the epoch in
+   * which that change began.
+   */
   private streamedSince = 0;
   /**
    * A member that has just restarted. The next gossip message goes to it instead of a random
@@ -228,8 +239,8 @@ export class OperatorRing implements RingPolicy {
       this.movement?.onReturn(member);
       this.restarted = member;
     }
-    // Send the new ring to a force-removed node that returns. Until they receive it, several such
-    // nodes could form a quorum under the old ring.
+    // If a force-removed node comes back, send it the new ring. Otherwise several such nodes could
+    // keep forming quorums under the old ring.
     if (isForceRemoved(this.consensus.newest, member)) this.consensus.sendState(member);
     this.health?.broadcast();
     if (member === this.host.self || (isNewer && this.version.hasOwner(member)))
@@ -355,8 +366,8 @@ export class OperatorRing implements RingPolicy {
   }
 
   /**
-   * Starts tracking the streaming progress of the state's active ring change, unless it is already
-   * tracked.
+   * Starts tracking which nodes have finished streaming for the ring change in progress. Does
+   * nothing if that change is already tracked.
    */
   private trackMovement(state: RingState): void {
     if (this.movement?.since === state.since) return;
@@ -386,8 +397,8 @@ export class OperatorRing implements RingPolicy {
     this.force.propose();
     if (this.consensus.isProposing) return;
     if (this.proposed !== undefined) {
-      // Resume the proposal that an abandoned forced change interrupted. It must be the same one,
-      // because a node may propose only one state per epoch and boot.
+      // A forced removal interrupted this node's earlier proposal and was then abandoned. Propose
+      // the same state again, because a node may propose only one state per epoch and boot.
       this.consensus.propose(this.proposed.state);
       return;
     }
@@ -416,8 +427,8 @@ export class OperatorRing implements RingPolicy {
   }
 
   /**
-   * Applies the first queued operator command that changes the ring state, and returns the result.
-   * Earlier commands, which have no effect, are discarded.
+   * Returns the ring state that the next queued operator command would produce. Commands that are
+   * rejected or have no effect are dropped from the queue.
    */
   private applyNextCommand(): ChangeQueueResult | undefined {
     const { newest } = this.consensus;

@@ -12,7 +12,7 @@ export interface RingChangedEvent extends RingDifference {
   readonly epoch: number;
   /** The checksum of the ring's tokens and owners; see `RingVersion.checksum`. */
   readonly checksum: number;
-  /** The node that proposed the state. `boot` is that node's boot number. */
+  /** The node that proposed this ring state. */
   readonly coordinator: Address;
   readonly boot: number;
   /**
@@ -35,7 +35,7 @@ export type RingRejectionReason =
   | 'it is up'
   | 'it is down and was not named'
   | 'it did not agree in time'
-  // The remaining reasons occur only in histories from releases that predate ring consensus.
+  // The reasons below are no longer produced. They appear only in runs saved by older releases.
   | 'too many have come and gone'
   | 'another version was newer'
   | 'its storage is not read back'

@@ -15,8 +15,9 @@ export type RingCommand =
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
 /**
- * An operator's command to remove dead owners without a majority. If no members are listed, it only
- * restores the right to vote of owners that lost their storage.
+ * An operator's command to remove dead owners from the ring without the agreement of a majority.
+ * With an empty member list, it removes nobody and only lets owners that lost their storage vote
+ * again.
  */
 export interface ForceCommand {
   readonly kind: 'forceRemove';
@@ -26,7 +27,10 @@ export interface ForceCommand {
 const CONDITIONS = ['noVote', 'rebuilding', 'diskFull', 'memoryFull'] as const;
 export type RingCondition = (typeof CONDITIONS)[number];
 
-/** Reports conditions on the sender that block ring changes; empty once it has recovered. */
+/**
+ * Lists the sender's local problems that block ring changes. An empty list means that the sender
+ * has recovered.
+ */
 export interface RingHealth {
   readonly kind: 'ringHealth';
   readonly conditions: readonly RingCondition[];
@@ -86,7 +90,10 @@ export type RingMessage =
   | { readonly kind: 'removeOwner'; readonly member: Address }
   | { readonly kind: 'replaceOwner'; readonly member: Address; readonly replaced: Address };
 
-/** Maximum list length. In practice the message size limit is reached first. */
+/**
+ * The maximum length of a list in a ring message. In practice, the message size limit is reached
+ * first.
+ */
 export const COUNT_MAX = 0xffff;
 
 export const places: Field<readonly TokenAssignment[]> = listOf(

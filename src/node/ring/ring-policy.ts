@@ -14,7 +14,9 @@ import type { PersistedRing } from './consensus/persisted-ring';
 import type { RingVersion } from './ring-version';
 import type { TokenRing } from './placement/token-ring';
 
-/** Fires at the end of a tick to publish that tick's changes as one ring version. */
+/**
+ * Timer that fires at the end of a tick, to publish all ring changes of that tick as one version.
+ */
 export const RING_CHANGE: TimerKind = { name: 'ringChange', layer: 'store' };
 
 /** A node's ring configuration. */
@@ -36,8 +38,8 @@ export interface RingPolicy {
    */
   facts?(): RingFacts | undefined;
   /**
-   * Whether this node is able to vote on ring changes. False only for an owner that has lost its
-   * storage and not yet regained that right.
+   * Whether this node can vote on ring changes. An owner that has lost its storage cannot vote
+   * until the other owners have decided a new ring state that it proposed.
    */
   readonly hasVotes: boolean;
   /**
@@ -58,8 +60,9 @@ export interface RingPolicy {
   /** Handles the `RING_CHANGE` timer. */
   onRingChange(): void;
   /**
-   * Called when this node has stored all token ranges that it gains in the named ring version, or
-   * immediately if it gains none. Called once per ring change and boot. Outdated names are ignored.
+   * Called when this node has finished streaming the token ranges that it gains in the ring version
+   * `name`, or immediately if it gains none. The call is repeated after a restart, and is ignored
+   * if that version is outdated.
    */
   onStreamingDone(name: string): void;
   /** Exchanges ring states with another node, so that the one that is behind catches up. */

@@ -5,10 +5,10 @@ export type RingHash = 'course' | 'murmur3';
 /** How to order owners that share a token: lowest address first, or in order of discovery. */
 export type RingTies = 'address' | 'arrival';
 /**
- * How writes treat a token range that is moving. `none` writes only to the current replicas.
- * `inflate` also writes to the pending replicas and requires one more acknowledgment for each.
- * `slot` counts a pending replica and the replica it replaces as one, which needs acknowledgments
- * from both.
+ * How writes reach pending replicas while a node joins or leaves. `none` writes only to the current
+ * replicas. `inflate` also writes to the pending replicas, and requires one more acknowledgment for
+ * each. `slot` pairs each pending replica with the replica that it replaces, and counts the pair as
+ * one acknowledgment when both have responded.
  */
 export type PendingRule = 'none' | 'inflate' | 'slot';
 /** Where a pending replica streams its data from: any replica, or the one that it replaces. */
@@ -35,7 +35,7 @@ export const TOKENS_MAX = 1024;
 /** Default number of tokens per node with `murmur3`. */
 export const DEFAULT_TOKENS = 150;
 
-/** The ring that the course's programs use. */
+/** Ring settings that place keys and nodes exactly as the course's programs do. */
 export const COURSE_RING: RingSettings = {
   policy: 'auto',
   hash: 'course',

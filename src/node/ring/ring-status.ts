@@ -19,7 +19,10 @@ export interface RingMovement extends RingChange {
   readonly awaited: readonly NodeName[];
 }
 
-/** The ring as one node knows it. Streaming progress is collected by the first live owner. */
+/**
+ * The status of the ring as seen by one node. Only the leader for ring changes, which is the first
+ * live owner, collects streaming progress.
+ */
 export interface RingStatus {
   readonly epoch: number;
   readonly owners: readonly NodeName[];

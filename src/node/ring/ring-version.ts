@@ -16,8 +16,8 @@ export type { Owner } from './placement/token-ring';
 export interface Replacement {
   readonly pending: Owner;
   /**
-   * The replica being replaced. Undefined if the ring has too few owners, in which case the pending
-   * replica is an additional one.
+   * The replica being replaced. Undefined if the ring has fewer owners than the replication factor,
+   * so that the pending replica replaces nobody.
    */
   readonly replaced: Owner | undefined;
 }
@@ -60,9 +60,9 @@ export class RingVersion {
   }
 
   /**
-   * Whether a node outside the ring must keep its keys, because a forced change may have removed it
-   * before its data was streamed. This applies to every non-owner, since a forced change also
-   * removes owners that the surviving nodes never knew about.
+   * Whether a node must keep its data although it is not on the ring. After any forced ring change,
+   * every non-owner must do so, because it may have been removed before it handed off its data,
+   * even without the surviving nodes' knowledge.
    */
   mayHoldLastCopies(node: Address): boolean {
     return this.forceRemoved !== undefined && !this.hasOwner(node);

@@ -15,8 +15,8 @@ export type Delay =
       readonly meanTicks: number;
     }
   /**
-   * Uniform, except for a slow tail: `slowShare` of the messages take from `maxTicks` to
-   * `slowTicks`.
+   * A uniform latency with a slow tail. A fraction `slowShare` of the messages takes between
+   * `maxTicks` and `slowTicks`, and all others take between `minTicks` and `maxTicks`.
    */
   | {
       readonly distribution: 'tail';
@@ -27,11 +27,11 @@ export type Delay =
       readonly slowTicks: number;
     };
 
-/** Random numbers lie in [0, 2^32). */
+/** The exclusive upper bound of the random integers from which delays are sampled. */
 const RANDOM_RANGE = 0x1_0000_0000;
 /**
- * Up to this mean, sampling a geometric distribution by linear search is faster than by repeated
- * squaring.
+ * The largest mean for which a geometric distribution is sampled by linear search. For larger
+ * means, repeated squaring is faster.
  */
 const SMALL_MEAN = 32;
 
@@ -43,7 +43,7 @@ export function delayOf(delay: Delay, draw: number): number {
     case 'uniform':
       return uniform(delay.minTicks, delay.maxTicks, draw / RANDOM_RANGE);
     case 'exponential':
-      // Add 0.5 to keep the random value above 0, which would mean an infinite delay.
+      // Add 0.5 so that the random value is never 0, because 0 would give an infinite delay.
       return (
         delay.floorTicks +
         geometric(delay.meanTicks - delay.floorTicks, (draw + 0.5) / RANDOM_RANGE)

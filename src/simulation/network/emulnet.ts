@@ -1,10 +1,10 @@
 /**
  * The emulated network: delay, loss, duplication, reordering, capacity limits and per-link rules.
- * Payloads are opaque; a parcel is a reference with a size, a digest and a type number.
+ * The network does not inspect payloads. It sees only each message's size, digest and type number.
  *
- * A message's fate is decided when it is sent, in this order: global limits, losses named in the
- * plan, cut links, random loss, link capacity, held links. A message in flight arrives regardless
- * of later changes to its link.
+ * Whether a message arrives is decided when it is sent. The network checks, in this order: global
+ * limits, losses that the scenario specifies, cut links, random loss, link capacity, and links on
+ * which delivery is suspended. Later changes to a link do not affect messages already in flight.
  */
 
 import type { Delay } from './delay';
@@ -22,24 +22,32 @@ import { SendOrder } from './send-order';
 export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
-  /** Loses messages with a probability from 0 to 1, between two ticks (inclusive). */
+  /**
+   * Random message loss: the probability from 0 to 1, and the first and last tick in which it
+   * applies.
+   */
   readonly loss?: {
     readonly probability: number;
     readonly firstTick: number;
     readonly lastTick: number;
   };
   /**
-   * Fraction of messages delivered twice, from 0 to 1. The duplicate has its own delay, and is
-   * skipped if a limit is reached.
+   * The fraction of messages that are delivered twice, from 0 to 1. The duplicate has its own
+   * delay, and is not created if the link or the network is at capacity.
    */
   readonly duplicate?: number;
   /** Fraction of messages delayed twice so that later ones overtake them, from 0 to 1. */
   readonly reorder?: number;
   /** Maximum messages in flight on one directed link. Further messages are dropped. */
   readonly linkCapacity?: number;
-  /** Larger messages are dropped. */
+  /**
+   * The maximum message size in bytes. Larger messages are dropped, unless they can be fragmented.
+   */
   readonly maxMessageBytes: number;
-  /** Maximum messages in flight on all links, including held ones. Further messages are dropped. */
+  /**
+   * The maximum number of messages in flight on all links, including messages queued on suspended
+   * links. Further messages are dropped.
+   */
   readonly maxInFlight: number;
 }
 
@@ -48,7 +56,7 @@ export interface NetworkOptions {
  */
 export interface Parcel extends FilteredMessage {
   readonly content: unknown;
-  /** The size reported in statistics. */
+  /** The message size in bytes, as reported in traffic statistics. */
   readonly bytes: number;
   /** The size compared with `maxMessageBytes`, if it differs from `bytes`. */
   readonly encodedBytes?: number;
@@ -65,7 +73,7 @@ export interface Parcel extends FilteredMessage {
  */
 export interface NetworkCounts {
   sent: number;
-  /** Extra copies created by duplication. */
+  /** The number of extra messages created by duplication. */
   duplicated: number;
   delivered: number;
   /** The number of messages lost at random or by a scenario's `lose` step. */
@@ -99,7 +107,7 @@ export interface Transport {
   forEachInFlight(visit: (from: number, to: number) => void): void;
 }
 
-/** A message that is queued because a rule has suspended delivery on its link. */
+/** A message that is waiting because a link rule with `hold` has suspended delivery on its link. */
 interface HeldMessage {
   readonly from: number;
   readonly to: number;
@@ -134,12 +142,13 @@ export class EmulNet {
   private readonly order = new SendOrder();
   private readonly draws: MessageRandomness;
   private readonly rules = new LinkRules();
-  /** Default link settings outside and inside the `options.loss` window. */
+  /** The default link settings for ticks in which `options.loss` does not apply. */
   private readonly lossless: LinkSettings;
   private readonly lossy: LinkSettings;
   /**
-   * Fast path: the constant delay if default links have no randomness or capacity limit; otherwise
-   * 0.
+   * The delay of every message on a default link, if that delay is constant and the link has no
+   * duplication, reordering or capacity limit. Otherwise 0, which disables the fast path for
+   * sending.
    */
   private readonly fastPathTicks: number;
   /**
@@ -156,7 +165,7 @@ export class EmulNet {
 
   /**
    * @param nodes the number of nodes, whose addresses start at 1
-   * @param hasLinks whether any other address, such as a client's, exists
+   * @param hasLinks returns true for the addresses of clients and other endpoints that are not nodes
    */
   constructor(
     private readonly options: NetworkOptions,
@@ -183,8 +192,8 @@ export class EmulNet {
   }
 
   /**
-   * Removes a link rule, and releases the queued messages that no other rule holds back. Throws if
-   * no rule has this name.
+   * Removes a link rule. If the rule had suspended delivery, the queued messages are sent, unless
+   * another rule still suspends their link. Throws if no rule has this name.
    */
   removeRule(name: string): void {
     const { hold } = this.rules.remove(name);
@@ -197,8 +206,8 @@ export class EmulNet {
   }
 
   /**
-   * Arranges for one future message to be lost, regardless of link rules. It is message number
-   * `order` (from 0) among those that `from` sends to `to` in tick `time`. Throws if that tick has
+   * Marks one future message to be lost, regardless of link rules. Of the messages that `from`
+   * sends to `to` in tick `time`, it selects the one at index `order`. Throws if that tick has
    * passed.
    */
   lose(from: number, to: number, time: number, order: number): void {
@@ -254,7 +263,7 @@ export class EmulNet {
     return this.log.emit(KERNEL_EVENTS.delivered, to, from, sentId, type, undefined, 0, 0);
   }
 
-  /** Records that a message reached its destination but could not be delivered. */
+  /** Drops a message on arrival, for example because the receiver is down. */
   purge(
     from: number,
     to: number,
@@ -275,7 +284,10 @@ export class EmulNet {
     return { sent: this.sentOfType[type]!, bytes: this.bytesOfType[type]! };
   }
 
-  /** Applies the link's settings to a message that passed the global limits. */
+  /**
+   * Decides from the link's settings whether a message is lost, dropped, queued or scheduled for
+   * delivery.
+   */
   private accept(from: number, to: number, parcel: Parcel, sentId: number): void {
     const { time } = this.log;
     const { type, content } = parcel;
@@ -303,7 +315,7 @@ export class EmulNet {
     }
   }
 
-  /** Schedules the delivery of an accepted message, and of its duplicate if it has one. */
+  /** Schedules the delivery of a message, and of a second copy if the link duplicates it. */
   private depart(
     link: LinkSettings,
     from: number,
@@ -325,7 +337,7 @@ export class EmulNet {
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
   }
 
-  /** Releases, in send order, the queued messages that no link rule holds back any more. */
+  /** Sends the queued messages whose links are no longer suspended, in their original order. */
   private releaseHeld(): void {
     const waiting = this.held;
     this.held = [];

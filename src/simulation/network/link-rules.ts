@@ -1,6 +1,6 @@
 /**
- * The active rules that override the settings of network links. No state is stored per link.
- * Sending a message skips the rules for other senders, and those that a later rule fully overrides.
+ * The active rules that override the settings of network links. No state is stored per link. Rules
+ * are indexed by sender, so that sending a message evaluates only the rules that can affect it.
  */
 
 import type { LinkRule, LinkSettings } from './links';
@@ -19,8 +19,8 @@ interface ActiveRule {
   readonly filter: MessageFilter;
   readonly changes: Partial<LinkSettings>;
   /**
-   * A key made of the rule's links, message filter and overridden settings. Among rules with the
-   * same key, only the latest applies.
+   * A key made of the rule's links, its message filter and the names of the settings that it
+   * overrides. Among rules with the same key, only the latest applies.
    */
   readonly subject: string;
   /** The previous rule with the same `subject`. Such rules form a doubly linked list. */
@@ -30,7 +30,10 @@ interface ActiveRule {
   last: { readonly settings: LinkSettings; readonly changed: LinkSettings } | undefined;
 }
 
-/** A rule with at most this many senders is indexed by sender. Others go in a shared list. */
+/**
+ * A rule that names at most this many senders is indexed under each of them. Rules with more
+ * senders go in one list that is checked for every message.
+ */
 const OWN_SENDERS_MAX = 100;
 const NONE: readonly ActiveRule[] = [];
 

@@ -14,7 +14,7 @@ export interface FilteredMessage {
   readonly kind: string;
 }
 
-/** Extracts the message filter from a fault step or a link rule. */
+/** Extracts the message filter from a scenario's fault or from a link rule. */
 export function filterOf({ messages }: MessageFilter): MessageFilter {
   return messages === undefined ? {} : { messages };
 }
@@ -31,8 +31,9 @@ export function matchesFilter(
 }
 
 /**
- * Returns text such as ` for ping and ack`, or an empty string if every message matches.
- * @param listed formats a list
+ * Describes a filter with a suffix such as ` for ping and ack`. Returns an empty string if the
+ * filter matches every message.
+ * @param listed joins message kinds into a phrase such as `ping and ack`
  */
 export function describeFilter(
   { messages }: MessageFilter,

@@ -59,7 +59,7 @@ export class MessageRandomness {
   }
 }
 
-/** Whether the link makes any random decision, and so needs message sequence numbers. */
+/** Whether a link has random loss, duplication, reordering or latency. */
 export function isRandomized({ delay, loss, duplicate, reorder }: LinkSettings): boolean {
   return delay.distribution !== 'constant' || loss > 0 || duplicate > 0 || reorder > 0;
 }

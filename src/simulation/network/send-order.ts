@@ -1,18 +1,21 @@
 /**
- * Assigns sequence numbers to the messages of one link within one tick. The number is part of the
- * key for every random decision about a message. Sends are only appended to a list, and counted on
- * demand, so runs without random decisions pay very little.
+ * Numbers the messages that are sent on each link within one tick. A message's number is one input
+ * to the hash that decides its loss and delay. Numbers are computed only on demand, so this costs
+ * little in runs without random network behavior.
  */
 
 import { LINK_SPAN } from './links';
 
 const SLOTS = 4096;
-/** Up to this many messages in a tick, a linear scan is faster than the hash table. */
+/**
+ * If a tick has at most this many messages, they are numbered by a linear scan instead of a hash
+ * table.
+ */
 const FEW = 8;
 
 export class SendOrder {
   private time = -1;
-  /** The link of each message sent in this tick. Elements from `listed` on are stale. */
+  /** The link of each message sent in this tick. Only the first `listed` elements are valid. */
   private readonly list: number[] = [];
   private listed = 0;
   /** The number of messages in `list` that have already been assigned a sequence number. */
@@ -34,7 +37,10 @@ export class SendOrder {
     this.list[this.listed++] = from * LINK_SPAN + to;
   }
 
-  /** The sequence number of the message added last. */
+  /**
+   * Returns the sequence number of the latest message: how many messages preceded it on its link in
+   * this tick.
+   */
   ofLast(): number {
     if (this.listed <= FEW) return this.ofLastOfFew();
     if (this.counted === 0) {

@@ -62,7 +62,10 @@ export abstract class HeartbeatBase<
     }
   }
 
-  /** Subclasses handle their own message kinds and pass the rest here. */
+  /**
+   * Handles the messages that both heartbeat protocols share. Subclasses call it for any message
+   * kind that they do not handle themselves.
+   */
   onMessage(from: Address, received: Message): boolean {
     const message = received as HeartbeatMessage;
     switch (message.kind) {
@@ -94,8 +97,8 @@ export abstract class HeartbeatBase<
   }
 
   /**
-   * Raises this node's incarnation above one that a peer has reported.
-   * @returns false if the incarnation is unchanged: the report is stale, or no higher one exists
+   * Refutes a peer's report about this node by raising the local incarnation above the reported one.
+   * @returns false if the report is outdated or the incarnation is already at its maximum
    */
   protected refute(incarnation: number): boolean {
     if (incarnation < this.incarnation || incarnation === INCARNATION_MAX) return false;

@@ -1,4 +1,7 @@
-/** Messages of the gossiped heartbeat protocol. The phi protocol reuses all but `gossip`. */
+/**
+ * Messages of the gossiped heartbeat protocol. The phi accrual protocol uses them too, except for
+ * `gossip`.
+ */
 
 import { ADDRESS_MAX, nodeName } from '../../address';
 import { type Field, unsigned } from '../../fields';
@@ -24,7 +27,10 @@ export type HeartbeatMessage =
   | { readonly kind: 'gossip'; readonly rows: Rows }
   /** Notifies the receiver that it was removed and must rejoin with a higher incarnation. */
   | { readonly kind: 'removalNotice'; readonly incarnation: number }
-  /** Sent once to every member on a graceful leave. Members that miss it time the sender out. */
+  /**
+   * Sent once to every member on a graceful leave. A member that misses it removes the sender after
+   * a timeout instead.
+   */
   | { readonly kind: 'leaving'; readonly incarnation: number };
 
 /**
@@ -32,7 +38,7 @@ export type HeartbeatMessage =
  * port, and 8 bytes that hold the heartbeat and incarnation.
  */
 const ROW_BYTES = 14;
-/** The message kind (1 byte) and the row count (2 bytes). */
+/** The size of a message header: 1 byte for the message kind and 2 for the row count. */
 const HEADER_BYTES = 3;
 const MAX_ROWS = 0xffff;
 const INT31_MAX = 0x7fffffff;
@@ -47,8 +53,8 @@ export function bytesForRows(rows: number): number {
 }
 
 /**
- * The size of a buffer that holds the rows of many messages. They share it because allocating small
- * typed arrays is expensive.
+ * The size, in 32-bit words, of a buffer for outgoing member table rows. Many messages share one
+ * buffer, because allocating small typed arrays is expensive.
  */
 const PAGE_WORDS = 4096;
 
@@ -76,7 +82,7 @@ export class RowWriter {
     this.end = end + ROW_WORDS;
   }
 
-  /** The rows added since `begin`. */
+  /** Returns the member table rows that were added since the last call to `begin`. */
   finish(): Rows {
     return { words: this.words, start: this.start, end: this.end };
   }

@@ -56,9 +56,9 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
     removeTicks < failTicks
       ? { parameter: 'removeTicks', text: 'a member cannot be removed before it is suspected' }
       : undefined,
-  // A pause shorter than the failure timeout does not even cause a suspicion.
+  // A node can be paused for up to the failure timeout without being suspected.
   patienceTicks: ({ failTicks }) => failTicks,
-  // The loss rate that the automatic fan-out is designed for.
+  // The automatic gossip fan-out is designed to tolerate 10% message loss.
   lossStood: 0.1,
   noticeTicks: ({ removeTicks, periodTicks }) => removeTicks + periodTicks,
   viewBytes: (_options, nodes) => ({ objects: 1000, columns: ROW_BYTES * nodes }),

@@ -61,18 +61,21 @@ export const MIN_MESSAGE_BYTES = bytesForRows(2);
 
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
-  /** The first `peerCount` entries are the rows of the live peers, as of the last timeout check. */
+  /**
+   * The member table row numbers of the peers that were alive at the last timeout check. Only the
+   * first `peerCount` elements are valid.
+   */
   private peers = new Int32Array(0);
   private peerCount = 0;
   /** A copy of `peers` that is shuffled in place to pick gossip targets. */
   private targets = new Int32Array(0);
-  /** Rows of the suspected members, as of the last timeout check. */
+  /** The member table row numbers of the peers that were suspected at the last timeout check. */
   private suspects: number[] = [];
   private readonly writer = new RowWriter();
   /** Cached fan-out, valid while the view size equals `cachedViewSize`. */
   private cachedFanOut = 0;
   private cachedViewSize = 0;
-  /** `failTicks` and `removeTicks`, converted to periods. */
+  /** The failure timeout (`failTicks`), measured in gossip periods. */
   private readonly failPeriods: number;
   private readonly removePeriods: number;
 
@@ -177,7 +180,10 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     }
   }
 
-  /** Sends each chunk of the table to `fanOut` random members, chosen separately for each chunk. */
+  /**
+   * Splits the member table into message-sized chunks, and sends each chunk to its own random
+   * choice of `fanOut` members.
+   */
   private gossip(): void {
     const fanOut = this.fanOut();
     const { targets, peerCount } = this;
@@ -195,8 +201,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * Sends this node's own row to one suspect. Without this, two nodes that suspect each other after
-   * a partition would exchange no messages until each had removed the other.
+   * Sends this node's heartbeat to one suspected member. Without this, two nodes that suspect each
+   * other after a partition would exchange no messages until each had removed the other.
    */
   private gossipToSuspect(): void {
     const row = this.suspects[this.host.random.below(this.suspects.length)]!;
@@ -213,7 +219,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * Splits the table evenly over as few messages as possible. Each includes this node's own row.
+   * Splits the member table evenly over as few messages as possible. Every message includes this
+   * node's own heartbeat.
    */
   private forEachChunk(use: (rows: Rows) => void): void {
     const capacity = rowsThatFit(this.host.maxMessageBytes) - 1;
@@ -244,8 +251,9 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * Fast path for rows that can only advance a live member's heartbeat. Returns the offset of the
-   * first row that needs `mergeChange`, or `end`.
+   * Merges received rows for as long as they concern live members with an unchanged incarnation,
+   * which is the common case. Returns the offset of the first row that needs `mergeChange` instead,
+   * or `end` if there is none.
    */
   private mergeHeartbeats(words: Int32Array, start: number, end: number): number {
     const { table } = this;
@@ -268,8 +276,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * Slow path for a row about a new, suspected or removed member, a different incarnation, or this
-   * node.
+   * Merges a received row that `mergeHeartbeats` cannot handle: it describes this node, a member
+   * that is new, suspected or removed, or a member whose incarnation differs from the known one.
    */
   private mergeChange(member: Address, incarnation: number, heartbeat: number): void {
     const { table } = this;
@@ -318,7 +326,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   /**
-   * A newer heartbeat clears a suspicion. A removed member gets a removal notice and must rejoin.
+   * Handles a newer heartbeat from a suspected or removed member. A suspected member becomes alive
+   * again, and a removed member is told to rejoin.
    */
   private onNewerHeartbeat(row: number, heartbeat: number): void {
     const { table } = this;

@@ -31,7 +31,9 @@ export class Introducers {
     this.inGroup = options.introducers.includes(host.self);
   }
 
-  /** Records whether this node starts a group or tries to join one. */
+  /**
+   * Emits a `groupStarted` event if this node is a seed node, and a `joinTried` event otherwise.
+   */
   recordStart(): void {
     const { host, options } = this;
     const first = options.introducers.find((introducer) => introducer !== host.self);

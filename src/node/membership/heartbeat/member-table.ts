@@ -8,7 +8,7 @@ export const ALIVE = 1;
 export const SUSPECTED = 2;
 export const REMOVED = 3;
 
-/** The row that describes the local node. */
+/** The index of the member table row that describes the local node. */
 export const OWN_ROW = 0;
 
 const NO_ROW = -1;
@@ -16,7 +16,9 @@ export const NOT_ALIVE = -1;
 const FIRST_CAPACITY = 16;
 
 export class MemberTable {
-  /** Number of rows in use. Rows are in order of discovery. */
+  /**
+   * The number of members in the table. They are stored in the order in which they were discovered.
+   */
   size = 0;
   address = new Int32Array(FIRST_CAPACITY);
   incarnation = new Int32Array(FIRST_CAPACITY);
@@ -29,12 +31,12 @@ export class MemberTable {
   liveIncarnation = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
   private state = new Uint8Array(FIRST_CAPACITY);
   /**
-   * Open-addressing index from address to row. Addresses are dense, so they serve as their own
-   * hash.
+   * An open-addressing hash table that maps addresses to rows. Addresses are mostly consecutive
+   * integers, so they need no hash function.
    */
   private index = new Int32Array(2 * FIRST_CAPACITY).fill(NO_ROW);
 
-  /** Returns the row of an address, or -1 if it is unknown. */
+  /** Returns the table row of the member with this address, or -1 if the member is unknown. */
   find(address: Address): number {
     const { index } = this;
     const mask = index.length - 1;

@@ -35,7 +35,10 @@ export interface AccrualOptions {
 
 const LN10 = 2.302585092994046;
 
-/** Cassandra's initial interval estimate, and the longest interval it samples, in periods. */
+/**
+ * Cassandra uses two heartbeat periods both as the initial estimate of the heartbeat interval and
+ * as the longest interval that it records.
+ */
 const CASSANDRA_PERIODS = 2;
 
 /** Returns the initial interval estimates for a newly discovered member. */
@@ -52,8 +55,9 @@ export function initialWindow({
 }
 
 /**
- * Whether to add an interval to the window. Cassandra ignores long intervals, so that a flapping
- * member does not earn a longer timeout. Akka ignores an interval that ends a suspicion.
+ * Whether a heartbeat interval should be recorded as a sample. Cassandra ignores long intervals, so
+ * that a flapping member does not get a longer timeout. Akka ignores the interval if the member was
+ * suspected when the heartbeat arrived.
  */
 export function isSample(
   { distribution, periodTicks }: AccrualOptions,

@@ -9,8 +9,8 @@ import { phiMessages } from './phi-messages';
 const THRESHOLD_MAX = 100;
 
 /**
- * Heartbeat periods per node to allow for a healed partition to merge. In that time, a removed
- * member is contacted with probability 1 - e^-10.
+ * A healed partition is expected to merge within this many heartbeat periods times the cluster
+ * size. In that time, a node contacts a given removed member with probability 1 - e^-10.
  */
 const MERGE_PERIODS_PER_NODE = 10;
 
@@ -80,7 +80,8 @@ export const phi: MembershipProtocol<PhiOptions> = {
   },
   // A member is removed only after it has been suspected for `removeTicks`.
   patienceTicks: ({ removeTicks }) => removeTicks,
-  // Each period, a node sends its heartbeat to one random removed member.
+  // A node contacts one random removed member per period, so the time to merge grows with the
+  // cluster size.
   mergeTicks: ({ periodTicks }, nodes) => MERGE_PERIODS_PER_NODE * nodes * periodTicks,
   viewBytes: ({ window }, nodes) => ({
     objects: MEMBER_BYTES * nodes,

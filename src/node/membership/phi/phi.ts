@@ -152,8 +152,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
     if (isSample(this.options, interval, wasSuspected)) member.intervals.add(interval);
     if (wasSuspected) this.clearSuspicion(member);
     member.heardAt = now;
-    // A heartbeat usually postpones the deadline. In that case keep the existing timer, which will
-    // fire early and be rescheduled.
+    // Reschedule the timeout check only if the deadline has moved earlier. If it has moved later,
+    // the existing timer fires early and reschedules itself.
     const due = now + this.timeoutFor(member.intervals);
     if (due < member.dueAt) this.scheduleCheck(member, due);
   }
@@ -246,8 +246,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   /**
-   * Returns the nodes to send join requests to. Adds one random member to the default targets, so
-   * that its reply makes up for any lost part of an earlier join reply.
+   * Returns the nodes to send join requests to: the seed nodes that are missing from the view, plus
+   * one random member. That member's reply fills in any members that were missed because an earlier
+   * join reply was lost.
    */
   protected override joinTargets(): Address[] {
     const targets = super.joinTargets();
@@ -266,9 +267,9 @@ export class Phi extends HeartbeatBase<PhiOptions> {
   }
 
   /**
-   * Sends a heartbeat to each unknown member listed in a join reply. A member enters the view only
-   * when it responds itself. If nodes trusted second-hand rows, every joining node would re-add a
-   * dead member and pass it on.
+   * Handles a join reply by sending a heartbeat to each unknown member that it lists. Such a member
+   * enters the view only when it responds. If joining nodes trusted the list instead, they would
+   * keep re-adding dead members and spreading them to others.
    */
   private merge(from: Address, { words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {

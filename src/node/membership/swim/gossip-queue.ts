@@ -25,21 +25,21 @@ export function retransmitLimit(mult: number, members: number): number {
   return mult * ceilLog10(members + 1);
 }
 
-/** A non-empty range of members with pending updates. */
+/** A non-empty run of adjacent member table entries whose updates are waiting to be gossiped. */
 interface Span {
-  /** Indices in the member table; `end` is exclusive. */
+  /** The member table index of the first member in the range. */
   readonly first: number;
   end: number;
   /** The node that suspects these members or declared them dead; 0 if none. */
   readonly accuser: Address;
   /**
-   * The number of messages that did not include these updates. They have therefore been sent `takes
-   * - skipped` times.
+   * How many of the messages built from this queue did not include these updates. Subtracting it
+   * from `takes` gives the number of times that they were sent.
    */
   skipped: number;
 }
 
-/** Encoded updates that sent messages refer to. Append-only: written words must not be modified. */
+/** A buffer of encoded membership updates. Messages in flight refer to it, so it is append-only. */
 interface EncodedUpdates {
   readonly words: Int32Array;
   start: number;
@@ -50,7 +50,7 @@ export class GossipQueue {
   private spans: Span[] = [];
   /** Total number of members in `spans`. Each member appears at most once. */
   private size = 0;
-  /** Number of messages that have taken updates from this queue. */
+  /** The number of outgoing messages that have been filled from this queue. */
   private takes = 0;
   /**
    * All pending updates, cached while they fit in one message. Undefined if the cache is invalid.
@@ -82,7 +82,10 @@ export class GossipQueue {
     this.encoded.end += UPDATE_WORDS;
   }
 
-  /** Returns the updates for one message and increments their send counts. */
+  /**
+   * Returns the updates to piggyback on one message. An update leaves the queue once it has been
+   * sent `limit` times.
+   */
   take(limit: number): Updates {
     if (this.isEmpty) return NO_UPDATES;
     this.takes++;
@@ -90,8 +93,8 @@ export class GossipQueue {
     this.encoded ??= this.writeAll();
     const { encoded, spans } = this;
     const { words, start, end } = encoded;
-    // The oldest spans have the highest send counts, so they reach the limit first. This also holds
-    // after an overflow, because skipped updates are sent before newer ones are repeated.
+    // Drop the updates that have reached the retransmit limit. They are at the front of the queue,
+    // because an older update has always been sent at least as often as a newer one.
     while (spans.length > 0 && this.takes - spans[0]!.skipped >= limit) {
       const done = lengthOf(spans.shift()!);
       this.size -= done;
@@ -100,7 +103,7 @@ export class GossipQueue {
     return { words, start, end };
   }
 
-  /** Fills one message with the least-sent updates, preferring the newest among equals. */
+  /** Fills one message with the updates that have been sent least often. Newer updates win ties. */
   private takeLeastSent(limit: number): Updates {
     const { spans } = this;
     const cutoff = this.findCutoff();
@@ -115,7 +118,7 @@ export class GossipQueue {
         cutoff.left -= left;
       }
       const first = span.first + left;
-      // Requeue the updates that did not fit, and count this message as one that skipped them.
+      // Requeue the updates that did not fit in this message, without increasing their send count.
       if (left > 0) this.append({ first: span.first, end: first, accuser, skipped: skipped + 1 });
       if (first === end) continue;
       for (let index = first; index < end; index++) this.write(index, accuser, message);
@@ -126,12 +129,12 @@ export class GossipQueue {
   }
 
   /**
-   * Determines which updates fit in the next message. It includes every update that was left out of
-   * more than `skipped` messages. Of those left out of exactly `skipped` messages, it includes all
-   * but the first `left`.
+   * Finds the cutoff for a message that cannot hold all pending updates. Spans whose `skipped`
+   * count is above the returned one fit entirely. Among the spans with exactly that count, the
+   * oldest `left` updates do not fit.
    */
   private findCutoff(): { readonly skipped: number; left: number } {
-    /** Number of members for each send count. */
+    /** `counts[n]` is the number of pending updates that have been sent n times. */
     const counts: number[] = [];
     for (const span of this.spans) {
       const sent = this.takes - 1 - span.skipped;
@@ -173,7 +176,7 @@ export class GossipQueue {
     }
   }
 
-  /** Encodes all pending updates into a new buffer with room for as many again. */
+  /** Encodes all pending updates into a new buffer of twice the required size. */
   private writeAll(): EncodedUpdates {
     const all = allocateUpdates(Math.max(FIRST_CAPACITY, 2 * this.size));
     for (const { first, end, accuser } of this.spans) {

@@ -20,7 +20,9 @@ export class Gossip {
   private isRunning = false;
   /** This node's random offset within the gossip interval, in ticks. */
   private readonly phase: number;
-  /** Time of death of recently dead members, keyed by member index, oldest first. */
+  /**
+   * When each recently dead member was declared dead, keyed by member table index, oldest first.
+   */
   private deadSince: Map<number, number> | undefined;
 
   constructor(private readonly node: SwimNode) {

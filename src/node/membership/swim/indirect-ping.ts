@@ -14,7 +14,7 @@ export const RELAY: TimerKind = { name: 'relay', layer: 'membership' };
 
 interface IndirectPing {
   readonly requester: Address;
-  /** The sequence number that the requester used. */
+  /** The sequence number of the ping request, which the relayed ack or nack must carry. */
   readonly sequence: number;
   readonly timer: TimerId;
 }
@@ -49,7 +49,9 @@ export class IndirectPings {
     return true;
   }
 
-  /** Sends a nack, if enabled, because the target did not respond in time. */
+  /**
+   * Handles the timeout of an indirect ping. Sends a nack to the requester if nacks are enabled.
+   */
   onTimer(number: number): void {
     const ping = this.finishPing(number);
     if (ping === undefined || !this.node.options.nacks) return;

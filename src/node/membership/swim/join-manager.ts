@@ -62,13 +62,18 @@ export class JoinManager {
     this.setTimer();
   }
 
-  /** Exchanges state with a live node outside the view, unless it is dead and `heal` is off. */
+  /**
+   * Starts a push-pull exchange with a node that has responded but is not in the view. If that node
+   * was declared dead, does so only when `heal` is enabled.
+   */
   onNonMemberSeen(from: Address): void {
     const { members, options } = this.node;
     if (stateOf(members, from) !== DEAD || options.heal) this.pushPull.pushPullNode(from);
   }
 
-  /** Schedules the next attempt, if any node remains to be contacted. */
+  /**
+   * Schedules the next attempt to contact missing seed nodes and dead members, if there are any.
+   */
   setTimer(): void {
     const { node, isInGroup } = this;
     const { host, options } = node;

@@ -44,9 +44,9 @@ export class MemberStates {
   }
 
   /**
-   * Merges one page of a peer's member table. Members that the peer lists as dead are only
-   * suspected, so that they can refute. This node is recorded as the origin of the suspicion,
-   * because the table does not store one.
+   * Merges one page of a peer's member table. A member that the peer lists as dead is only marked
+   * as suspected, so that it has a chance to refute. The page does not say who raised a suspicion,
+   * so this node names itself as the accuser.
    */
   mergeState(from: Address, { words, start, end }: Updates): void {
     const { self } = this.node.host;
@@ -168,7 +168,10 @@ export class MemberStates {
     else this.deadNode(update);
   }
 
-  /** Announces a member that has entered the view. `isNew` means that it was previously unknown. */
+  /**
+   * Gossips that a member has entered the view, and notifies the listener. `isNew` is true if the
+   * member was previously unknown.
+   */
   private announceJoin(index: number, update: Update, isNew: boolean): void {
     const { member, incarnation } = update;
     this.gossip.add(index, update, isNew);
@@ -178,8 +181,8 @@ export class MemberStates {
   }
 
   /**
-   * Counts another node's confirmation of a suspicion, and gossips it if it shortens the timeout.
-   * Each node counts only once.
+   * Handles a report that another node suspects the same member. If the report shortens the
+   * suspicion timeout, gossips it further. Repeated reports from one node are ignored.
    */
   private confirmSuspicion(index: number, update: Update): void {
     if (!this.suspicions!.confirm(update.member, update.accuser)) return;

@@ -6,7 +6,7 @@
 
 import type { Random } from '../../host';
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** Local references to Math functions, because looking up a global is slow in Jest's sandbox. */
 const { imul, clz32 } = Math;
 
 /**
@@ -30,14 +30,14 @@ export class Permutation {
     this.otherKey = random.below(0x1_0000_0000) | 0;
   }
 
-  /** The size of the domain: the requested size rounded up to a power of two. */
+  /** The number of values in the permutation: the requested size rounded up to a power of two. */
   get size(): number {
     return this.mask + 1;
   }
 
   /**
-   * Returns the next value, or -1 at the end. The caller must skip values beyond the requested
-   * size.
+   * Returns the next value of the permutation, or -1 at the end. The permutation is padded to a
+   * power of two, so the caller must skip values that are too large.
    */
   next(): number {
     return this.position > this.mask ? -1 : this.at(this.position++);

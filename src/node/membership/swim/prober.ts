@@ -15,9 +15,9 @@ import { Permutation } from './permutation';
 import { ReliablePing } from './reliable-ping';
 import { sampleOthers, type SwimNode } from './swim-node';
 
-/** Ends one protocol period and starts the next. */
+/** Timer that ends one SWIM protocol period and starts the next probe. */
 export const PROBE: TimerKind = { name: 'probe', layer: 'membership' };
-/** Timeout of the direct ping, which starts the indirect probe. */
+/** Timer that starts an indirect probe if the direct ping has not been acknowledged. */
 export const PROBE_TIMEOUT: TimerKind = { name: 'help', layer: 'membership' };
 
 const NO_TARGET = -1;
@@ -50,7 +50,10 @@ export class Prober {
     private readonly gossip: Gossip,
   ) {}
 
-  /** Starts probing at a random offset, unless already started or this node is alone. */
+  /**
+   * Starts periodic probing after a random delay. Does nothing if probing is already running or the
+   * view has no other members.
+   */
   start(): void {
     const { host, options, members } = this.node;
     if (this.isRunning || members.viewSize < 2) return;
@@ -64,7 +67,10 @@ export class Prober {
     this.node.send(outsider, { kind: 'ping', sequence, updates: this.gossip.take() });
   }
 
-  /** Starts the next probe, unless a poor health score has extended the current one. */
+  /**
+   * Fails the current probe if it is still unanswered, and starts the next one. If Lifeguard has
+   * extended the current probe's deadline, waits for that deadline first.
+   */
   onProbeTimer(): void {
     const { host } = this.node;
     if (this.target !== NO_TARGET) {
@@ -128,7 +134,7 @@ export class Prober {
     this.healthScore = applyDelta(this.healthScore, delta, this.node.options.awarenessMax);
   }
 
-  /** Allocates a sequence number. Probes and all other pings share one sequence. */
+  /** Returns a new sequence number for a ping. Probes and all other pings share one counter. */
   nextSequence(): number {
     this.lastSequence = (this.lastSequence + 1) % SEQUENCES;
     return this.lastSequence;
@@ -156,7 +162,10 @@ export class Prober {
     this.node.send(members.addressAt(target), { kind: 'ping', sequence: this.sequence, updates });
   }
 
-  /** Suspects the target after a failed probe, and worsens the health score for missing nacks. */
+  /**
+   * Marks the target of a failed probe as suspected. Also worsens this node's health score: by one
+   * for each expected nack that did not arrive, or by one if no nacks were expected.
+   */
   private failProbe(): void {
     const { host, members } = this.node;
     const { target, incarnation, helpers } = this;

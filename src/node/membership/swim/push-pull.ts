@@ -22,8 +22,8 @@ type Reply = Extract<SwimMessage, { kind: 'pushPullReply' }>;
 /** Sentinel index that marks the end of a table. */
 const NO_MORE = 0xffffffff;
 /**
- * How many times a request for a page of the member table is retried. The first page is not
- * retried.
+ * How many times a request for a page of the member table is retried. Retries apply only after the
+ * partner has replied to the first request.
  */
 const RETRIES = 3;
 /**
@@ -43,10 +43,7 @@ export function pushPullScale(members: number): number {
 interface Exchange {
   readonly partner: Address;
   readonly number: number;
-  /**
-   * The member table index at which the page in flight starts. `nextOwn` is the start of the next
-   * local page, and `wanted` that of the page requested from the partner.
-   */
+  /** The index in this node's member table at which the page being sent starts. */
   own: number;
   nextOwn: number;
   wanted: number;
@@ -67,7 +64,8 @@ export class PushPull {
   ) {}
 
   /**
-   * Starts periodic exchanges with random members, unless already started or this node is alone.
+   * Starts periodic push-pull exchanges with random members. Does nothing if they are already
+   * running or the view has no other members.
    */
   start(): void {
     const { host, members } = this.node;
@@ -79,13 +77,14 @@ export class PushPull {
   onTimer(): void {
     const { node } = this;
     const [partner] = sampleOthers(node, 1, (state) => state === ALIVE);
-    // Keep the timer running even without a partner, because suspected members may still refute.
+    // Keep the timer running even if all other members are suspected, because they may turn out to
+    // be alive.
     this.isRunning = node.members.viewSize > 1;
     if (this.isRunning) node.host.setTimer(this.interval, PUSH_PULL);
     if (partner !== undefined) this.pushPullNode(node.members.addressAt(partner));
   }
 
-  /** Starts an exchange, unless one is already in progress. */
+  /** Starts a push-pull exchange with `partner`, unless another exchange is in progress. */
   pushPullNode(partner: Address): void {
     if (this.session !== undefined) return;
     const number = ++this.sessions;
@@ -133,7 +132,10 @@ export class PushPull {
     this.node.send(partner, { kind: 'pushPull', session: number, wanted, updates });
   }
 
-  /** Returns the page that starts at index `first`, and the start of the next page. */
+  /**
+   * Returns the page of the member table that starts at index `first`, and the index at which the
+   * next page starts.
+   */
   private pageAt(first: number): { readonly updates: Updates; readonly next: number } {
     const { host, members } = this.node;
     const pageSize = updatesThatFit(host.maxMessageBytes);

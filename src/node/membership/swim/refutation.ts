@@ -16,8 +16,9 @@ export function refute(node: SwimNode, gossip: Gossip, from: Address, update: Up
   const own = members.incarnationAt(selfIndex);
   const { state, incarnation, accuser } = update;
   if (incarnation < own) {
-    // The update is already refuted, so correct the sender directly. Skip senders that only relay
-    // another node's suspicion, because they may have received the refutation since.
+    // The update is about an earlier incarnation of this node. Send the current one to a sender
+    // that suspects this node itself or considers it dead. A sender that only relays another node's
+    // suspicion may already have the refutation.
     const isAccuser = state === DEAD || (state === SUSPECT && accuser === from);
     if (!isAccuser) return;
     node.send(from, { kind: 'news', updates: prependUpdate(updateOf(members, selfIndex, 0)) });

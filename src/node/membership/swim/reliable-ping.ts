@@ -9,7 +9,7 @@ import type { Host, TimerId, TimerKind } from '../../host';
 import type { SwimMessage } from './swim-messages';
 import { NO_UPDATES } from './updates';
 
-/** Retransmission timeout. */
+/** Timer for retransmitting an unanswered message of the TCP-like fallback ping. */
 export const RESEND: TimerKind = { name: 'resend', layer: 'membership' };
 
 /** Ratio of TCP's initial retransmission timeout (1 s, RFC 6298) to Linux's minimum (200 ms). */

@@ -11,7 +11,7 @@ import { minSuspicionTicks, Suspicion } from './suspicion';
 import type { SwimNode } from './swim-node';
 import type { Update } from './updates';
 
-/** Fires at or before the earliest suspicion deadline. */
+/** Timer that checks for expired suspicions. It fires no later than the earliest deadline. */
 export const SUSPICION: TimerKind = { name: 'suspicion', layer: 'membership' };
 
 const NEVER = -1;
@@ -20,13 +20,15 @@ export class SuspicionTimer {
   /** The suspected members, oldest suspicion first. `deadlines[i]` belongs to `suspects[i]`. */
   private readonly suspects: Address[] = [];
   private readonly deadlines: number[] = [];
-  /** Suspicions whose timeout shrinks with confirmations. Allocated on first use. */
+  /**
+   * The Lifeguard suspicions, whose timeout shrinks as other nodes confirm them, keyed by suspect.
+   */
   private confirmable: Map<Address, Suspicion> | undefined;
   private timer: TimerId = 0;
   /** When the timer fires, or NEVER if it is not set. Never later than the earliest deadline. */
   private due = NEVER;
 
-  /** @param states receives each expired suspect, and must call `end` for it */
+  /** @param states its `deadNode` method is called when a suspicion expires, and must call `end` */
   constructor(
     private readonly node: SwimNode,
     private readonly states: { deadNode(update: Update): void },
@@ -68,7 +70,7 @@ export class SuspicionTimer {
     return true;
   }
 
-  /** Ends the suspicion of a member that has refuted it or been removed. */
+  /** Stops tracking a suspect, because it has refuted the suspicion or has been removed. */
   end(suspect: Address): void {
     const at = this.suspects.indexOf(suspect);
     invariant(at >= 0, 'every suspected member has a deadline');

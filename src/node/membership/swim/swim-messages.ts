@@ -35,14 +35,20 @@ export type SwimMessage =
   | { readonly kind: 'connected'; readonly sequence: number }
   /** Standalone gossip: updates that are not piggybacked on a probe. */
   | { readonly kind: 'news'; readonly updates: Updates }
-  /** Carries one page of the sender's table, and requests the receiver's page at index `wanted`. */
+  /**
+   * A push-pull request. It carries one page of the sender's member table, and asks for the page of
+   * the receiver's table that starts at index `wanted`.
+   */
   | {
       readonly kind: 'pushPull';
       readonly session: number;
       readonly wanted: number;
       readonly updates: Updates;
     }
-  /** The requested page. `next` is the start of the following page, or 0 after the last one. */
+  /**
+   * The reply to a push-pull request, with one page of the member table. `next` is the index at
+   * which the following page starts, or 0 after the last page.
+   */
   | {
       readonly kind: 'pushPullReply';
       readonly session: number;
@@ -80,7 +86,7 @@ export function bytesForUpdates(updates: number): number {
  */
 export const MIN_MESSAGE_BYTES = bytesForUpdates(2);
 
-/** Cached because global lookups are slow in Jest's sandbox. */
+/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
 const { imul } = Math;
 
 const updatesField: Field<Updates> = {

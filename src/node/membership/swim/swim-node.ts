@@ -14,7 +14,7 @@ export interface SwimNode {
   readonly listener: MembershipListener;
   /** Every member that the node has ever known, including itself. */
   readonly members: Members;
-  /** This node's index in `members`. Its state there is always ALIVE. */
+  /** This node's own index in `members`. A node always lists itself as ALIVE. */
   readonly selfIndex: number;
   send(to: Address, message: SwimMessage): void;
   record(event: MembershipEvent): void;

@@ -20,7 +20,10 @@ export interface SwimParameters {
   readonly retransmitMult: number;
   /** A suspect has suspicionMult * max(1, log10 N) probe intervals to refute. */
   readonly suspicionMult: number;
-  /** Lifeguard: multiplier for the timeout of an unconfirmed suspicion. 1 disables it. */
+  /**
+   * Lifeguard: how many times longer the suspicion timeout is while no other node has confirmed the
+   * suspicion. 1 disables this extension.
+   */
   readonly suspicionMaxTimeoutMult: number;
   /**
    * Lifeguard: the largest factor by which an unhealthy node extends its probe interval. 1 disables
@@ -76,8 +79,9 @@ export interface SwimOptions extends SwimParameters {
 const SERF_HEALING = { heal: true, healIntervalTicks: 30_000, healLimitTicks: 86_400_000 };
 
 /**
- * The paper's failure detection, suspicion and dissemination, with memberlist's LAN timing. Joining
- * and rejoining follow memberlist, and partition healing follows Serf. Assumes 1 ms ticks.
+ * The default SWIM settings, for 1 ms ticks. Failure detection and dissemination follow the SWIM
+ * paper, timing and joining follow memberlist's LAN configuration, and partition healing follows
+ * Serf.
  */
 export const SWIM: SwimParameters = {
   joinRetryTicks: 1000,

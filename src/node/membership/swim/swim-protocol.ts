@@ -19,20 +19,20 @@ import { memberlistBytes } from './wire-size';
 
 const MULT_MAX = 1000;
 /**
- * Estimated memory in bytes for each node's view, if it does not differ from the member table that
- * all simulated nodes share.
+ * The estimated fixed memory cost of one node's membership view, in bytes. It excludes the member
+ * table that all simulated nodes share.
  */
 const VIEW_BYTES = 600;
 /** Estimated memory per member in the shared table. */
 const MEMBER_BYTES = 30;
 /**
- * For memory estimates: while nodes are joining, each view needs two bits per member, so one byte
- * covers four members.
+ * Used to estimate memory while a cluster is forming. Each view then needs two bits per member,
+ * which is four members per byte.
  */
 const JOINING_PER_BYTE = 4;
 /**
- * The number of reconnect intervals to allow for a healed partition to merge. In that time, a dead
- * member is pinged with probability 1 - e^-10.
+ * A healed partition is expected to merge within this many reconnect intervals. In that time, a
+ * given dead member is pinged with probability 1 - e^-10.
  */
 const MERGE_HEAL_INTERVALS = 10;
 /** Upper limit for the number of indirect probes and gossip targets. */
@@ -50,8 +50,8 @@ function protocol(
     presets,
     problem,
     noticeTicks,
-    // A pause is guaranteed to be harmless only if it ends before the indirect probe does. Once a
-    // member is suspected, it may learn of the suspicion too late to refute it.
+    // A paused node is sure to stay in the cluster only if it resumes before a probe of it fails.
+    // Once it is suspected, it may learn of the suspicion too late to refute it.
     patienceTicks: ({ probeIntervalTicks, probeTimeoutTicks }) =>
       probeIntervalTicks - probeTimeoutTicks,
     mergeTicks: ({ heal, healIntervalTicks }) =>

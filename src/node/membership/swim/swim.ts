@@ -40,15 +40,16 @@ export class Swim implements Membership, SwimNode {
   private readonly prober: Prober;
   private readonly isConverged: boolean;
   /**
-   * Created lazily, because most nodes of a large converged cluster never need these components.
+   * Handles indirect probes for other nodes. It is created on first use, like the two components
+   * below, because most nodes of a large, stable cluster never need it.
    */
   private lazyIndirectPings: IndirectPings | undefined;
   private lazyPushPull: PushPull | undefined;
   private lazyJoining: JoinManager | undefined;
 
   /**
-   * @param members the initial table, empty by default. Members of a converged table are not
-   * reported to the listener, because the caller already knows them.
+   * @param members the initial member table, empty by default. The listener receives no `joined`
+   * calls for members that are already in it.
    */
   constructor(
     readonly host: Host,

@@ -16,7 +16,7 @@ export type Wire = 'own' | 'memberlist';
 
 const HEADER_BYTES = 54;
 const UPDATE_BYTES = 62;
-/** Number of updates that fit with a ping in a 1,400-byte packet (`UDPBufferSize`). */
+/** The number of updates that fit alongside a ping in memberlist's 1,400-byte UDP packet. */
 export const MEMBERLIST_UPDATES = Math.floor((1400 - 26) / UPDATE_BYTES);
 
 /** Returns the size of a SWIM message in memberlist's encoding, or undefined for other messages. */

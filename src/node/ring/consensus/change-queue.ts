@@ -59,7 +59,10 @@ export class ChangeQueue {
     }, none);
   }
 
-  /** Validates a command against the ring that results once all queued changes have completed. */
+  /**
+   * Checks an operator's command against the ring as it will be after all queued changes. Returns
+   * the reason for rejecting the command, if there is one.
+   */
   private validateCommand(state: RingState, command: RingCommand): RejectedChange | undefined {
     const { kind, member } = command;
     const last = finalState(state);
@@ -93,7 +96,10 @@ function enqueueCommand(state: RingState, command: RingCommand): RingState {
   return { ...state, moving, replacing };
 }
 
-/** Reconstructs the command that queued a member's change. */
+/**
+ * Returns the operator command (add, remove or replace) that corresponds to a member's queued ring
+ * change.
+ */
 function commandFor(state: RingState, member: Address): RingCommand {
   if (isOwner(state, member)) return { kind: 'removeOwner', member };
   const replaced = state.replacing.find(({ node }) => node === member)?.of;

@@ -13,8 +13,9 @@ import type { ForcePrepare, RingMessage } from '../ring-messages';
 import { participantsOf } from './ring-state';
 
 /**
- * How many retry periods to spend checking that the nodes to remove are really down. The failure
- * detector is not enough, because a node that has just started considers all peers down.
+ * For how many retry periods the nodes named in a forced removal are probed, to confirm that they
+ * are down. The failure detector alone is not enough, because a node that has just started
+ * considers all peers down.
  */
 const PROBE_PERIODS = 2;
 /**
@@ -30,9 +31,11 @@ interface ForceOptions {
 
 interface ForceRequest {
   readonly members: readonly Address[];
-  /** The newest epoch when the request was made. */
+  /** The ring's epoch at the time when the operator requested the forced removal. */
   readonly epoch: number;
-  /** Retry periods since the request was made. */
+  /**
+   * The number of retry periods that have passed since the operator requested the forced removal.
+   */
   age: number;
 }
 
@@ -53,8 +56,8 @@ export class ForceRequests {
   }
 
   /**
-   * Proposes the forced removal once the nodes have been probed, and again whenever a competing
-   * ring state is decided first.
+   * Proposes the forced removal through Paxos, once probing has confirmed that the nodes are down.
+   * If a competing proposal wins, the next call proposes the removal again.
    */
   propose(): void {
     const { request, consensus, host } = this;
@@ -87,8 +90,8 @@ export class ForceRequests {
   }
 
   /**
-   * Handles the Paxos prepare request of a forced removal, and vetoes it if one of the nodes to
-   * remove is up. The proposer may be the only node that cannot reach it.
+   * Handles the Paxos prepare request of a forced removal. Vetoes the removal if this node sees any
+   * of the nodes to be removed as up, since the proposer may merely be partitioned from them.
    */
   onPrepare(from: Address, prepare: ForcePrepare): void {
     const member = prepare.members.find(this.options.isUp);
@@ -109,8 +112,8 @@ export class ForceRequests {
   }
 
   private abandon(refused: RejectedChange): void {
-    // Once accept requests have been sent, the forced change may still be decided, so it cannot be
-    // reported as rejected.
+    // Do not abandon the forced removal after Paxos accept requests have been sent, because it may
+    // still take effect.
     if (this.consensus.isForcing && this.consensus.hasSentAccept) return;
     this.end();
     const event: RingEvent = { kind: 'moveRefused', ...refused };

@@ -1,11 +1,12 @@
 /**
- * Forced ring changes: recovery after a majority of the owners has died or lost its votes.
+ * Forced ring changes, which recover a cluster after a majority of the ring's owners have died or
+ * lost their Paxos state.
  *
- * A forced state is decided by the ordinary Paxos instance with a different quorum: every remaining
- * participant must accept it. That quorum intersects every majority that has a live member, so no
- * decision known to a survivor is undone. The dead owners stay in the current ring while the
- * survivors merge their copies by streaming. A token range that lost its quorum therefore stays
- * unavailable until every surviving write is on a new quorum.
+ * A forced change is decided by the ordinary Paxos instance, but with a different quorum: every
+ * surviving node must accept it. That quorum intersects every majority that has a live member, so
+ * no decision known to a survivor is undone. The dead owners stay on the ring while the survivors
+ * stream their data to each other. A token range that lost its quorum therefore stays unavailable
+ * until every surviving write is stored on a new quorum.
  */
 
 import type { Address } from '../../address';
@@ -30,17 +31,18 @@ const SKIPPED_EPOCHS = 1_000_000;
 const REMEMBERED_MAX = 100;
 
 /**
- * Returns the number of the Paxos instance that decided a ring state, which is the previous state's
- * epoch plus one.
+ * Returns the number of the Paxos instance that decided a ring state. It equals the state's epoch,
+ * except after a forced change, which skips epochs.
  */
 export function instanceOf({ epoch, forced }: RingState): number {
   return forced?.epoch === epoch ? epoch - SKIPPED_EPOCHS : epoch;
 }
 
 /**
- * Returns the next ring state, with `members` force-removed. If the list is empty, it only restores
- * the owners' right to vote. Queued ring changes are canceled. The active one continues if it can,
- * because its pending replicas may hold the last copy of a key.
+ * Returns the ring state that results from removing `members` by force. Queued ring changes are
+ * canceled. The change in progress continues if possible, because its pending replicas may hold the
+ * last copy of a key. If `members` is empty, the ring stays the same, and the new state only lets
+ * owners that lost their Paxos state vote again.
  */
 export function forcedState(
   state: RingState,
@@ -60,7 +62,7 @@ export function forcedState(
   return canContinue ? next : { ...next, moving: [] };
 }
 
-/** Whether a change forced after `epoch`, by any node, has removed all of `members`. */
+/** Whether a forced ring change newer than `epoch` has already removed all of `members`. */
 export function isForcedSince(
   state: RingState,
   epoch: number,

@@ -36,7 +36,10 @@ export function compareBallots(a: Ballot, b: Ballot): number {
   return a.round - b.round || a.proposer - b.proposer || a.boot - b.boot;
 }
 
-/** An acceptor's initial state. Its promise is lower than every real ballot. */
+/**
+ * The state of an acceptor that has not promised or accepted anything. Its ballot is lower than any
+ * that a proposer uses.
+ */
 export const NO_VOTE: Vote<never> = { promised: { round: 0, proposer: 0, boot: 0 } };
 
 /**
@@ -70,12 +73,13 @@ export function isSameVote<V>(a: Vote<V>, b: Vote<V>): boolean {
 export class Proposer<Value> {
   /** The phase 2 proposal. Set once, when a quorum has promised, and never changed. */
   proposal: Proposal<Value> | undefined;
-  /** The proposal that each promising acceptor had previously accepted, if any. */
+  /** Maps each acceptor that has sent a promise to the proposal that it last accepted, if any. */
   private readonly promises = new Map<Address, Proposal<Value> | undefined>();
   private readonly accepted = new Set<Address>();
 
   /**
-   * @param value the value to propose if no promising acceptor has accepted one
+   * @param value the value to propose, unless an acceptor reports that it has already accepted
+   * another
    * @param quorum how many acceptors must respond in each phase; a majority by default
    */
   constructor(
@@ -94,7 +98,8 @@ export class Proposer<Value> {
   }
 
   /**
-   * Counts a promise. Returns true if it completes the quorum, which fixes the proposal (phase 2a).
+   * Records an acceptor's promise. Returns true if this promise completes a quorum, in which case
+   * `proposal` is set and phase 2 can begin.
    */
   onPromise(from: Address, accepted: Proposal<Value> | undefined): boolean {
     this.promises.set(from, accepted);
@@ -106,7 +111,8 @@ export class Proposer<Value> {
   }
 
   /**
-   * Counts an acceptance. Returns true once a quorum has accepted, which means the value is chosen.
+   * Records that an acceptor has accepted the proposal. Returns true once a quorum has, which means
+   * that the value is chosen.
    */
   onAccepted(from: Address): boolean {
     this.accepted.add(from);

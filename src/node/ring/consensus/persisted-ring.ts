@@ -1,4 +1,6 @@
-/** Serializes the ring state for storage, as its wire encoding with one character per byte. */
+/**
+ * Serializes the ring state for storage. The stored form is the wire encoding, as a Latin-1 string.
+ */
 
 import { oneOf, optional } from '../../fields';
 import { Catalog } from '../../message';
@@ -15,13 +17,13 @@ import { type ForcedChange, forcedLeavers, type RingState } from './ring-state';
 
 /** The ring state that must survive a restart. */
 export interface PersistedRing {
-  /** The newest state that this node knows to be decided. */
+  /** The newest ring state that this node knows Paxos has decided. */
   readonly state: RingState;
   /** This node's acceptor state for the next epoch. */
   readonly vote: Vote<RingState>;
   /**
-   * Whether this node may vote on ring changes. It must abstain while it may have lost earlier
-   * votes with its storage.
+   * Whether this node may vote on ring changes. After losing its storage it may not, because it may
+   * have forgotten earlier Paxos promises.
    */
   readonly isVoter: boolean;
 }

@@ -1,14 +1,14 @@
 /**
- * Decides one ring state per epoch. The owners of each epoch run one Paxos instance to decide the
- * next, forming a chain of configurations as in Vertical Paxos (Lamport et al., 2009). A joining
- * node does not vote until it is an owner. Otherwise a node that never finishes joining would count
- * against every later decision, including the cancellation of its own join.
+ * Uses Paxos to decide one ring state per epoch. The owners of each epoch run one Paxos instance to
+ * decide the next state, forming a chain of configurations as in Vertical Paxos (Lamport et al.,
+ * 2009). A joining node does not vote until it is an owner. Otherwise a node that never finishes
+ * joining would make every later quorum harder to reach, even the one to cancel its own join.
  *
- * An owner that has lost its storage may have lost votes too. It abstains until a state that it
- * proposed after the loss is decided, because it cannot have voted in any later instance. It
- * proposes a no-op state to a majority of the other owners, which intersects every majority that it
- * may have belonged to. If all owners have lost their storage, there are no earlier decisions left
- * to protect, and they vote as on their first boot.
+ * An owner that has lost its storage may have forgotten its votes, so it abstains. To regain its
+ * vote, it proposes a no-op state to a majority of the other owners, which intersects every
+ * majority that it may have belonged to. Once a state that it proposed after the loss is decided,
+ * it votes again, because it cannot have voted in any later instance. If all owners have lost their
+ * storage, there are no earlier decisions to protect, and they vote as on their first boot.
  */
 
 import type { Address } from '../../address';
@@ -38,7 +38,10 @@ import {
 import type { PersistedRing } from './persisted-ring';
 
 export interface ConsensusOptions {
-  /** Writes the ring state to disk and reports success to `then`. Writes must complete in order. */
+  /**
+   * Writes the ring state to disk, then calls `then` with whether the write succeeded. Writes must
+   * complete in order.
+   */
   persist(ring: PersistedRing, then: (isDurable: boolean) => void): void;
   /** Called as soon as this node learns that a newer ring state has been decided. */
   decided(state: RingState): void;
@@ -70,7 +73,10 @@ export class RingConsensus {
    * proposer may complete it.
    */
   hasSentAccept = false;
-  /** The highest round seen in the current instance. This node's next ballot is higher. */
+  /**
+   * The highest ballot round seen in the current Paxos instance. This node's next ballot uses a
+   * higher round.
+   */
   private round = 0;
   /**
    * How many times in a row this node's ballot was preempted by a higher one. It is the exponent of
@@ -78,7 +84,9 @@ export class RingConsensus {
    */
   private preemptions = 0;
   private backoffPeriods = 0;
-  /** The latest state known to be durable. Its epoch never exceeds `newest.epoch`. */
+  /**
+   * The latest ring state and Paxos vote written to disk. Its epoch never exceeds `newest.epoch`.
+   */
   private persisted: PersistedRing;
   /** Whether the latest disk write failed and must be retried. */
   hasWriteFailed = false;
@@ -98,8 +106,8 @@ export class RingConsensus {
   }
 
   /**
-   * Whether this node's right to vote on ring changes is stored on disk. Always true for a node
-   * that is not an acceptor.
+   * Whether this node is cleared to vote on ring changes, according to its state on disk. Also true
+   * for a node that is not a Paxos acceptor, because it has no vote to regain.
    */
   get hasVote(): boolean {
     return this.persisted.isVoter || !this.isAcceptor;
@@ -110,8 +118,8 @@ export class RingConsensus {
   }
 
   /**
-   * Whether this node must not vote because it has lost its acceptor state. It may vote if all
-   * other owners have lost theirs too.
+   * Whether this node must abstain from voting because it has lost its Paxos acceptor state. If
+   * every other owner has lost that state too, nobody needs to abstain.
    */
   private get mustAbstain(): boolean {
     const { host, newest, votelessOwners } = this;
@@ -132,9 +140,9 @@ export class RingConsensus {
   }
 
   /**
-   * Proposes a state for the next epoch, and retries until some state is decided. A node must
-   * propose at most one state per epoch and boot, so that (epoch, coordinator, boot) identifies the
-   * state.
+   * Proposes a ring state for the next epoch, and retries until Paxos decides this state or a
+   * competing one. A node must propose at most one state per epoch and boot, because the epoch, the
+   * proposer and its boot number identify the state.
    */
   propose(value: RingState): void {
     invariant(value.epoch === this.newest.epoch + 1, 'a proposal is for the next ring epoch');
@@ -146,8 +154,8 @@ export class RingConsensus {
   }
 
   /**
-   * Proposes a forced removal of `members`, replacing any current proposal. All remaining
-   * participants must accept it, instead of a majority.
+   * Proposes a forced removal of `members`, replacing any current proposal. It needs the votes of
+   * all surviving nodes instead of a majority.
    */
   force(value: RingState, members: readonly Address[]): void {
     invariant(
@@ -178,8 +186,8 @@ export class RingConsensus {
   }
 
   /**
-   * Checks whether a node is alive. A prepare for a past epoch changes nothing but triggers a
-   * response.
+   * Checks whether a node is alive by sending it a Paxos prepare request for epoch 0. The request
+   * has no effect, but a live node responds to it.
    */
   probe(node: Address): void {
     this.send(node, { kind: 'ringPrepare', epoch: 0, ballot: NO_VOTE.promised });
@@ -202,8 +210,8 @@ export class RingConsensus {
         this.onPrepare(from, message.epoch, message.ballot);
         break;
       case 'ringForcePrepare':
-        // A forced change restores the right to vote, because the operator has accepted the risk of
-        // lost votes.
+        // Let this node vote on a forced change even if it has lost its Paxos state, because the
+        // operator has accepted that risk.
         if (message.epoch === this.newest.epoch + 1) this.isVoter = true;
         this.onPrepare(from, message.epoch, message.ballot);
         break;
@@ -283,10 +291,12 @@ export class RingConsensus {
     }
   }
 
-  /** Whether this node may vote on an epoch. If not, notifies the proposer of the reason. */
+  /**
+   * Whether this node may vote in the Paxos instance for `epoch`. If not, tells the proposer why.
+   */
   private checkCanVote(from: Address, epoch: number): boolean {
     if (epoch !== this.newest.epoch + 1) {
-      // One of the two nodes has missed a decision, so exchange ring states.
+      // Either the proposer or this node has missed a ring change, so exchange ring states.
       this.sendState(from);
       return false;
     }

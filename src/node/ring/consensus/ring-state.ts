@@ -23,8 +23,8 @@ export interface RingStateId {
 }
 
 /**
- * Assigns to `node` the tokens derived from the address `of`. This happens when one node replaces
- * another.
+ * Records that `node` uses the tokens computed from another address, `of`, instead of its own. A
+ * replacement node takes over tokens in this way.
  */
 export interface TokenAssignment {
   readonly node: Address;
@@ -34,19 +34,20 @@ export interface TokenAssignment {
 export interface Owners {
   /** The owners' addresses, as sorted, disjoint ranges. */
   readonly owners: readonly TokenRange[];
-  /** One entry for each owner that uses another node's tokens. */
+  /** The owners that have taken over another node's tokens, with the address of that node. */
   readonly places: readonly TokenAssignment[];
 }
 
 export interface RingState extends RingStateId, Owners {
   /**
-   * The epoch in which the current or next ring last changed; never greater than `epoch`. Queuing a
-   * change behind the active one advances `epoch` but not `since`.
+   * The epoch in which a ring change last started or completed; never greater than `epoch`. Merely
+   * queuing a change advances `epoch` but not `since`.
    */
   readonly since: number;
   /**
-   * The queue of changes, without duplicates. A listed owner is leaving, and any other listed node
-   * is joining. Only the first entry is active.
+   * The nodes that are waiting to join or leave the ring, in order and without duplicates. A node
+   * in this list is leaving if it is an owner, and joining otherwise. Only the first node's change
+   * is in progress.
    */
   readonly moving: readonly Address[];
   /** For each joining node in `moving` that is a replacement, the owner that it replaces. */
@@ -59,8 +60,8 @@ export interface ForcedChange {
   /** The epoch of the ring state that the latest forced change created. */
   readonly epoch: number;
   /**
-   * Force-removed nodes that were not added again. Those still in `owners` leave when the active
-   * ring change completes.
+   * Nodes that were removed by force and have not been added back. They stay in `owners` until
+   * their token ranges have been re-replicated.
    */
   readonly removed: readonly Address[];
 }
@@ -94,7 +95,7 @@ export function isForceRemoved({ forced }: RingState, node: Address): boolean {
   return forced?.removed.includes(node) === true;
 }
 
-/** Force-removed owners whose token ranges are still being restored. */
+/** Returns the force-removed owners whose token ranges are still being re-replicated. */
 export function forcedLeavers(state: RingState): Address[] {
   return state.forced?.removed.filter((node) => isOwner(state, node)) ?? [];
 }
@@ -178,8 +179,9 @@ function withOwner({ owners, places }: Owners, node: Address, of: Address): Owne
 }
 
 /**
- * Returns the address whose tokens a joining node takes. This is normally its own. If a replacement
- * node already uses those tokens, it takes the replacement's unused tokens instead.
+ * Returns the address from which a joining node's tokens are computed, normally its own. If the
+ * node was replaced earlier and its replacement still uses those tokens, the node gets the tokens
+ * of the replacement's address instead.
  */
 function findFreeTokens(state: Owners, of: Address): Address {
   const holder = state.places.find((place) => place.of === of);
@@ -192,14 +194,14 @@ export function differenceFrom(initial: TokenRing, { owners, places }: Owners): 
   return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places };
 }
 
-/** Reconstructs the owners from their difference to the initial ring. */
+/** Computes the ring's owners by applying a `RingDifference` to the initial ring. */
 export function ownersOf(initial: TokenRing, { added, taken, places }: RingDifference): Owners {
   const rangeOf = (address: Address) => ({ first: address, last: address });
   const left = taken.map(rangeOf).reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
   return { owners: mergeRanges([...left, ...added.map(rangeOf)]), places };
 }
 
-/** Builds the ring of these owners, all at incarnation 0. */
+/** Builds a token ring from a list of owners, giving each of them incarnation 0. */
 export function ringOfOwners(initial: TokenRing, owners: Owners): TokenRing {
   const { added, taken, places } = differenceFrom(initial, owners);
   const placed = places.map(({ node: address, of }): Owner => ({

@@ -14,14 +14,20 @@ import type { TokenSpace } from './token-space';
 export interface Owner {
   readonly address: Address;
   readonly incarnation: number;
-  /** The node whose tokens this owner uses; by default its own address. */
+  /**
+   * The address from which this owner's tokens are computed. It is the owner's own address unless
+   * the owner has replaced another node.
+   */
   readonly place?: Address;
 }
 
 export interface OwnerChanges {
   /** Owners that are new or have a new incarnation. Addresses must be distinct. */
   readonly joined?: readonly Owner[];
-  /** Owners to remove. An owner that is also in `joined` is re-added with that entry's tokens. */
+  /**
+   * Owners to remove from the ring. A node that is also listed in `joined` is removed and then
+   * added again.
+   */
   readonly left?: readonly Address[];
 }
 
@@ -38,7 +44,8 @@ interface RecentChange extends Required<OwnerChanges> {
 const RECENT_MAX = 4;
 
 /**
- * Exclusive limit on the number of owners, so that a token and an owner index pack into one number.
+ * The number of owners must stay below this limit, so that a token and its owner's index can be
+ * packed into one number.
  */
 export const OWNERS_MAX = 0x20_0000;
 
@@ -54,7 +61,10 @@ export class TokenRing {
    * token in or after it. Built lazily.
    */
   private buckets: Uint32Array | undefined;
-  /** Cached preference lists of the most recently requested length, keyed by first token index. */
+  /**
+   * Caches preference lists by the index of their first token. All cached lists have length
+   * `count`.
+   */
   private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
 
   /**
@@ -169,12 +179,16 @@ export class TokenRing {
     return mergeRanges(ranges);
   }
 
-  /** Returns the other owners that share a token range with this node, sorted by address. */
+  /**
+   * Returns the other owners that replicate at least one of this node's token ranges, sorted by
+   * address.
+   */
   partnersOf(address: Address, count: number): Owner[] {
     const { tokens } = this;
     const found = new Set<Owner>();
     for (const { first, last } of this.rangesOf(address, count)) {
-      // The preference list is constant between two adjacent tokens.
+      // Check one position per token, because all positions between two adjacent tokens have the
+      // same replicas.
       let position = first;
       for (let i = this.firstAtOrAfter(first); position <= last; i++) {
         for (const owner of this.preferenceListAt(position, count)) found.add(owner);
@@ -275,8 +289,9 @@ export class TokenRing {
   }
 
   /**
-   * Returns the ranges that an owner replicates because of one token. They extend counterclockwise
-   * from the token until `count` other owners, or the owner's previous token, have been passed.
+   * Returns the token ranges that an owner replicates on account of one of its tokens. They end at
+   * that token, and start where a counterclockwise walk meets the `count`-th other owner or another
+   * token of the same owner.
    */
   private rangesEndingAt(token: number, index: number, count: number): TokenRange[] {
     const { tokens, holders, space } = this;
@@ -314,7 +329,10 @@ export class TokenRing {
     return { owners, added, moved: this.movedTo(owners, added) };
   }
 
-  /** Maps each owner index of this ring to its index in `owners`, or to -1 if it was removed. */
+  /**
+   * For each owner of this ring, returns its index in the new list `owners`, or -1 if it was
+   * removed.
+   */
   private movedTo(owners: readonly Owner[], added: ReadonlySet<Owner>): Int32Array {
     const moved = new Int32Array(this.owners.length).fill(-1);
     let old = 0;
@@ -442,7 +460,7 @@ export function splitRanges(
   return pieces;
 }
 
-/** Returns the nodes that replicate some position in `after` but not in `before`. */
+/** Returns the nodes that gain a token range when the ring changes from `before` to `after`. */
 export function gainersOf(before: TokenRing, after: TokenRing, count: number): Set<Address> {
   const gainers = new Set<Address>();
   for (const { last } of splitRanges(changedRanges(before, after, count), [before, after])) {

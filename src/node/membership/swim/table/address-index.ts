@@ -1,7 +1,7 @@
 /**
- * Assigns dense indices (0, 1, 2, ...) to addresses in order of first use, so that member state can
- * be stored in arrays. Many nodes can share one index without sharing knowledge, because it maps
- * only addresses and holds no member state.
+ * Assigns consecutive indices (0, 1, 2, ...) to addresses in order of first use, so that member
+ * state can be stored in arrays. The index holds no member state, so many simulated nodes can
+ * safely share it.
  */
 
 import type { Address } from '../../../address';
@@ -10,10 +10,13 @@ const NONE = -1;
 const FIRST_CAPACITY = 8;
 
 export class AddressIndex {
-  /** Number of indices assigned. */
+  /** The number of addresses in the index. */
   size = 0;
   private addresses = new Int32Array(FIRST_CAPACITY);
-  /** Open-addressing hash table. Addresses are dense, so they serve as their own hash. */
+  /**
+   * An open-addressing hash table that maps addresses to indices. Addresses are mostly consecutive
+   * integers, so they need no hash function.
+   */
   private slots = new Int32Array(2 * FIRST_CAPACITY).fill(NONE);
 
   /** Creates an index of the given addresses, in order. */
@@ -25,7 +28,7 @@ export class AddressIndex {
 
   /** Returns the index of an address, or -1 if it has none. */
   find(address: Address): number {
-    // Fast path: in most clusters, n1, n2, ... are indexed in that order.
+    // Fast path: in most clusters, node n1 has index 0, n2 has index 1, and so on.
     if (address <= this.size && this.addresses[address - 1] === address) return address - 1;
     const { slots } = this;
     const mask = slots.length - 1;

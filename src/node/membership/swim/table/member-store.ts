@@ -16,7 +16,7 @@ export interface MemberStore extends ViewStore {
   newView(node: Address): Members;
 }
 
-/** Gives each node its own table. */
+/** Stores a separate member table for each node. */
 export class SeparateMembers implements MemberStore {
   private readonly directory: AddressIndex;
 

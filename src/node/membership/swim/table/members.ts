@@ -9,7 +9,10 @@ import type { Random } from '../../../host';
 import { Permutation } from '../permutation';
 import type { Update } from '../updates';
 
-/** Member states. For the same incarnation, a higher state overrides a lower one. */
+/**
+ * The state of a member that this node has never heard of. The states are numbered by precedence:
+ * at the same incarnation, a higher state overrides a lower one.
+ */
 export const UNKNOWN = 0;
 /** The member is believed to be up. Only ALIVE and SUSPECT members are in the view. */
 export const ALIVE = 1;
@@ -37,11 +40,14 @@ export interface Members {
   stateAt(index: number): number;
   /** Returns a member's incarnation, or 0 if this node does not know the member. */
   incarnationAt(index: number): number;
-  /** Encodes a member's state as an update and returns the state. Writes nothing for UNKNOWN. */
+  /**
+   * Writes a member's state into `words` as a gossip update, and returns that state. Writes nothing
+   * if the member is unknown.
+   */
   write(index: number, accuser: Address, words: Int32Array, at: number): number;
-  /** Whether the stored state of an address equals or supersedes the given one. */
+  /** Whether the table already holds this state and incarnation for a member, or newer ones. */
   covers(address: Address, state: number, incarnation: number): boolean;
-  /** Updates a known member. */
+  /** Sets the state and incarnation of a member that is already in the table. */
   set(index: number, state: number, incarnation: number): void;
 }
 

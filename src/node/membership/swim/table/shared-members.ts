@@ -1,9 +1,9 @@
 /**
- * Stores the member tables of many nodes without duplication. Each member has a base state that
- * applies to every node by default. A fact is a (state, incarnation) pair that differs from the
- * base, with one bit per node that marks its holders. A fact becomes the new base once all live
- * nodes hold it, and is freed when no node holds it. Sharing only saves memory: each node still
- * sees exactly the updates that it has received.
+ * Stores the member tables of many simulated nodes without duplication. Each member has a default
+ * state that all nodes see. If some nodes see a different state or incarnation, it is stored once
+ * as an override, called a fact, with a bitmap of the nodes that hold it. A fact becomes the new
+ * default once all live nodes hold it, and is freed when no node holds it. Sharing only saves
+ * memory: each node still sees exactly the updates that it has received.
  */
 
 import type { Address } from '../../../address';
@@ -16,20 +16,22 @@ const NO_INDEX = -1;
 const NO_FACT = -1;
 const BITS = 32;
 /**
- * The number of consecutive bitmap words that each node has in a page. They are adjacent because a
- * node usually reads many in a row.
+ * The number of 32-bit words that each node occupies in one page of the bitmaps. A node's words are
+ * stored together, because it usually reads many of them in a row.
  */
 const PAGE_WORDS = 8;
 const PAGE_FACTS = PAGE_WORDS * BITS;
 /**
- * Words per member record: the default state and incarnation, the head of the member's list of
- * overrides (facts), and the number of nodes that do not know the member.
+ * The size of a member's record in 32-bit words. The record holds the member's default state and
+ * incarnation, the first override of that default, and the number of nodes that do not know the
+ * member.
  */
 const MEMBER_WORDS = 4;
 const [STATE, INCARNATION, FIRST_FACT, UNKNOWN_TO] = [0, 1, 2, 3] as const;
 /**
- * Words per fact (an override of a member's default state): the member's index, state, incarnation,
- * the member's next fact, and the number of nodes that hold the fact.
+ * The size in 32-bit words of a fact, which overrides a member's default state for some nodes. It
+ * holds the member's index, state and incarnation, a link to the member's next fact, and the number
+ * of nodes that it applies to.
  */
 const FACT_WORDS = 5;
 const [FACT_MEMBER, FACT_STATE, FACT_INCARNATION, NEXT, HOLDERS] = [0, 1, 2, 3, 4] as const;
@@ -40,14 +42,14 @@ export class SharedMembers implements MemberStore {
   readonly directory = new AddressIndex();
   private members = new Int32Array(0);
   private fact = new Int32Array(0);
-  /** Indices of unused fact records, available for reuse. */
+  /** The indices of freed records in the `fact` array, which can be reused. */
   private readonly free: number[] = [];
   /**
    * Bitmaps that record which nodes hold each fact (an override of a member's default state). Each
    * page covers 256 facts and has PAGE_WORDS words per node.
    */
   private pages: Int32Array[] = [];
-  /** Each node's view, indexed by its row in the bitmaps; undefined while the node is down. */
+  /** Each node's membership view, indexed by the node's row number; undefined while it is down. */
   private readonly views: (SharedView | undefined)[] = [];
   /** The number of running nodes, plus nodes that will start with a full view. */
   private live = 0;
@@ -225,7 +227,10 @@ export class SharedMembers implements MemberStore {
     if (holders === 0) this.freeFact(fact);
   }
 
-  /** Makes an override the member's default state if every node that knows the member holds it. */
+  /**
+   * Makes a fact (a per-node override of a member's state) the default for all nodes, once it
+   * applies to every node that knows the member.
+   */
   private promoteIfUnanimous(fact: number): void {
     const at = fact * FACT_WORDS;
     const holders = this.fact[at + HOLDERS]!;
@@ -239,7 +244,7 @@ export class SharedMembers implements MemberStore {
     this.freeFact(fact);
   }
 
-  /** Frees the record of a fact (a member state override). No node may still hold it. */
+  /** Frees a fact (a per-node override of a member's state) that no node uses any more. */
   private freeFact(fact: number): void {
     const at = fact * FACT_WORDS;
     const first = this.fact[at + FACT_MEMBER]! * MEMBER_WORDS + FIRST_FACT;
@@ -283,8 +288,8 @@ export class SharedMembers implements MemberStore {
 }
 
 /**
- * Returns the bitmap page that records which nodes hold a fact. `wordOf` locates a node's word
- * within that page.
+ * Returns the index of the bitmap page that records which nodes a fact (an override of a member's
+ * state) applies to.
  */
 function pageOf(fact: number): number {
   return (fact / PAGE_FACTS) | 0;
@@ -300,7 +305,7 @@ function growArray(words: Int32Array, length: number): Int32Array<ArrayBuffer> {
   return larger;
 }
 
-/** One node's view of the shared table. */
+/** One node's member table, backed by the storage that all simulated nodes share. */
 class SharedView implements Members {
   /** Bitmap of members that are in the shared table but unknown to this node. */
   private unknown: Int32Array | undefined;
