@@ -31,12 +31,12 @@ import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 
-/** The tick at which the course's first node logs `@@time`. */
+/** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
 
 /** Performance options. They do not affect the events of a run. */
 export interface ApplicationOptions {
-  /** Whether nodes share memory for their common membership state; true by default. */
+  /** Whether nodes share one in-memory copy of their common membership state; true by default. */
   readonly sharedViews?: boolean;
   /**
    * Whether to compute the run's fingerprint (a hash of all events); true by default. Skipping it
@@ -48,8 +48,8 @@ export interface ApplicationOptions {
 export class Application {
   readonly simulation: Kernel;
   /**
-   * For a custom membership protocol, its module and its latest handler call, for use in error
-   * messages.
+   * The module that defines the custom membership protocol, and a tracker of the protocol's latest
+   * handler call. Error messages use both. Undefined for a built-in protocol.
    */
   readonly userProtocol: { readonly origin: string; readonly handled: LastHandled } | undefined;
   /**
@@ -88,8 +88,8 @@ export class Application {
           : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;
-    // Check for mutated messages only with a custom protocol. Built-in protocols are known not to
-    // mutate them.
+    // Verify that nodes do not mutate messages, but only if the membership protocol is
+    // user-supplied. The built-in protocols never mutate them.
     const checkMessages = userProtocol !== undefined;
     this.simulation = new Kernel({
       seed,
@@ -157,18 +157,18 @@ export class Application {
     this.script.add(step);
   }
 
-  /** The fault steps that have had no effect so far. */
+  /** Returns the fault steps that have had no effect so far. */
   idleSteps(): IdleStep[] {
     return this.faults.idleSteps();
   }
 
-  /** Message counts and encoded bytes so far, by message kind. */
+  /** Returns the number and encoded size of the messages sent so far, by message kind. */
   sentByKind(): { readonly kind: string; readonly sent: number; readonly bytes: number }[] {
     const { net } = this.simulation;
     return this.messages.kinds().map(({ name, number }) => ({ kind: name, ...net.sentOf(number) }));
   }
 
-  /** A record of the run so far. */
+  /** Returns the run so far as plain data, without its events. */
   run(): RunRecord {
     const { commandsDropped, log, net } = this.simulation;
     return {
@@ -218,7 +218,7 @@ export class Application {
     });
     for (const node of startingNodes(scenario.cluster).reverse()) {
       simulation.at(startTick(scenario, node), 'application', () => {
-        // A fault step may already have started the node.
+        // Skip a node that a fault step has already started.
         if (!simulation.isUp(node)) simulation.start(node);
       });
     }

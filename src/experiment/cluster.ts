@@ -1,4 +1,4 @@
-/** Builds scenarios in code, with times in ticks or in scenario-file units. */
+/** Builds scenarios in code. Times are given in ticks, or as durations such as `5ms`. */
 
 import type { Protocols } from '../node/membership/protocols';
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/builder/cluster';
@@ -15,7 +15,10 @@ import {
 
 /** Options for building a scenario. */
 export interface BuildOptions {
-  /** Seed that picks values from ranges such as `1ms..20ms`. Use the run's seed. Default: `'1'`. */
+  /**
+   * Random seed for picking a value from ranges such as `1ms..20ms`. Pass the same seed that the
+   * scenario will run with. Default: `'1'`.
+   */
   readonly seed?: string;
   /** Custom membership protocols that the scenario can select by name. */
   readonly protocols?: readonly CustomProtocol<never>[];
@@ -24,7 +27,7 @@ export interface BuildOptions {
 /** An object type that forbids the given keys. */
 export type Without<K extends string> = Readonly<Partial<Record<K, never>>>;
 
-/** Options that are the same in the tick-based and scenario-file forms. */
+/** The options of `cluster` that are valid whether times are given in ticks or as durations. */
 const COMMON = ['name', 'nodes', 'ring'] as const;
 
 type Common = (typeof COMMON)[number];
@@ -70,7 +73,7 @@ export function cluster(
   options: ClusterOptions | TimedOptions,
   { seed = '1', protocols: users }: BuildOptions = {},
 ): FluentScenario {
-  // JavaScript callers may pass a number, and `7` is a different seed from `'7'`.
+  // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   const protocols = protocolsWith(users);
   if (isTimed(options)) return timedScenario(options, seed, protocols);
@@ -85,7 +88,7 @@ export function cluster(
   return withHiddenMethods(scenario, steps);
 }
 
-/** Loads the scenario-file reader on demand. */
+/** Builds a scenario from options in scenario-file syntax. Loads the parser on first use. */
 function timedScenario(options: object, seed: string, protocols: Protocols): FluentScenario {
   const timed =
     // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
@@ -94,8 +97,8 @@ function timedScenario(options: object, seed: string, protocols: Protocols): Flu
 }
 
 /**
- * Copies the options now, because the caller may change them later. Returns a function that returns
- * the copy, or throws if any option is specific to tick-based scenarios.
+ * Takes a copy of the options, which the caller may change later, and returns a getter for the
+ * copy. The getter throws if the options include any that only tick-based scenarios accept.
  */
 function commonOf(options: ClusterOptions): () => object {
   const given = Object.entries(options).filter(([, value]) => value !== undefined);

@@ -10,7 +10,10 @@ import { replayScenario } from '../history/replay-scenario';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;
-  /** For membership checks, the node to explain; by default, the first affected node. */
+  /**
+   * For a membership check, the node to explain the result for. Defaults to the first affected
+   * node.
+   */
   readonly about?: Address;
 }
 
@@ -18,8 +21,9 @@ export interface CheckToExplain {
 const SLICE_EVENTS = 10_000;
 
 /**
- * Explains an event, given by its id, or the verdict of a check.
+ * Replays a run and returns lines of text that explain one event or the verdict of one check.
  * @param now the first tick that has not been run
+ * @param what the event's ID, or the check
  */
 export function explainRun(
   run: RunRecord,
@@ -39,7 +43,10 @@ export function explainRun(
   return 'names' in found ? [] : found.flatMap(({ lines }) => lines);
 }
 
-/** Runs each replay that the `passes` generator requests, and returns the generator's result. */
+/**
+ * Replays the scenario each time that the `passes` generator yields a set of event listeners, and
+ * returns the generator's final result.
+ */
 function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
   let pass = passes.next();
   while (pass.done !== true) {

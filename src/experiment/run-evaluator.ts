@@ -13,10 +13,10 @@ import type { EventSink } from '../node/events';
 /** A course test that lost points, or a check that did not have the expected result. */
 export interface UnmetExpectation {
   readonly name: string;
-  /** A verb phrase that follows the name, such as `failed` or `lost points`. */
+  /** The words printed after the name of the check or test, such as `failed` or `lost points`. */
   readonly verb: string;
   readonly reason: string;
-  /** The complete line to print for a single run. */
+  /** The full message to print when only one seed was run. */
   readonly line: string;
   /** True if the check is undecided: the run was too short, or there was nothing to check. */
   readonly isUndecided: boolean;
@@ -29,7 +29,10 @@ export interface UnmetExpectation {
 export interface RunEvaluation {
   /** The grade, if the scenario is a course scenario. */
   readonly grade?: Grade;
-  /** The results of the scenario's expectations, unless it is a course scenario. */
+  /**
+   * The results of the scenario's expectations; absent if the scenario is graded by the course
+   * rubric.
+   */
   readonly expected?: readonly ExpectationResult[];
   /**
    * The overall result: `short` if anything failed or lost points, otherwise `unknown` if any check

@@ -1,4 +1,4 @@
-/** The result of `finish` and `runScenario`. */
+/** A finished simulation run, as returned by `Simulation.finish` and `runScenario`. */
 
 import type { RunRecord } from '../history/run';
 import type { ExpectationResult } from '../history/verdict';
@@ -10,7 +10,7 @@ import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log
 import type { History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 
-/** The state that matchers can inspect, in a finished run or a simulation in progress. */
+/** The state that test matchers can inspect, in a finished run or a simulation in progress. */
 export interface Observation {
   /** The recorded events. */
   readonly events: History;
@@ -34,7 +34,9 @@ export class Run implements Observation {
     private readonly plain: RunRecord,
     /** The recorded events. */
     readonly events: History,
-    /** Verdicts of the checks that apply to every run. */
+    /**
+     * Verdicts of the default checks, which are evaluated whether or not the scenario lists them.
+     */
     readonly verdicts: readonly Verdict[],
     /** Results of the scenario's expectations. */
     readonly expected: readonly ExpectationResult[],
@@ -58,7 +60,7 @@ export class Run implements Observation {
     return this.plain.seed;
   }
 
-  /** The resolved plan: every fault and operation with its actual tick and nodes. */
+  /** Every fault and operation that was executed, with its actual tick and nodes. */
   get plan(): RunRecord['plan'] {
     return this.plain.plan;
   }
@@ -75,7 +77,9 @@ export class Run implements Observation {
     return this.plain.fingerprint;
   }
 
-  /** Up to 128 intermediate fingerprints, used to find where two runs diverge. */
+  /**
+   * Up to 128 hashes of the events so far, taken during the run to locate where two runs diverge.
+   */
   get checkPoints(): RunRecord['checkPoints'] {
     return this.plain.checkPoints;
   }
@@ -89,7 +93,7 @@ export class Run implements Observation {
     return this.plain;
   }
 
-  /** Returns the course's dbg.log for the recorded events. */
+  /** Formats the recorded events as dbg.log, the log file that the course's grader reads. */
   dbgLog(): string {
     let text = DBG_LOG_HEAD;
     const log = new DbgLog(this.scenario, (entry) => {

@@ -36,7 +36,8 @@ export interface OperationHandle {
 }
 
 /**
- * A scenario in progress. It is paused before tick `now`, and requests take effect in that tick.
+ * A simulation that the caller advances step by step. It is paused just before tick `now`, and
+ * operations and crashes requested through it take effect in that tick.
  */
 export class Simulation implements Observation {
   readonly scenario: Scenario;
@@ -48,7 +49,10 @@ export class Simulation implements Observation {
   private readonly measuring: MeasureCollector;
   private readonly grader: Grader | undefined;
   private readonly takenIds: ReadonlySet<string>;
-  /** Operations that override the read or write quorum, including scripted ones. */
+  /**
+   * The operations that override the read or write quorum, whether submitted from code or listed in
+   * the scenario.
+   */
   private readonly ownQuorums: OperationQuorum[];
   /** Nodes scheduled to crash in the current tick. */
   private readonly crashedNow = new Set<Address>();
@@ -57,7 +61,8 @@ export class Simulation implements Observation {
 
   /** @internal Use `simulation`. */
   constructor(scenario: Scenario, { seed = '1', events = 'outcomes' }: SimulationOptions) {
-    // JavaScript callers may pass a number, and `7` is a different seed from `'7'`.
+    // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different
+    // runs.
     if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
     this.scenario = scenario;
     this.seed = seed;
@@ -125,7 +130,8 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Crashes a node in the current tick, after its handlers and before any client operations.
+   * Crashes a node in the current tick. The node still handles that tick's messages and timers, but
+   * not its client operations.
    * @throws InputError if the node does not exist or is down, or the run has ended
    */
   crash(name: string): void {
@@ -271,7 +277,7 @@ export class SimulatedNode {
       throw new InputError(operation, 'the scenario has no store; set store: true');
     }
     if (!this.isUp) throw new InputError(operation, `${this.name} is down`);
-    // JavaScript callers may pass unknown options.
+    // Reject unknown options, which JavaScript callers can pass despite the types.
     const [other] = Object.keys(others);
     if (other !== undefined) {
       throw new InputError(

@@ -1,4 +1,4 @@
-/** Uses fingerprint checkpoints to find where two runs diverge. */
+/** Finds where two runs diverge by comparing checkpoints: event hashes taken during each run. */
 
 import type { FingerprintCheckpoint } from '../node/fingerprint';
 

@@ -4,7 +4,7 @@ import { InputError, escapeControlCharacters } from '../common/input-error';
 import type { EventSink, EventView } from '../node/events';
 import { EventLogWriter, type EventsHeader, readEventLine } from './event-log';
 
-/** The first line that differs. */
+/** The first line at which the event logs of two runs differ. */
 export interface DifferentLine {
   /** The line in the earlier log; undefined if the earlier run had already ended. */
   readonly before: string | undefined;
@@ -12,9 +12,9 @@ export interface DifferentLine {
   readonly now: string | undefined;
 }
 
-/** How the earlier log ended. */
+/** How the event log of the earlier run ended. */
 export type EventLogEnd =
-  /** The log has its footer. */
+  /** The log is complete: it ends with a footer line. */
   | 'complete'
   /** The log is truncated: it has no footer. */
   | 'cut off'
@@ -63,14 +63,15 @@ export class EventLogComparer implements EventSink {
 
   private compare(now: string): void {
     const before = this.nextEvent();
-    // The earlier log may have ended early, leaving nothing to compare with.
+    // Report no difference if the lines match, or if the earlier log has no more lines.
     if (before === undefined || before === now) return;
     this.difference = { before: escapeControlCharacters(before), now };
   }
 
   /**
-   * Returns the next event line of the earlier log, or undefined at its end. An input error also
-   * ends the log, because an error thrown from an event listener would be attributed to a node.
+   * Returns the next event line of the earlier log, or undefined at its end. An invalid line is
+   * treated as the end of the log, because an exception thrown here would be reported as a node
+   * crash.
    */
   private nextEvent(): string | undefined {
     try {

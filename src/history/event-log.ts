@@ -10,7 +10,7 @@ import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */
 export const EVENTS_VERSION = 4;
-/** The first version in which `sent` events include the message. */
+/** The first format version in which `sent` events include the message's fields. */
 const WITH_MESSAGES = 4;
 const OLDEST_VERSION = 3;
 export const EVENTS_FORMAT = 'ringsim events';
@@ -112,7 +112,8 @@ function withoutMessage(event: EventView): EventView {
 }
 
 function isField(kind: string, name: string, field: unknown): boolean {
-  // In `storageNewer` events, `version` is a file format number.
+  // `version` is a record version, except in `storageNewer` events, where it is a file format
+  // number.
   if (name === 'version')
     return kind === 'storageNewer' ? Number.isInteger(field) : isVersion(field);
   if (name === 'options') return isOptions(field);

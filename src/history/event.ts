@@ -14,7 +14,10 @@ import { DROP_REASONS, type DropReason, type EventView } from '../node/events';
 
 /** The fields common to all events. */
 export interface EventBase {
-  /** Sequence number, starting at 1. Events that the history does not keep also use up IDs. */
+  /**
+   * The event's sequence number, starting at 1. Recorded IDs have gaps if the history does not keep
+   * every kind of event.
+   */
   readonly id: number;
   /** The tick at which the event happened. */
   readonly time: number;
@@ -79,14 +82,14 @@ export interface ChangedEvent extends EventBase {
   readonly text: string;
 }
 
-/** A timer fired. `number` is the argument that the timer was set with. */
+/** A timer fired. `number` is the numeric argument that the node passed when it set the timer. */
 export interface TimerEvent extends NodeEvent {
   readonly kind: 'timer';
   readonly timer: string;
   readonly number: number;
 }
 
-/** A storage operation was acknowledged. */
+/** A disk operation that the node submitted has completed. `token` identifies the operation. */
 export interface StoredEvent extends NodeEvent {
   readonly kind: 'stored';
   readonly token: number;
@@ -136,24 +139,24 @@ export interface EventOnMember extends NodeEvent {
   readonly node: MemberName;
 }
 
-/** An introducer started and formed a new group. */
+/** A seed node (introducer) started and formed a new membership group. */
 export interface GroupStartedEvent extends EventOnMember {
   readonly kind: 'groupStarted';
 }
 
-/** A node started and sent its first join request to an introducer. */
+/** A node started and sent its first join request to a seed node (introducer). */
 export interface JoinTriedEvent extends EventOnMember {
   readonly kind: 'joinTried';
   readonly introducer: MemberName;
 }
 
 /**
- * A node started with a complete membership view: all nodes that record this event have each other
- * in their views.
+ * A node started with a preloaded membership list instead of joining. The list contains every node
+ * that emits this event.
  */
 export interface KnewAllEvent extends EventOnMember {
   readonly kind: 'knewAll';
-  /** The number of nodes that start with each other in their views, including this one. */
+  /** The number of nodes in the preloaded membership list, including this one. */
   readonly members: number;
 }
 
@@ -178,7 +181,10 @@ export interface InvokedEvent extends NodeEvent {
   readonly kind: 'invoked';
   readonly operation: OperationName;
   readonly key: string;
-  /** The value to write. Empty for a read or delete, unless the client expects a specific value. */
+  /**
+   * The value to write. For a read or delete, the value that the client expects to find, or empty
+   * if it expects none.
+   */
   readonly value: string;
   readonly client: number;
   /** The operation's request number, starting at 1. The course calls it transID. */
@@ -187,7 +193,7 @@ export interface InvokedEvent extends NodeEvent {
   readonly options?: OperationOptions;
 }
 
-/** A client, `node`, started an operation. */
+/** A client started an operation. `node` is the client. */
 export interface AskedEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'asked';
 }
@@ -216,8 +222,9 @@ export interface OutcomeEvent extends Omit<InvokedEvent, 'kind'> {
    */
   readonly version: Version;
   /**
-   * For a successful `completed` put, the previous value as a list of zero or one elements. Absent
-   * if the previous value is unknown because an earlier attempt was already applied.
+   * The value that a successful put overwrote, as a one-element list; an empty list if the key did
+   * not exist. Only `completed` events have it, and not if an earlier attempt of the same put had
+   * already been applied.
    */
   readonly replaced?: readonly string[];
 }
@@ -258,7 +265,8 @@ export interface MemoryFullEvent extends NodeEvent {
 }
 
 /**
- * A reply was evicted from the reply cache, so a duplicate of its request would be applied again.
+ * A replica evicted a reply from its deduplication cache. If the same request arrives again, the
+ * replica will apply it a second time.
  */
 export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
@@ -312,11 +320,11 @@ export interface RebuiltEvent extends NodeEvent {
   readonly kind: 'rebuilt';
 }
 
-/** `node` reached a step of bootstrap or admission (production preset only). */
+/** `node` reached a stage of creating or joining a cluster (production preset only). */
 export interface StartupEvent extends NodeEvent {
   readonly kind: 'startup';
   readonly step: 'waiting' | 'created' | 'joined' | 'rolledBack' | 'reset' | 'restored' | 'halted';
-  /** The line that `serve` logs. */
+  /** The message that a real server would log at this stage. */
   readonly text: string;
 }
 
@@ -335,7 +343,7 @@ export interface RingChangedEvent extends NodeEvent {
   readonly epoch: number;
   /** A 32-bit checksum of the tokens and their owners. */
   readonly checksum: number;
-  /** The node that created this version. `boot` is that node's boot number. */
+  /** The node that created this ring version. */
   readonly coordinator: NodeName;
   readonly boot: number;
   /** Current owners that were not owners in the initial ring. */
@@ -350,7 +358,7 @@ export interface RingChangedEvent extends NodeEvent {
   readonly replacing: readonly NodeReplacement[];
 }
 
-/** A replacement on the ring: `node` takes over the tokens of the node `of`. */
+/** A node replacement: `node` takes over the tokens of the node named in `of`. */
 export interface NodeReplacement {
   readonly node: NodeName;
   readonly of: NodeName;
@@ -364,7 +372,8 @@ export interface MoveRefusedEvent extends NodeEvent {
 }
 
 /**
- * `node` recovered `records` records from its WAL at startup. A `recalled` event follows for each.
+ * `node` replayed its WAL at startup. `records` is the number of records recovered, and one
+ * `recalled` event follows for each.
  */
 export interface RecoveredEvent extends NodeEvent {
   readonly kind: 'recovered';
@@ -393,14 +402,19 @@ export interface TornTailEvent extends NodeEvent {
   readonly bytes: number;
 }
 
-/** A file of `node` is corrupt from `offset` on, so the node starts with empty storage. */
+/**
+ * One of the node's data files is corrupt from byte `offset` on, so the node starts with empty
+ * storage.
+ */
 export interface StorageDamagedEvent extends NodeEvent {
   readonly kind: 'storageDamaged';
   readonly file: LogFile;
   readonly offset: number;
 }
 
-/** A file of `node` has a newer format version than this release supports, so the node exits. */
+/**
+ * One of the node's data files has a newer format than this release supports, so the node exits.
+ */
 export interface StorageNewerEvent extends NodeEvent {
   readonly kind: 'storageNewer';
   readonly file: LogFile;
@@ -414,7 +428,10 @@ export interface DiskFailedEvent extends NodeEvent {
   readonly file: string;
 }
 
-/** `node` began writing a snapshot of `records` records, or finished one that replaces its WAL. */
+/**
+ * `node` began or finished writing a snapshot that replaces its WAL. `records` is the number of
+ * records in the snapshot.
+ */
 export interface SnapshotEvent extends NodeEvent {
   readonly kind: 'snapshotBegun' | 'snapshotTaken';
   readonly records: number;
@@ -519,7 +536,7 @@ function detailsOf(view: EventView): object {
   }
 }
 
-/** Converts a client operation or an operator's ring command. */
+/** Converts a client operation or an operator's ring command to the fields of a public event. */
 function commandOf(command: { readonly kind: string }): object {
   if (command.kind === 'operation') return withNodeNames(command);
   const fields: Partial<MoveCommandEvent> = nodeMessages.plain(command);
@@ -553,7 +570,9 @@ function withNodeNames(recorded: Readonly<Record<string, unknown>>): object {
   );
 }
 
-/** A field value that refers to nodes: an address or a replacement. */
+/**
+ * An event field that refers to nodes: one address, or a pair in which one node replaces another.
+ */
 type NodeReference = Address | TokenAssignment;
 
 function namesOf(named: NodeReference | readonly NodeReference[]): unknown {

@@ -83,14 +83,14 @@ export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly string[]>> = {
 /** Maximum number of events kept. Later events are only counted. */
 export const HISTORY_EVENTS_MAX = 10_000_000;
 
-/** Numbers stored per event: the index of its kind and seven numeric fields. */
+/** Array elements per event: one for the event's kind, and seven for its numeric fields. */
 const NUMBERS_PER_EVENT = 8;
 const CHUNK_EVENTS = 1024;
 
 /** The recorded events of a run, oldest first. */
 export class History implements EventSink, Iterable<SimulationEvent> {
   /**
-   * The kinds that are kept.
+   * The event kinds that this history records.
    * @internal
    */
   readonly kinds: readonly string[];
@@ -100,7 +100,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   /** The numeric fields of all events, packed consecutively, CHUNK_EVENTS events per chunk. */
   private readonly chunks: Float64Array[] = [];
   private readonly payloads: unknown[] = [];
-  /** The message catalog, which is the same for every event of a run. */
+  /** The definitions of the message types, stored once because all events of a run share them. */
   private messages: EventView['messages'];
 
   /** @internal */
@@ -129,7 +129,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     return this.discarded;
   }
 
-  /** @internal Called by the simulation. */
+  /** @internal Records an event. The simulation calls this method. */
   on({ id, time, node, kind, cause, a, b, c, data, messages }: EventView): void {
     this.messages = messages;
     const i = this.payloads.length;
@@ -186,7 +186,8 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   /**
-   * @throws InputError if a kind is unknown, or is not kept at this level
+   * Checks that this history records all the given event kinds.
+   * @throws InputError if a kind is unknown or is not recorded
    * @internal
    */
   requireKept(kinds: readonly string[]): void {
@@ -197,7 +198,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   /**
-   * Replays the stored events into a sink, as if it had been attached to the run.
+   * Passes the stored events to a listener, as if the listener had been attached to the run.
    * @param from index of the first event to replay
    * @param to index after the last event to replay
    * @internal

@@ -1,14 +1,17 @@
 /**
- * Backward compatibility for membership parameters that were added after the saved run format.
- * Older saved runs lack them, so they are loaded with the legacy values. Digests ignore a parameter
- * that has its legacy value.
+ * Keeps older saved runs loadable after a membership parameter is added. Each added parameter has a
+ * legacy value that reproduces the earlier behavior, and is used if a saved run lacks the
+ * parameter. Digests omit parameters that have their legacy value, so old digests still match.
  */
 
 import type { MembershipOptions, Parameter, ParameterValue } from '../node/membership/parameters';
 import { PROTOCOLS, type Protocols, customProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/model/scenario';
 
-/** The legacy value of each added parameter, as `[name, value]` pairs. */
+/**
+ * Returns `[name, value]` pairs that give each newer membership parameter the value to assume in
+ * saved runs that predate it.
+ */
 function legacyValues(
   membership: MembershipOptions,
   protocols: Protocols,

@@ -1,7 +1,7 @@
 /**
- * Defines when an operation starts and ends. A client operation lasts from `asked` to `answered`,
- * including retries. A scripted operation has a single attempt and lasts from `invoked` to
- * `completed`.
+ * Defines which events start and end an operation. A workload client's operation lasts from its
+ * `asked` event to its `answered` event, including retries. An operation listed in the scenario is
+ * never retried, and lasts from `invoked` to `completed`.
  */
 
 import type { StoreCompletedEvent } from '../node/store/events';
@@ -16,7 +16,8 @@ export function endEventKind({ client }: RequestId): string {
 }
 
 /**
- * Whether an attempt's result is final. A client retries after an unknown outcome or `wrong epoch`.
+ * Whether this attempt ends the operation. It does not if a client may retry, which happens after
+ * an unknown outcome or a `wrong epoch` (stale ring version) rejection.
  */
 export function isFinalResult({ client, outcome, reason }: StoreCompletedEvent): boolean {
   return outcome !== 'unknown' && (client === 0 || reason !== 'wrong epoch');

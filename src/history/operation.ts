@@ -12,8 +12,8 @@ import type { History } from './history';
 /** An operation issued by a scenario step, by library code, or by a workload client. */
 export interface ClientOperation {
   /**
-   * The step's name, such as `T1` in a course test or `step 1` for an operation issued from code.
-   * For a workload client, a name such as `client 3, request 7`.
+   * Identifies the operation. Examples: `T1` in a course test, `step 1` for an operation issued
+   * from code, and `client 3, request 7` for a workload client.
    */
   readonly id: string;
   /** The workload client's number, starting at 1. Absent for a scripted operation. */
@@ -108,8 +108,8 @@ class OperationEvents implements EventSink {
   /** Client operations, in the order issued. */
   readonly asked: TimedPayload[] = [];
   /**
-   * The coordinator of each request: the one that gave the final result, or else the last one
-   * tried.
+   * The coordinator of each request. For a retried request, this is the node that returned the
+   * final result, or the last node tried if none did.
    */
   readonly coordinators = new Map<RequestKey, Address>();
   readonly completed = new Map<RequestKey, TimedPayload>();

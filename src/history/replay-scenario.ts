@@ -1,4 +1,4 @@
-/** Builds a scenario that replays a run, with all random choices and rules already resolved. */
+/** Builds a scenario that replays a run, with every time, target node and coordinator fixed. */
 
 import type { RunRecord } from './run';
 import type { FaultStep } from '../scenario/model/fault-plan';
@@ -6,16 +6,17 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 
 /**
- * Turns the run's plan into explicit steps. If one step is then removed, the others keep their
- * times, target nodes and coordinators.
+ * Returns a scenario that lists the run's executed faults and operations as explicit steps.
+ * Removing one of these steps does not change the times, target nodes or coordinators of the
+ * others.
  */
 export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 'plan'>): Scenario {
   const { workload } = scenario;
   const clients = 'clients' in workload ? { clients: workload.clients } : {};
   const operations = plan.operations.map((operation): OperationStep => {
     const { request: _request, coordinator: found, asked, ...step } = operation;
-    // Fall back to the requested coordinator if the operation had none, because that node was down
-    // or no node was up.
+    // The operation has no actual coordinator if no suitable node was up. In that case, keep the
+    // coordinator that the original step asked for, if any.
     const coordinator = found ?? asked;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });

@@ -1,5 +1,6 @@
 /**
- * The record of a finished run. The scenario and seed reproduce it; the other fields are results.
+ * The data that describes a finished run. Its scenario and seed are enough to reproduce the run;
+ * the other fields are results.
  */
 
 import type { ResolvedFault } from '../scenario/model/fault-plan';
@@ -16,7 +17,7 @@ export interface RunRecord {
   readonly version: typeof RUN_VERSION;
   readonly scenario: Scenario;
   readonly seed: string;
-  /** The operations and faults that were executed, with random choices and rules resolved. */
+  /** The operations and faults that were executed, each with its actual tick and nodes. */
   readonly plan: {
     readonly announcements: readonly Announcement[];
     readonly operations: readonly ResolvedOperation[];
@@ -25,7 +26,9 @@ export interface RunRecord {
   readonly counts: {
     readonly events: number;
     readonly network: NetworkCounts;
-    /** Client requests dropped because 10,000 others were already queued for a paused node. */
+    /**
+     * Number of client requests that paused nodes dropped because their queue of 10,000 was full.
+     */
     readonly commandsDropped: number;
   };
   /** A hash of all events, as 16 hexadecimal digits. Identical runs have the same fingerprint. */

@@ -37,7 +37,9 @@ export const RUN_BYTES_MAX = 32 << 20;
 export interface RunResults {
   readonly verdicts: readonly Verdict[];
   readonly expected: readonly ExpectationResult[];
-  /** Describes which events are in events.ndjson. */
+  /**
+   * The detail level of events.ndjson, and how many events were written to it and omitted from it.
+   */
   readonly events: {
     readonly level: EventLevel;
     readonly kept: number;
@@ -172,7 +174,10 @@ export function readSavedRun(
   return saved;
 }
 
-/** Fills in the `rule` of fault steps that were added by hand, using the step's own action. */
+/**
+ * Sets `rule` (the action before its targets were resolved) on fault steps that lack it because a
+ * user added them to the file by hand.
+ */
 function withRules(saved: SavedRun): SavedRun {
   const { faults, ...plan } = saved.plan;
   const ruled = faults.map((step) => Object.assign({ rule: actionOf(step) }, step));

@@ -15,13 +15,14 @@ export interface Verdict {
 }
 
 /**
- * A verdict before {@link finalizeVerdict}. Its reason gives times as `tick 150` or `700 ticks` and
- * quotes all user data as JSON, so that the times can be converted.
+ * A verdict whose reason still gives times in ticks, as in `tick 150` or `700 ticks`. {@link
+ * finalizeVerdict} converts them to the scenario's unit. Keys and values in the reason must be
+ * quoted as JSON, so that they are not mistaken for times.
  */
 export interface RawVerdict extends Verdict {
   /** For an undecided check, the run length in ticks that would decide it. */
   readonly neededTicks?: number;
-  /** True if the run had nothing to check, so that no protocol could have failed. */
+  /** True if the run contained nothing for this check to examine. */
   readonly isEmpty?: true;
 }
 
@@ -44,7 +45,7 @@ export interface ExpectationResult {
 }
 
 export const EVIDENCE_MAX = 10;
-/** Maximum number of problems described in a reason. The rest are only counted. */
+/** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;
 
 export function pass(check: string, reason: string): Verdict {
@@ -106,7 +107,8 @@ export function reportPendingProblems(
 }
 
 /**
- * Converts times to the scenario's unit and, if the run was too short, says how long it must be.
+ * Converts the times in a verdict's reason to the scenario's unit. If the run was too short to
+ * decide the check, appends the run length that is needed.
  */
 export function finalizeVerdict(
   { neededTicks, isEmpty: _, ...verdict }: RawVerdict,
@@ -119,7 +121,8 @@ export function finalizeVerdict(
 }
 
 /**
- * Like {@link finalizeVerdict}, but for a default check, which passes if it had nothing to check.
+ * Like {@link finalizeVerdict}, for the checks that are evaluated on every run. Such a check
+ * passes, instead of being undecided, if the run contained nothing for it to examine.
  */
 export function finalizeDefaultVerdict(judged: RawVerdict, tickMicros?: number): Verdict {
   const verdict = finalizeVerdict(judged, tickMicros);

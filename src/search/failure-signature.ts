@@ -4,11 +4,13 @@ import type { RunEvaluation } from '../experiment/run-evaluator';
 import { InputError } from '../common/input-error';
 import { ProgramError } from '../simulation/execution-context';
 
-/** Two runs failed the same way if both fields are equal. */
+/**
+ * Identifies a kind of failure. Two runs with equal signatures are considered to fail the same way.
+ */
 export interface FailureSignature {
   /** The name of the failed check or course test, or `crash` if the run threw an exception. */
   readonly check: string;
-  /** The reason, with `…` in place of numbers, times, node names, keys and values. */
+  /** The failure message, with `…` in place of numbers, times, node names, keys and values. */
   readonly reason: string;
 }
 
@@ -23,7 +25,8 @@ export function failureSignature({
 /** The signature of a run that threw an exception. */
 export function crashSignature(thrown: unknown): FailureSignature {
   const cause = thrown instanceof ProgramError ? thrown.cause : thrown;
-  // An error from a custom protocol already has a readable description.
+  // Use the text of an InputError directly, because it already describes the error in a custom
+  // protocol.
   if (cause instanceof InputError)
     return { check: 'crash', reason: generalizeReason(cause.problem) };
   const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
@@ -34,10 +37,15 @@ const VALUES = /"(?:[^"\\]|\\.)*"/gs;
 const NODES = /\b[cn]\d+(?:, [cn]\d+)*(?: and \d+ more)?\b/g;
 const TIMES = /\btick \d+\b|\b\d+(?:\.\d+)? (?:ticks?|us|ms|s)\b/g;
 const NUMBERS = /\d+(?:\.\d+)?/g;
-/** Maps singular forms to plural, so that the count does not affect the signature. */
+/**
+ * Maps singular words to their plurals, so that messages about one item and about several have the
+ * same signature.
+ */
 const PLURALS: Readonly<Record<string, string>> = { has: 'have', lacks: 'lack', time: 'times' };
 
-/** Keeps only the first problem in a reason and masks its seed-specific details. */
+/**
+ * Reduces a failure message to its first problem, and masks the details that vary between seeds.
+ */
 function generalizeReason(reason: string): string {
   const [first = ''] = reason.replace(VALUES, '…').split('; ');
   return first

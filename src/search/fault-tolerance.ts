@@ -18,7 +18,7 @@ export type FaultClass =
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
-  /** Number of nodes that may lose their data. */
+  /** Maximum number of nodes that can lose their disks without breaking a guarantee. */
   readonly lostDisks: number;
 }
 
@@ -38,18 +38,24 @@ const PERFORMANCE_CHECKS: readonly Expectation['check'][] = [
  */
 const CONVERGENCE_CHECKS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
 
-/** Whether an expectation can be guaranteed under faults. */
+/**
+ * Whether a correct cluster with the scenario's settings is expected to pass this check even when
+ * faults are injected.
+ */
 export function isGuarantee({ check }: Expectation, { cluster }: Scenario): boolean {
   if (CONVERGENCE_CHECKS.includes(check)) return cluster.store?.antiEntropy !== undefined;
   return !PERFORMANCE_CHECKS.includes(check);
 }
 
-/** Whether acknowledged writes survive all node, network, clock and power faults. */
+/**
+ * Whether the scenario's settings guarantee that acknowledged writes survive crashes, network
+ * faults, clock skew and power failures.
+ */
 export function isSafe(scenario: Scenario): boolean {
   return FAULT_CLASSES.every((harm) => harm === 'moves' || TOLERATES[harm](scenario));
 }
 
-/** The faults under which the scenario's expectations are still guaranteed. */
+/** Returns the faults that can be injected without invalidating the scenario's expectations. */
 export function faultToleranceOf(scenario: Scenario): FaultTolerance {
   const { cluster, expect } = scenario;
   const expectsNothing = !expect.some(
@@ -95,7 +101,10 @@ function isStampedOnce({ workload }: Scenario): boolean {
   return clients === undefined || clients.stamp === 'client' || clients.retries === 0;
 }
 
-/** Whether the scenario's own faults already destroy data. */
+/**
+ * Whether the scenario already contains a fault that destroys data: a disk wipe, bit rot or a
+ * backup restore.
+ */
 function losesData({ faults }: Scenario): boolean {
   return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step || 'restore' in step);
 }

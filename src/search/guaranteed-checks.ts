@@ -1,4 +1,7 @@
-/** The checks that a store with safe settings must pass under any tolerated faults. */
+/**
+ * Selects the checks that a store must pass under faults, if its settings guarantee that
+ * acknowledged writes survive.
+ */
 
 import type { Expectation } from '../scenario/model/expectation';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
@@ -19,9 +22,11 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   if (hasFullQuorums) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
   if (clients !== undefined && clients.mix.delete > 0) checks.push('deletesStayDeleted');
   if (storage?.kind === 'log') checks.push('storageKeepsAcknowledged');
-  // Only anti-entropy is certain to repair a replica that missed the last write of a key.
+  // Require replicas to converge only if anti-entropy is on. No other mechanism is certain to
+  // repair a replica that missed the last write of a key.
   if (store.antiEntropy !== undefined) checks.push('replicasAgree', 'replicated');
-  // Read quorums must intersect, so that a read sees the repair made by the previous one.
+  // Monotonic reads require read quorums to intersect, so that each read sees the previous read's
+  // repair.
   const readsIntersect = 2 * store.readQuorum > store.replicas;
   if (store.readRepair === 'blocking' && readsIntersect) checks.push('readsAreMonotone');
   if (clients?.stamp === 'client') checks.push('oneVersionPerRequest');

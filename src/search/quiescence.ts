@@ -1,7 +1,7 @@
 /**
- * Ends a search run early, once all checks pass and still pass after tombstones have been purged. A
- * run with generated faults is long enough for worst-case convergence, but most converge much
- * sooner.
+ * Ends a search run early if all checks pass at two consecutive polls after the faults have
+ * stopped. A run with generated faults is long enough for worst-case convergence, but most clusters
+ * converge much sooner.
  */
 
 import { antiEntropyCycleTicks } from '../analysis/checks/settle-time';
@@ -9,7 +9,10 @@ import { Application } from '../experiment/application';
 import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
 import type { Scenario } from '../scenario/model/scenario';
 
-/** Number of retry intervals allowed for replica repair to recover from lost messages. */
+/**
+ * Number of re-replication retry intervals to wait, in addition to the tombstone grace period, for
+ * tombstones to be purged.
+ */
 const RETRIES = 10;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Search results. They are sums over consecutive seeds, so they do not depend on how the seeds were
- * split.
+ * Aggregates the results of a search. Results are combined in seed order, so they do not depend on
+ * how the seeds were divided among workers or shards.
  */
 
 import type { RunEvaluation } from '../experiment/run-evaluator';
@@ -9,7 +9,10 @@ import type { Expectation } from '../scenario/model/expectation';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { type FailureSignature, failureSignature } from './failure-signature';
 
-/** A `sometimes` expectation, and the number of runs that reached its event. */
+/**
+ * An event that the scenario expects in at least one run (a `sometimes` check), and the number of
+ * runs in which it occurred.
+ */
 export interface Goal {
   readonly goal: string;
   readonly runs: number;
@@ -41,8 +44,8 @@ export interface SearchResults {
 export const NO_RESULTS: SearchResults = { runs: 0, unknown: 0, failures: [], goals: [] };
 
 /**
- * Reduces the evaluation of one run to the result that a search records for its seed.
- * @param asked the checks whose undecided verdict makes the run undecided; all by default
+ * Summarizes the evaluation of one run as the result that a search records for its seed.
+ * @param asked if given, the run counts as undecided only if one of these checks is undecided
  */
 export function seedResultOf(
   evaluation: RunEvaluation,
@@ -81,7 +84,7 @@ export class ResultAccumulator {
     this.addAll({ runs: 1, unknown: isUnknown ? 1 : 0, failures, goals });
   }
 
-  /** Adds the results of later seeds. */
+  /** Merges in the results of a range of seeds that follows all the seeds added so far. */
   addAll({ runs, unknown, failures, goals }: SearchResults): void {
     this.runs += runs;
     this.unknown += unknown;

@@ -9,15 +9,15 @@ import { type FailureGroup, ResultAccumulator, type SearchResults, type Goal } f
 const FORMAT = 'ringsim search';
 const VERSION = 1;
 
-/** Both bounds are inclusive. */
+/** A range of seeds, including both bounds. */
 export interface SeedRange {
   readonly first: number;
   readonly last: number;
 }
 
 /**
- * Which faults a search generates: none, only those that the settings tolerate, or also faults
- * beyond the guarantees.
+ * Which faults a search injects: `none`, only those that the cluster's settings tolerate
+ * (`survivable`), or any fault (`beyond`).
  */
 export type FaultMode = 'none' | 'survivable' | 'beyond';
 
@@ -31,7 +31,7 @@ export interface Search {
   /** Path of the `--protocol` module. */
   readonly protocol?: string | undefined;
   readonly faults: FaultMode;
-  /** The seeds of all shards together. */
+  /** The seed range of the whole search, across all shards. */
   readonly seeds: SeedRange;
 }
 

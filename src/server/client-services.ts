@@ -1,4 +1,7 @@
-/** The interfaces of an active node for clients and operators: RESP, RING commands, health and metrics. */
+/**
+ * The services that a running node offers to clients and operators: RESP, RING commands, health
+ * checks and metrics.
+ */
 
 import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
@@ -84,7 +87,7 @@ export class ClientServices {
     await this.resp.close();
   }
 
-  /** Drops all connections, for a node that can no longer serve requests. */
+  /** Closes all client connections immediately. Used when the node can no longer serve requests. */
   disconnect(): void {
     for (const socket of this.sockets) socket.destroy();
   }

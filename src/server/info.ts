@@ -1,7 +1,10 @@
 /** The content of an INFO reply: fields grouped by section. */
 export type Info = Readonly<Record<string, Readonly<Record<string, string | number>>>>;
 
-/** Merges section by section. If a field occurs more than once, the last value wins. */
+/**
+ * Merges several INFO replies section by section. If a field occurs more than once, the last value
+ * wins.
+ */
 export function mergeInfo(...infos: readonly Info[]): Info {
   const names = new Set(infos.flatMap((info) => Object.keys(info)));
   return Object.fromEntries(

@@ -1,5 +1,5 @@
 /**
- * A real node from one start to the next stop or restart: its TCP listener, its `Host` and, once
+ * Runs a real node until it stops or restarts. Owns the node's TCP listener, its `Host` and, once
  * the WAL is replayed, its client services.
  */
 
@@ -70,7 +70,8 @@ export class NodeServer {
       join,
       bootstrapExpect,
       isSpare,
-      // Do not report the value that a write replaced, because only the simulator's checks need it.
+      // Turn off reporting of the value that each write overwrites; only the simulator's checks
+      // need it.
       settings: { ...settings, store: { ...settings.store!, reportsReplaced: false } },
     });
     this.tcpListener = new NodeListener({

@@ -1,4 +1,7 @@
-/** Adapts a node's router and scan to the interface that the RESP server uses. */
+/**
+ * Implements the RESP server's `KeyValueStore` interface with a node's request router and
+ * cluster-wide key scan.
+ */
 
 import type { ActiveNode } from '../node/cluster/active-node';
 import type { ClientRequest, RoutedResult } from '../node/router/request-router';

@@ -25,7 +25,8 @@ export class RunningNode {
   /** Resolves once the node accepts clients. Rejects with an InputError if it cannot or must not start. */
   readonly started: Promise<void>;
   /**
-   * The most recent instance of the node that accepted clients; undefined until startup completes.
+   * The node instance that most recently began serving clients. An in-process restart replaces it.
+   * Undefined until the first startup completes.
    */
   active: ActiveNode | undefined;
   private finished!: Promise<void>;
@@ -131,7 +132,8 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
       directory,
       `belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
     );
-  // Early releases did not record their settings, because they supported only the defaults.
+  // Assume the default settings if `node.json` has none. Early releases supported only the defaults
+  // and did not record them.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
   const difference = describeMismatch(
     permanentSettings(sharedSettings(settings)),

@@ -4,13 +4,16 @@ import type { NodeWord } from '../../scenario/parts/value-input-types';
 import type { StepWords } from '../../scenario/fluent/input-types';
 import type { NetworkWords } from '../../scenario/generated/input-types';
 
-/** Durations in milliseconds, derived from the protocol's declared guarantees. */
+/**
+ * The durations, in milliseconds, that conformance cases use to schedule faults. They are derived
+ * from the guarantees that the membership protocol declares.
+ */
 export interface ProtocolTiming {
   /** Time within which every member detects a failure. */
   readonly notice: number;
   /** Time within which views converge after any fault. */
   readonly settle: number;
-  /** The length of an outage that is too short to cause a removal. */
+  /** An outage duration short enough that no node is removed from the membership because of it. */
   readonly blink: number;
 }
 
@@ -24,16 +27,19 @@ export interface ConformanceCase {
   readonly later?: readonly NodeWord[];
   readonly network?: NetworkWords;
   readonly faults: (pace: ProtocolTiming) => readonly StepWords[];
-  /** Time of the last fault or recovery, in milliseconds. */
+  /** Returns the time of the case's last fault or recovery, in milliseconds. */
   readonly last: (pace: ProtocolTiming) => number;
-  /** Whether removals of live nodes are forbidden, required or allowed. */
+  /**
+   * Whether removing a live node from the membership is forbidden (`none`), required (`some`) or
+   * allowed (`any`).
+   */
   readonly removals: 'none' | 'some' | 'any';
   /**
-   * An optional guarantee that the case depends on. If the protocol does not declare it, `removals:
-   * 'none'` is not enforced.
+   * The optional protocol guarantee that this case tests: tolerance of short outages (`patience`)
+   * or of message loss (`loss`). A protocol that does not declare it may remove live nodes.
    */
   readonly requires?: 'patience' | 'loss';
-  /** A node that must never be suspected. */
+  /** A node that other nodes must never suspect of having failed. */
   readonly unsuspected?: number;
 }
 

@@ -6,8 +6,8 @@ const OTHERS = ['n1', 'n2', 'n4', 'n5'] as const;
 const NEWCOMERS = ['n4', 'n5', 'n6', 'n7', 'n8'] as const;
 
 /**
- * The conformance cases. Most start their faults after one failure detection time (`notice`), when
- * the cluster has formed.
+ * The conformance cases. Most wait for one failure detection time (`notice`) before injecting
+ * faults, so that the cluster has formed.
  */
 export const CASES: readonly ConformanceCase[] = [
   {
@@ -92,7 +92,8 @@ export const CASES: readonly ConformanceCase[] = [
     what: 'newcomers do not keep a crashed node in the views',
     removals: 'none',
     nodes: 8,
-    // Each new node contacts all live introducers, including earlier new nodes.
+    // List the nodes that start later as seed nodes too, so that each one also contacts those that
+    // started before it.
     introducers: ['n1', 'n4', 'n5', 'n6', 'n7', 'n8'],
     later: NEWCOMERS,
     faults: ({ notice }) => [
@@ -233,7 +234,7 @@ export const CASES: readonly ConformanceCase[] = [
     network: { loss: '10%' },
     faults: ({ notice }) => [
       { at: ms(notice), crash: 'n5' },
-      // End the loss so that views can converge.
+      // Stop dropping messages, so that the membership views can converge.
       { at: ms(3 * notice), link: { loss: '0%' } },
     ],
     last: ({ notice }) => 3 * notice,

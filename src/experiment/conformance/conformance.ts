@@ -14,11 +14,14 @@ import { type ConformanceCase, ms, type ProtocolTiming } from './case';
 import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './incarnation-checks';
 
 const NODES = 5;
-/** The message loss rate of the `loss` case. */
+/** The fraction of messages dropped in the conformance case that tests message loss. */
 const LOSS = 0.1;
-/** Ratio of the failure detection time to a brief outage that no protocol treats as a failure. */
+/**
+ * If a protocol does not declare how long an outage it tolerates, a brief outage lasts its failure
+ * detection time divided by this number.
+ */
 const BLINKS_TO_NOTICE = 30;
-/** Extra run time after the convergence deadline. */
+/** How long a case keeps running after the deadline for membership views to converge. */
 const MARGIN_MS = 1000;
 
 export interface CaseResult {
@@ -54,7 +57,7 @@ export function scenarioOfCase(
   return { ...scenario, ...expected(conformanceCase, promised, scenario) };
 }
 
-/** The optional guarantees that a protocol declares. */
+/** Whether a protocol declares that it tolerates short outages (`patience`) and message loss. */
 type OptionalGuarantees = Readonly<Record<NonNullable<ConformanceCase['requires']>, boolean>>;
 
 function timingOf(scenario: Scenario): {
@@ -80,7 +83,7 @@ function expected(
   promised: OptionalGuarantees,
   { faults }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
-  // `failedRemoved` would be undecided if no node crashed or left.
+  // Expect `failedRemoved` only if a node crashes or leaves; otherwise it has nothing to check.
   const isLeft = faults.some((step) => 'crash' in step || 'leave' in step);
   const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
   const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
@@ -92,7 +95,7 @@ function expected(
   };
 }
 
-/** Observes the run of a case and evaluates its checks. */
+/** Observes the events of a conformance case's run, and evaluates the case's checks. */
 export class CaseChecker {
   readonly sinks: readonly EventSink[];
   private readonly expectations: Expectations;

@@ -10,10 +10,13 @@ interface MemberData {
   readonly incarnation: number;
 }
 
-/** Checks that a node re-adds a member only with a higher incarnation than it last knew. */
+/**
+ * Checks that a node adds a removed member back only if the member's incarnation number has
+ * increased.
+ */
 export class NewerIncarnations implements EventSink {
   readonly kinds = ['started', 'joined', 'returned'];
-  /** The last known incarnation, by observer and then by member. */
+  /** The latest incarnation number that each node knows for each member, keyed in that order. */
   private readonly known = new Map<number, Map<number, number>>();
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];

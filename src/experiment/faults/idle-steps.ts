@@ -2,7 +2,7 @@
 
 import type { Action, Target } from '../../scenario/model/fault-plan';
 
-/** The reason why a step had no effect. */
+/** The reason why a fault step had no effect. */
 export type IdleReason =
   | 'it never came to it'
   | 'no node to act on'
@@ -30,8 +30,8 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
 }
 
 /**
- * Returns the reason to report if a link fault, pause or disk fault never affects a message, timer
- * or disk operation. Undefined for an action with an immediate effect.
+ * Link faults, pauses and disk faults take effect only when a message, timer or disk operation runs
+ * into them. Returns the reason to report if that never happens, or undefined for other faults.
  */
 export function unencounteredReasonOf(action: Action): IdleReason | undefined {
   if ('partition' in action || 'link' in action) return 'no message was sent over its links';
@@ -48,7 +48,7 @@ function hasTargets(action: Action): boolean {
   return !Object.values(action).some(isEmptyTarget);
 }
 
-/** Whether the field is a target that resolved to no nodes. */
+/** Whether a field of a fault action is a node selector that matched no nodes. */
 function isEmptyTarget(field: unknown): boolean {
   const { nodes } = Object(field) as Partial<Extract<Target, { readonly nodes: unknown }>>;
   return nodes?.length === 0;

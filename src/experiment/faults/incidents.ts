@@ -13,8 +13,8 @@ export interface IncidentContext {
 }
 
 /**
- * Applies a backup, restore, clone or address change, and returns the step with the nodes that it
- * affected.
+ * Applies a backup, restore, clone or address change. Returns the action with its target replaced
+ * by the nodes that it affected.
  */
 export function applyIncident(
   step: Incident,
@@ -46,7 +46,7 @@ export function applyIncident(
   }
   if ('changeAddress' in step) {
     const nodes = nodesOf(step.changeAddress);
-    // Nodes that are still bootstrapping need the new --join list.
+    // Also restart nodes that are still bootstrapping, so that they get the new --join addresses.
     const restarted = [...nodes, ...kernel.upNodes().filter((node) => !isMember(node))];
     const move = (node: Address) => deployment.server(node).port++;
     return { changeAddress: whileStopped(restarted, () => change(nodes, 'address changed', move)) };
@@ -76,8 +76,8 @@ export function applyIncident(
 }
 
 /**
- * Copies `ifOutdated` to the resolved step. Without that condition, shrinking the scenario could
- * produce a restore that no peer can detect as a rollback.
+ * Returns the step's `ifOutdated` condition, so that the recorded step keeps it. Otherwise, a
+ * shrunk scenario could restore a backup so recent that peers cannot detect the rollback.
  */
 function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
   readonly ifOutdated?: true;

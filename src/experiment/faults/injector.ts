@@ -1,4 +1,4 @@
-/** Applies a fault plan to a simulation, and records how each step was resolved. */
+/** Applies a fault plan to a simulation, and records the tick and the target nodes of each step. */
 
 import { type Address, nodeName } from '../../node/address';
 import { ObservedRing, type RingPlan } from '../../node/ring/observed-ring';
@@ -45,14 +45,14 @@ const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 /** The action type with a given key, such as `ActionOf<'crash'>`. */
 type ActionOf<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
 
-/** One execution of a fault step, which may repeat. */
+/** One execution of a fault step. A repeating step has several. */
 interface Occurrence {
-  /** The step id, or `id #2` for a repeating step. */
+  /** The step's ID. For a repeating step, it includes the execution number, as in `cut #2`. */
   readonly id: string;
   readonly at: number;
   /** The step as written in the plan. */
   readonly step: FaultStep;
-  /** The step with values picked from its ranges. */
+  /** The step with each range, such as `1ms..20ms`, replaced by a random value from that range. */
   readonly drawn: FaultStep;
 }
 
@@ -62,7 +62,7 @@ interface Change {
   readonly wasEncountered: () => boolean;
 }
 
-/** How a node restarts after a disk failure stops it. */
+/** The restart delay and restart count of a node that exits because of an injected disk failure. */
 interface Restarts {
   /** Id of the step that made the disk fail. */
   readonly id: string;
@@ -81,12 +81,15 @@ export class FaultInjector {
   /** Fault steps that have had no effect so far, with the reasons. */
   private readonly idle = new Map<FaultStep, IdleReason>();
   /**
-   * Temporary faults that had not affected anything when last polled, keyed by pause, link rule or
-   * disk.
+   * The pauses, link faults and disk faults that are not yet known to have affected any message,
+   * timer or disk operation.
    */
   private readonly unencountered = new Map<string, Change>();
 
-  /** Schedules the plan. Each step has its own random stream, so steps do not affect each other. */
+  /**
+   * Schedules the fault steps. Each step has its own random stream, so adding or removing one does
+   * not change the random choices of the others.
+   */
   constructor(
     private readonly simulation: Kernel,
     private readonly cluster: InjectorContext,
@@ -110,13 +113,16 @@ export class FaultInjector {
     for (const step of plan) this.add(step);
   }
 
-  /** Schedules another step, for the current tick or later. */
+  /** Schedules an additional fault step, for the current tick or later. */
   add(step: FaultStep): void {
     this.idle.set(step, 'it never came to it');
     this.queue(step);
   }
 
-  /** Plan steps that have had no effect so far. Derived steps, such as heals, are not reported. */
+  /**
+   * Returns the fault steps that have had no effect so far. Omits steps that the injector added
+   * itself, such as the heal at the end of a partition.
+   */
   idleSteps(): IdleStep[] {
     for (const id of [...this.unencountered.keys()]) this.pollChange(id);
     const steps = [...this.idle].filter(([step]) => !this.isMessageLost(step));
@@ -154,7 +160,7 @@ export class FaultInjector {
     return { kinds: [when.kind], on };
   }
 
-  /** Picks a value from each of the step's ranges. */
+  /** Replaces each range in the step, such as `1ms..20ms`, with a random value from that range. */
   private drawn<S extends FaultStep>(step: S): S {
     const { id, ranges } = step;
     return ranges === undefined ? step : withNumbers(step, ranges, (range) => this.draw(id, range));
@@ -168,8 +174,8 @@ export class FaultInjector {
 
   private schedule(occurrence: Occurrence): void {
     const { at, step } = occurrence;
-    // Register the message loss in advance, because within a tick, messages are sent before faults
-    // are applied.
+    // Tell the network now which message to drop. Doing so at the step's tick would be too late,
+    // because nodes send their messages before that tick's faults are applied.
     if ('lose' in step) this.simulation.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
     this.simulation.at(at, 'faults', () => {
       this.apply(occurrence);
@@ -180,7 +186,7 @@ export class FaultInjector {
     const { id, at, step, drawn } = occurrence;
     const action = this.execute(drawn, occurrence);
     this.updateIdleSteps(step, action);
-    // There was nothing to heal.
+    // The step is a heal that found no active fault, so there is nothing to record.
     if (action === undefined) return;
     const { announce } = step;
     const details = announce === undefined ? {} : { announce };
@@ -188,8 +194,8 @@ export class FaultInjector {
   }
 
   /**
-   * Updates the list of steps without effect. A step leaves the list once any of its executions has
-   * had an effect.
+   * Updates the list of fault steps that have had no effect. A repeating step is removed from the
+   * list as soon as one of its executions has an effect.
    */
   private updateIdleSteps(step: FaultStep, action: Action | undefined): void {
     const why =
@@ -212,7 +218,7 @@ export class FaultInjector {
     this.unencountered.delete(id);
   }
 
-  /** Executes a step, and returns its action with the targets resolved. */
+  /** Executes a fault step, and returns its action with each target replaced by a list of nodes. */
   private execute(step: FaultStep, occurrence: Occurrence): Action | undefined {
     if (isIncident(step)) return this.incident(step, occurrence);
     if ('crash' in step) return this.crash(step, occurrence);
@@ -328,7 +334,7 @@ export class FaultInjector {
   private partition(step: ActionOf<'partition'> & FaultStep, occurrence: Occurrence): Action {
     const { oneWay = false } = step;
     const taken = new Set<Address>();
-    // A node that matches two groups belongs to the first.
+    // If several sides of the partition select the same node, assign the node to the first of them.
     const groups = step.partition.map((target) => {
       const group = this.nodesOf(target, step.id).filter((node) => !taken.has(node));
       for (const node of group) taken.add(node);
@@ -419,7 +425,7 @@ export class FaultInjector {
       ...(rot === undefined ? {} : { rot }),
       ...(bytes === undefined ? {} : { bytes }),
     };
-    // No bit is flipped if the file does not contain the byte range.
+    // Flips a random bit in the byte range, unless the file is missing or ends before that range.
     const flipBit = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
     const others = [slowTicks, slowSyncTicks, fails, full];
@@ -448,7 +454,10 @@ export class FaultInjector {
     this.queue({ id, at: time + restarts.restartAfter, start: { nodes: [node] } });
   }
 
-  /** Sends a ring change command to a live ring owner, and returns that node if there is one. */
+  /**
+   * Sends a ring change command to the node that the step names, or else to the first live ring
+   * owner. Returns the receiving node, if one is up.
+   */
   private sendRingCommand(
     step: ActionOf<'addOwner'> | ActionOf<'removeOwner'> | ActionOf<'forceRemove'>,
     command: RingCommand | ForceCommand,

@@ -1,16 +1,16 @@
-/** Active link rules, indexed by the names that a heal step can use. */
+/** Tracks the active network faults, so that a heal step can end them by name. */
 
 import { healableIds } from '../../scenario/model/step-ids';
 
 export class LinkChanges {
   /**
-   * The active link rules, by each name that can heal them and then by the id of the step execution
-   * that added them.
+   * The network rules of the active faults. The outer key is a name that a heal step can use, such
+   * as `cut`; the inner key identifies one execution of the fault step, such as `cut #2`.
    */
   private readonly healedBy = new Map<string, Map<string, readonly string[]>>();
 
   /**
-   * Records the link rules that a fault step added.
+   * Records the network rules, such as blocked links, that a fault step added.
    * @param id identifies one execution of the step, such as `cut #2`; healing `cut` also ends it
    */
   add(id: string, rules: readonly string[]): void {

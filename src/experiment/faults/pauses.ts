@@ -4,7 +4,9 @@ import type { Address } from '../../node/address';
 
 const END = ' resume';
 
-/** The id of the step that ends a pause with a `for` duration. */
+/**
+ * Returns the ID of the resume step that is scheduled automatically for a pause with a duration.
+ */
 export function endOf(pause: string): string {
   return `${pause}${END}`;
 }
@@ -24,7 +26,10 @@ export class Pauses {
     return fresh;
   }
 
-  /** The pause that a resume step ends; undefined if the step ends all pauses. */
+  /**
+   * Given the ID of a resume step, returns the ID of the pause that it ends, or undefined if it
+   * ends all pauses.
+   */
   endedBy(step: string): string | undefined {
     const pause = step.endsWith(END) ? step.slice(0, -END.length) : undefined;
     return pause !== undefined && this.names.has(pause) ? pause : undefined;
@@ -34,7 +39,7 @@ export class Pauses {
     return this.holding.get(node) ?? [];
   }
 
-  /** Whether the given pause, or any pause if undefined, applies to the node. */
+  /** Whether the given pause is active on the node. If `pause` is undefined, any pause counts. */
   holds(node: Address, pause: string | undefined): boolean {
     const all = this.holding.get(node);
     return all !== undefined && (pause === undefined || all.has(pause));

@@ -1,4 +1,4 @@
-/** Resolves the target of a fault to nodes. */
+/** Determines which nodes a fault applies to. */
 
 import type { Address } from '../../node/address';
 import { positionOfNode, RING_SIZE } from '../../node/ring/placement/course-hash';
@@ -13,8 +13,8 @@ export interface TargetContext {
   readonly up: readonly Address[];
   readonly introducers: readonly Address[];
   /**
-   * Returns the ring of live nodes, or the operator-managed ring, which may include nodes that are
-   * down.
+   * Returns the token ring used to find a key's replicas. An operator-managed ring may include
+   * nodes that are down; otherwise, the ring contains only live nodes.
    */
   readonly ring: () => TokenRing;
   /** The coordinator of the latest operation on each key. */
@@ -23,8 +23,8 @@ export interface TargetContext {
 }
 
 /**
- * Returns the distinct nodes that a fault target selects. They may be down, and there may be fewer
- * than requested.
+ * Returns the distinct nodes that a fault target selects. The result may include nodes that are
+ * down, and may have fewer nodes than the target asks for.
  */
 export function nodesOf(target: Target, context: TargetContext): Address[] {
   const { up } = context;

@@ -1,6 +1,7 @@
 /**
- * A second process on a node's machine, started from a backup on another port. It has no clients, and only its startup
- * events are recorded, because checks attribute a machine's events to the original.
+ * Simulates an operator starting a duplicate of a running node from a backup, on another port of
+ * the same machine. The duplicate serves no clients. Only its startup events are recorded, because
+ * checks would attribute any other events to the original node.
  */
 
 import type { StartupEvent } from '../../node/cluster/cluster-events';

@@ -23,7 +23,7 @@ interface Server {
   readonly directory: DataDirectory;
   port: number;
   backup?: Backup | undefined;
-  /** The server program from the machine's most recent start. */
+  /** The simulated server process that was most recently started on this machine. */
   program?: ServerProgram;
 }
 
@@ -88,8 +88,8 @@ export class Deployment {
   }
 
   /**
-   * Whether all peers would detect a restore of this backup as a rollback, because each has durably
-   * recorded a later state of the node.
+   * Whether every peer has persisted a newer state of the node than the backup contains. If so,
+   * every peer would detect a restore of the backup as a rollback.
    */
   isBackupOutdated(node: Address, { identity }: Backup): boolean {
     return [...this.servers].every(([other, { directory }]) => {

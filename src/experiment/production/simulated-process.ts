@@ -10,8 +10,8 @@ import type { Message } from '../../node/message';
 import type { DataDirectory } from './data-directory';
 
 /**
- * The ports and session IDs of a packet's sender and receiver. A TCP connection would imply them,
- * but the simulated network addresses only machines.
+ * The ports and session IDs of a packet's sender and receiver. Each packet carries them, because
+ * the simulated network has no connections and addresses only machines.
  */
 interface Route {
   readonly fromPort: number;
@@ -26,7 +26,10 @@ interface Route {
 
 export type Packet = Message & { readonly route: Route };
 
-/** The facilities that differ between a machine's main process and a clone. */
+/**
+ * The disk, timers and lifecycle hooks of a simulated process. A node's main process and a
+ * duplicate started from its backup implement them differently.
+ */
 export interface ProcessEnvironment extends Pick<Host, 'disk' | 'setTimer' | 'record' | 'abort'> {
   readonly directory: DataDirectory;
   restart(reset?: Candidate): never;
@@ -53,8 +56,8 @@ export class SimulatedProcess {
   }
 
   /**
-   * Delivers a packet to the node, unless it is addressed to another port or to another session of
-   * the node.
+   * Delivers a packet to the node. Drops a packet that is addressed to another port or session ID,
+   * such as one sent before the node restarted.
    */
   onPacket(from: Address, packet: Packet): void {
     const { node } = this;

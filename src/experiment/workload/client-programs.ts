@@ -1,4 +1,7 @@
-/** Creates the program of a client host, according to the scenario's coordinator role. */
+/**
+ * Creates the store client that runs on a simulated client machine. The scenario's `coordinator`
+ * setting determines where the client sends its requests.
+ */
 
 import { type Address, clientNumber } from '../../node/address';
 import {
@@ -34,8 +37,8 @@ export function clientProgram(host: Host, setting: ClientSetting): Program {
   const { timeoutTicks, retries, backoffTicks, stamp } = clients;
   return new StoreClient(host, {
     contacts: contacts[coordinator],
-    // Client number c contacts node number c first, wrapping around if there are fewer nodes than
-    // clients.
+    // Spread the clients over the nodes round-robin: client 1 starts with the first node, and so
+    // on.
     first: (clientNumber(host.self) - 1) % contacts[coordinator].length,
     timeoutTicks,
     retries,

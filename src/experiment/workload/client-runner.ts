@@ -1,7 +1,7 @@
 /**
- * The workload generator. Each choice (operation, key, delay) is keyed by client and request
- * number, so it does not depend on earlier outcomes. The first client to pick a key creates it, and
- * an update that fails because its key is missing is followed by a create.
+ * Generates the client workload. Each random choice (operation, key, delay) depends only on the
+ * seed, the client and the request number, not on earlier outcomes. The first client to pick a key
+ * creates it, and a client whose update fails creates that key again.
  */
 
 import { type Address, clientAddress, clientNumber } from '../../node/address';
@@ -17,13 +17,13 @@ import type { ClientsOptions } from '../../scenario/parts/clients';
 const RANDOM_RANGE = 0x1_0000_0000;
 
 class Client {
-  /** Keys to recreate before any other operation. */
+  /** Keys whose update failed. The client creates them again before any other operation. */
   readonly toCreate: string[] = [];
   /** The next request number. */
   request = 1;
   /**
-   * Incremented each time the client starts, which cancels requests that it scheduled before a
-   * crash.
+   * Counts the client's starts. A scheduled request is skipped if this number has changed since it
+   * was scheduled.
    */
   boot = 0;
 
@@ -76,7 +76,7 @@ export class ClientRunner {
     if (tick > this.options.lastTick) return;
     const { boot } = client;
     this.simulation.at(tick, 'application', () => {
-      // The workload stops when its client crashes.
+      // Skip the request if the client has crashed since it was scheduled.
       if (client.boot === boot && this.simulation.isUp(client.address)) this.begin(client);
     });
   }
@@ -119,7 +119,7 @@ export class ClientRunner {
     if (known !== undefined) return { operation: drawn, key: known };
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
-    // The first operation on a key must create it. A put already does, so it is left unchanged.
+    // This is the first use of the key, so create it. Keep a put, which also creates the key.
     return { operation: drawn === 'put' ? 'put' : 'create', key };
   }
 
@@ -150,7 +150,7 @@ export class ClientRunner {
   }
 }
 
-/** The random number for a request, independent of all other requests. */
+/** Returns a random number that depends only on the seed, the client and the request. */
 function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number): number {
   return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, 0);
 }
@@ -169,7 +169,8 @@ function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Floa
 }
 
 /**
- * The index of the first sorted element above `value`, or the last index if rounding leaves none.
+ * Returns the index of the first element of a sorted array that exceeds `value`, or the last index
+ * if none does.
  */
 function firstAbove(rising: Float64Array, value: number): number {
   let low = 0;

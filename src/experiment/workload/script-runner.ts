@@ -1,4 +1,4 @@
-/** Runs scripted operations. */
+/** Runs scripted operations: those that a scenario lists explicitly, with their times. */
 
 import type { Address } from '../../node/address';
 import { operationOptions } from '../../node/store/operation-options';
@@ -9,8 +9,8 @@ import type { Kernel } from '../../simulation/kernel';
 import type { OperationStep, ResolvedOperation, Script } from '../../scenario/parts/workload';
 
 /**
- * The client number of scripted operations. They reach their coordinator directly, not over the
- * network.
+ * The client number recorded for operations that the scenario lists explicitly. No simulated client
+ * sends them; they are passed directly to their coordinator.
  */
 const CLIENT = 0;
 
@@ -21,8 +21,8 @@ export interface ScriptOptions {
    */
   readonly coordinator?: Address | undefined;
   /**
-   * Whether requests carry the latest timestamp seen, so that the coordinator's hybrid clock
-   * assigns a higher one.
+   * Whether each request carries the newest timestamp of any completed operation, so that the
+   * coordinator's hybrid logical clock assigns a higher one.
    */
   readonly sendsSeenTime: boolean;
 }
@@ -53,7 +53,7 @@ export class ScriptRunner {
     for (const step of operations) this.add(step);
   }
 
-  /** Schedules another step, for the current tick or later. */
+  /** Schedules an additional operation, for the current tick or later. */
   add(step: OperationStep): void {
     this.simulation.at(step.at, 'application', () => {
       this.run(step);

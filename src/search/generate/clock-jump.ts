@@ -10,8 +10,8 @@ import type { RandomRoot, Stream } from '../../simulation/random';
 import { logUniform, oneOf } from './random-choice';
 
 /**
- * The TTL of generated writes: one hour in ticks of 1 ms, which is longer than a run and shorter
- * than every clock jump.
+ * The TTL of generated writes: one hour at 1 ms per tick. No value expires during a run unless a
+ * clock jumps, and every generated jump is larger than this.
  */
 const TTL_TICKS = 3_600_000;
 const JUMP_TICKS = { min: 2 * TTL_TICKS, max: 200 * TTL_TICKS };
@@ -29,8 +29,9 @@ export function clockJump(
   { id, at, ticks }: { readonly id: string; readonly at: number; readonly ticks: number },
   { nodes }: { readonly nodes: readonly Address[] },
 ): FaultStep[] {
-  // Always use the second node, so that overlapping jumps never affect a majority of the clocks.
-  // The first node has no peers to check its clock against while it creates the cluster.
+  // Always jump the second node's clock. Using a single node keeps a majority of the clocks correct
+  // when jumps overlap. The first node is unsuitable, because it creates the cluster before it has
+  // peers to compare clocks with.
   const clock = { nodes: nodes.slice(1, 2) };
   const stepTicks = logUniform(draw, JUMP_TICKS.min, JUMP_TICKS.max) * oneOf(draw, [1, 1, -1]);
   // Sometimes restart the node too, so that it boots with a wrong clock and cannot observe the jump
@@ -48,8 +49,8 @@ export function isClockJump(step: FaultStep): boolean {
 }
 
 /**
- * Adds a TTL to client writes in half of the runs with a clock jump. The other half has none,
- * because some checks skip values with a TTL.
+ * Adds a TTL to client writes in half of the runs that contain a clock jump. The other runs use no
+ * TTLs, because some checks ignore values that can expire.
  */
 export function withTtls(
   workload: Scenario['workload'],

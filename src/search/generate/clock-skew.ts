@@ -1,7 +1,7 @@
 /**
- * Upper bound, in ticks, of the clock skew that a fault plan causes; it assumes that all steps and
- * drifts add up. The tombstone grace period must be longer, because each replica measures it by its
- * own clock.
+ * Returns an upper bound, in ticks, on the clock skew that the faults can cause, by summing all
+ * clock steps and drifts. The tombstone grace period must exceed this bound, because each replica
+ * measures the period with its own clock.
  */
 export function maxClockSkew(faults: readonly object[], durationTicks: number): number {
   return faults.reduce((ticks, fault) => {

@@ -8,7 +8,8 @@ import type { RandomRoot } from '../../simulation/random';
 import { isSafe } from '../fault-tolerance';
 
 /**
- * Disables hinted handoff, anti-entropy and read repair in a third of the runs with safe settings.
+ * Disables hinted handoff, anti-entropy and read repair in a third of the runs, if the settings
+ * guarantee that acknowledged writes survive.
  */
 export function withoutRepair(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster } = scenario;

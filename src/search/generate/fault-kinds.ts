@@ -1,4 +1,4 @@
-/** The fault kinds that a search generates, and the plan steps of each. */
+/** Defines the kinds of fault that a search can inject, and generates the steps for each. */
 
 import type { Address } from '../../node/address';
 import { storeMessages } from '../../node/store/messages';
@@ -14,21 +14,20 @@ import type { FaultClass } from '../fault-tolerance';
 export interface FaultTargets {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
-  /** Nodes that may lose their data. */
+  /** The nodes whose disks a generated fault may wipe. */
   readonly wipeable: readonly Address[];
   /** A sample of the workload's keys. */
   readonly keys: readonly string[];
   readonly hasLog: boolean;
   readonly survivesClockJumps: boolean;
   /**
-   * Which operator incidents to generate, under the production preset only. A run has either backup
-   * restores or address changes, because a node restored at a new address stops and waits for an
-   * operator.
+   * Whether this run injects backup restores or address changes (production preset only). A run
+   * never has both, because a node restored at a new address stops and waits for an operator.
    */
   readonly incidents?: 'restores' | 'addresses' | undefined;
   /** Whether a node can be removed from the ring while every key keeps N replicas. */
   readonly hasSpareOwners: boolean;
-  /** Upper bound for disk slowdowns, message delays and clock steps. */
+  /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
   readonly shortTicks: number;
 }
 
@@ -40,7 +39,8 @@ export interface Span {
 }
 
 /**
- * Areas that a run can concentrate on: failing disks, moving token ranges and reordered messages.
+ * The test areas that a run's generated faults can concentrate on: disk failures, token range moves
+ * and message reordering.
  */
 export const FOCUSES = ['disks', 'ranges', 'order'] as const;
 export type Focus = (typeof FOCUSES)[number];
@@ -51,9 +51,14 @@ export interface FaultKind {
    * is more likely and is active almost continuously.
    */
   readonly focuses?: readonly Focus[];
-  /** The fault is generated only if the settings tolerate this class. */
+  /**
+   * The class of this fault. The fault is generated only if the cluster's settings tolerate that
+   * class.
+   */
   readonly faultClass?: FaultClass;
-  /** Whether the fault applies to the cluster; true by default. */
+  /**
+   * Whether this kind of fault can be injected into the given cluster. If omitted, it always can.
+   */
   readonly appliesTo?: (targets: FaultTargets) => boolean;
   /** Generates the steps of one fault. They must undo the fault by the end of `span`. */
   readonly steps: (draw: Stream, span: Span, targets: FaultTargets) => readonly FaultStep[];
@@ -63,7 +68,10 @@ export interface FaultKind {
 const CYCLES_MAX = 16;
 const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
 const RATES = [0.05, 0.3, 0.9] as const;
-/** Events that mark work in progress, which a triggered fault interrupts. */
+/**
+ * Events that can trigger a generated fault. Each signals that a node has begun some work, which
+ * the fault then interrupts.
+ */
 const TRIGGER_EVENTS = [
   'started',
   'suspected',
@@ -151,8 +159,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
   },
-  // Holds back only some message types. Other traffic continues, so the held messages are long
-  // outdated when they arrive.
+  // Delays only some message types. Other traffic continues, so the delayed messages are stale by
+  // the time they arrive.
   'some messages held': {
     focuses: ['order'],
     faultClass: 'late',
@@ -162,8 +170,9 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
-  // Drops only the store's requests and re-replicated records sent to one node. The node is never
-  // marked down, so no rejoin triggers its repair.
+  // Makes one replica miss writes by dropping only the store requests and re-replicated records
+  // sent to it. Membership traffic continues, so the node is never marked down and never gets the
+  // repair that follows a rejoin.
   'missed writes': {
     focuses: ['ranges'],
     faultClass: 'apart',
@@ -224,7 +233,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // The disk is also slow, so more writes are queued when it reports that it is full.
+  // Fills the disk just after the node starts a snapshot, stores a hint or removes a key. The disk
+  // is also slowed, so that more writes are queued when the first one fails.
   'full disk in the middle': {
     focuses: ['disks'],
     appliesTo: ({ hasLog }) => hasLog,
@@ -267,8 +277,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  // Crashes a node repeatedly. A bug in WAL recovery shows only at the next restart, and only until
-  // a snapshot replaces the files.
+  // Crashes a node repeatedly. If WAL recovery damages the files, only another restart reveals the
+  // damage, and it must come before the next snapshot replaces them.
   'crash loop': {
     faultClass: 'apart',
     appliesTo: ({ hasLog }) => hasLog,
@@ -303,7 +313,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return crashes(draw, span, { crash: someNodes(draw, nodes), unsynced });
     },
   },
-  // A failed append is rolled back, and the rollback must be crash-safe too.
+  // Cuts power while the disk is full, to test that the rollback of a failed WAL append is
+  // crash-safe.
   'power failure on a full disk': {
     focuses: ['disks'],
     faultClass: 'disks',
@@ -388,7 +399,7 @@ function oneNode(draw: Stream, nodes: readonly Address[]): Target {
   return { nodes: [oneOf(draw, nodes)] };
 }
 
-/** Targets a single node half of the time, and otherwise a random subset. */
+/** Selects a single random node half of the time, and otherwise a random subset of the nodes. */
 export function someNodes(draw: Stream, nodes: readonly Address[]): Target {
   const count = draw.below(2) === 0 ? 1 : draw.integer(1, nodes.length);
   return { nodes: someOf(draw, nodes, count) };
@@ -420,7 +431,7 @@ function links(draw: Stream, nodes: readonly Address[]): { from?: Target; to?: T
   return oneOf(draw, [{}, { from: node }, { to: node }]);
 }
 
-/** A step that fires shortly after a node records one of the trigger events. */
+/** Creates a fault step that fires shortly after the node emits an event in `TRIGGER_EVENTS`. */
 function triggeredStep(draw: Stream, { id }: Span, node: Address, action: Action): FaultStep {
   const when: EventPattern = { kind: oneOf(draw, TRIGGER_EVENTS), node };
   return { id, when, after: logUniform(draw, 1, 20), times: draw.integer(1, 3), ...action };

@@ -12,18 +12,22 @@ const FAULTS_MAX = 200;
 /** Minimum duration of a fault, which leaves room for a start, a middle and an end step. */
 const TICKS_MIN = 3;
 /**
- * Probability that a fault kind is enabled: `equal` if the run concentrates on no test area, `main`
- * if it concentrates on this kind's area, and `minor` otherwise. Omitting some kinds reaches states
- * that they would prevent (swarm testing).
+ * The probability that a run enables a given fault kind. `main` applies to kinds in the test area
+ * that the run concentrates on, `minor` to all other kinds, and `equal` if the run has no such
+ * area. Runs enable only some kinds (swarm testing), because one fault can mask the bugs that
+ * another exposes.
  */
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
 interface FaultTiming {
-  /** No timed fault starts before this tick. */
+  /** The earliest tick at which a fault may be scheduled. Event-triggered faults are exempt. */
   readonly firstTick: number;
-  /** Every timed fault has ended by this tick. */
+  /** The tick by which every scheduled fault must have ended. Event-triggered faults are exempt. */
   readonly lastTick: number;
-  /** The time scale around which fault intervals and durations are generated. */
+  /**
+   * The base duration, in ticks, from which the lengths of faults and the gaps between them are
+   * derived.
+   */
   readonly scaleTicks: number;
 }
 
@@ -66,8 +70,8 @@ export function generateFaults(
 }
 
 /**
- * Picks the test area that a run concentrates on. Returns undefined for a quarter of the runs, and
- * if the picked area does not apply to the cluster.
+ * Picks the test area that the run's faults concentrate on, such as disk failures. Returns
+ * undefined in a quarter of the runs, and also if the picked area does not apply to the cluster.
  */
 function pickFocus(
   draw: Stream,
@@ -104,8 +108,8 @@ function* consecutiveSpans(draw: Stream, scaleTicks: number): Generator<Omit<Spa
 }
 
 /**
- * In half of the runs, all nodes lose power at the end, because damage to stored files shows only
- * during recovery.
+ * In half of the runs, cuts power to all nodes after the other faults have ended. This forces every
+ * node to replay its WAL, which reveals any damage to its files.
  */
 function blackout(
   random: RandomRoot,

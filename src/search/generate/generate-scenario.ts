@@ -31,23 +31,28 @@ import {
 } from '../fault-tolerance';
 
 export interface GenerateOptions {
-  /** Whether to generate more faults than the settings are guaranteed to tolerate. */
+  /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
   readonly beyond?: boolean;
 }
 
-/** Maximum number of nodes that faults target, to keep steps small in large clusters. */
+/**
+ * Maximum number of nodes that generated faults can target. This keeps the node lists in fault
+ * steps short for large clusters.
+ */
 const TARGETS_MAX = 500;
 /** Maximum number of workload keys that faults target. */
 const KEYS_MAX = 20;
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
-/** Allows every fault. */
+/**
+ * The tolerance to assume when a search ignores the cluster's guarantees and may inject any fault.
+ */
 const ALL_FAULTS: FaultTolerance = { classes: new Set(FAULT_CLASSES), lostDisks: Infinity };
 
 /**
- * Adds generated faults and reduced limits to a scenario, and extends it so that the cluster can
- * converge after the last fault has healed.
+ * Adds random faults to a scenario, and randomly lowers its timeouts and size limits. Also
+ * lengthens the run, so that the cluster can converge after the last fault has healed.
  */
 export function generateScenario(
   scenario: Scenario,
@@ -87,8 +92,9 @@ export function generateScenario(
 }
 
 /**
- * Returns the first tick at which faults may start. Most production-preset runs wait for bootstrap
- * to finish, because it needs every node and early faults would often leave no cluster to test.
+ * Returns the first tick at which faults may start. Under the production preset, most runs delay
+ * faults until bootstrap has finished. Bootstrap needs every node, so earlier faults would often
+ * prevent the cluster from forming.
  */
 function firstTickOf({ cluster }: Scenario, random: RandomRoot): number {
   return cluster.preset === undefined || random.stream('search: bootstrap').below(8) === 0
@@ -105,8 +111,8 @@ function withLongerGrace(
   const { store } = cluster;
   if (store?.graceTicks === undefined) return cluster;
   const small = faults.filter((step) => !isClockJump(step));
-  // After a clock jump, the node uses an estimate of the cluster's time, whose error is bounded by
-  // `maxClockOffset`.
+  // Count clock jumps as only `maxClockOffset` of skew. A node whose clock has jumped uses an
+  // estimate of the cluster's time instead, which is off by at most that much.
   const estimateTicks = small.length < faults.length ? (store.maxClockOffsetTicks ?? 0) : 0;
   const graceTicks =
     store.graceTicks + estimateTicks + Math.ceil(maxClockSkew(small, durationTicks));
@@ -120,18 +126,23 @@ function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): nu
   return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
 }
 
-/** The time within which most faults are detected, or the affected operations time out. */
+/**
+ * Returns the base duration for generated faults: the failure detection time or a few operation
+ * timeouts, whichever is shorter.
+ */
 function scaleTicksOf({ cluster }: Scenario): number {
   const { membership, nodes, store } = cluster;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
   return Math.min(noticeTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity));
 }
 
-/** The time after which a cluster that has not converged counts as stuck. */
+/**
+ * Returns the number of ticks that the cluster is given to converge after the faults have ended.
+ */
 function convergenceTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
-  // Allow 1.5 times the settle time, because earlier faults can still cause false removals after
-  // they end.
+  // Allow 50% more than the normal membership convergence time, because a live node can still be
+  // declared dead shortly after a fault has ended.
   return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
 }
 
@@ -162,7 +173,10 @@ function faultTargetsOf(scenario: Scenario, random: RandomRoot, lostDisks: numbe
   };
 }
 
-/** The scenario's own checks, except performance checks, plus those that its settings guarantee. */
+/**
+ * Returns the checks for a run with generated faults: the scenario's checks that must hold under
+ * faults, plus the checks that its settings guarantee.
+ */
 function checksOf(scenario: Scenario): Expectation[] {
   const { cluster, expect } = scenario;
   const own = expect
@@ -174,7 +188,10 @@ function checksOf(scenario: Scenario): Expectation[] {
   return [...goals, ...new Map(all.map((each) => [each.check, each])).values()];
 }
 
-/** A prefix that no existing step id has. The scenario may itself come from an earlier search. */
+/**
+ * Returns an ID prefix for generated steps that no existing step uses. The scenario may already
+ * contain steps generated by an earlier search.
+ */
 function prefixFor(faults: readonly FaultStep[]): string {
   let prefix = 'drawn ';
   while (faults.some(({ id }) => id.startsWith(prefix))) prefix = `re${prefix}`;

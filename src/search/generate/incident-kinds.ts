@@ -1,12 +1,15 @@
-/** The operational incidents that a search generates under the production preset. */
+/**
+ * Generates operational incidents, such as backup restores and address changes, for searches under
+ * the production preset.
+ */
 
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import { type FaultKind, someNodes, type Span } from './fault-kinds';
 import { oneOf } from './random-choice';
 
 /**
- * Backups are taken by this tick, because restoring an early backup loses the most writes and
- * deletes.
+ * The latest tick at which a generated backup is taken. Backups are taken early so that restoring
+ * one rolls back as many writes and deletes as possible.
  */
 const LATEST_BACKUP_TICK = 3000;
 

@@ -2,10 +2,7 @@
 
 import type { Stream } from '../../simulation/random';
 
-/**
- * An integer from `low` (at least 1) to `high`, in which every power-of-two interval is equally
- * likely.
- */
+/** Returns a log-uniformly distributed random integer from `low` (at least 1) to `high`. */
 export function logUniform(draw: Stream, low: number, high: number): number {
   const doublings = [];
   for (let least = low; least <= high; least *= 2) doublings.push(least);
@@ -17,7 +14,7 @@ export function oneOf<T>(draw: Stream, choices: readonly T[]): T {
   return choices[draw.below(choices.length)]!;
 }
 
-/** Up to `count` distinct choices, in random order. */
+/** Returns up to `count` distinct elements of `choices`, picked at random. */
 export function someOf<T>(draw: Stream, choices: readonly T[], count: number): T[] {
   const left = [...choices];
   return Array.from(

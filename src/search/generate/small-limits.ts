@@ -7,7 +7,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { logUniform } from './random-choice';
 
-/** An absolute value, or a multiple of the round-trip time. */
+/** A setting's value, given as a plain number or as a multiple of the request round-trip time. */
 type Size = number | { readonly roundTrips: number };
 
 interface Limit {
@@ -17,30 +17,36 @@ interface Limit {
   readonly max?: number;
 }
 
-/** The settings to reduce. A generated value never exceeds the scenario's own. */
+/**
+ * The settings that a search may lower at random. It never raises one above its value in the
+ * scenario.
+ */
 const LIMITS: readonly Limit[] = [
-  // Causes compaction, and crashes during it, even in a short run.
+  // Frequent snapshots let even a short run exercise WAL compaction and crashes during it.
   { field: ['cluster', 'storage', 'snapshotEvery'], min: 2, max: 60 },
-  // Causes operations to time out.
+  // A short timeout makes operations time out.
   { field: ['cluster', 'store', 'operationTimeoutTicks'], min: { roundTrips: 2 } },
-  // Causes re-replicated records and hints to be sent more than once.
+  // A short retry interval makes nodes send re-replicated records and hints more than once.
   { field: ['cluster', 'store', 'offerRetryTicks'], min: { roundTrips: 1 } },
-  // Causes tombstones to be purged during writes.
+  // A short grace period makes nodes purge tombstones while writes are in flight.
   { field: ['cluster', 'store', 'graceTicks'], min: { roundTrips: 2 } },
-  // Causes anti-entropy to run during writes.
+  // A short interval makes anti-entropy run while writes are in flight.
   { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], min: { roundTrips: 20 } },
-  // Causes replica outages to outlast the hint window.
+  // A short hint window makes hints expire before a failed replica returns.
   { field: ['cluster', 'store', 'hints', 'windowTicks'], min: { roundTrips: 1 } },
-  // Gives suspected nodes little time to refute the suspicion.
+  // A low cap on Lifeguard's local health multiplier makes slow nodes suspect their peers sooner.
   { field: ['cluster', 'membership', 'awarenessMax'], min: 1 },
   { field: ['cluster', 'membership', 'suspicionMaxTimeoutMult'], min: 1 },
-  // Produces a very unbalanced ring.
+  // Few tokens per node make the ring very unbalanced.
   { field: ['cluster', 'ring', 'tokens'], min: 1 },
-  // Causes lists to be split across several messages.
+  // A small message size limit forces nodes to split long lists across several messages.
   { field: ['network', 'maxMessageBytes'], min: 1500 },
 ];
 
-/** Reduces each limit in half of the runs. */
+/**
+ * Returns the scenario with each setting in `LIMITS` lowered, with probability 1/2, to a random
+ * value.
+ */
 export function withSmallLimits(
   scenario: Scenario,
   random: RandomRoot,
@@ -75,8 +81,8 @@ function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenari
     const ticks = kind === 'time' ? Number(parameterOf(membership, name)) : 0;
     return ticks === 0 ? [] : [[name, Math.ceil(ticks / faster)]];
   });
-  // Shorten the interval at which nodes try to reconnect to removed members, as in Serf. Nothing
-  // else contacts them, and the default is long.
+  // Shorten the interval at which nodes try to reconnect to removed members. After a partition,
+  // only these attempts can merge the cluster again, and the default interval is long.
   const heal =
     parameterOf(membership, 'heal') === true ? { healIntervalTicks: 10 * roundTripTicks } : {};
   const fast = { ...membership, ...Object.fromEntries(times), ...heal } as MembershipOptions;

@@ -5,12 +5,15 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
 
-/** The fraction of reads in a write-heavy workload, which is still enough for the read checks. */
+/**
+ * The fraction of reads in a write-heavy workload. Some reads remain so that read consistency can
+ * be checked.
+ */
 const FEW_READS = 0.1;
 
 /**
- * Picks a key count and an operation mix. With few keys, operations contend. With many, a corrupted
- * key is not overwritten before a check sees it.
+ * Randomizes the workload's key count and operation mix. Few keys make operations conflict, whereas
+ * many keys make it less likely that a wrong value is overwritten before a check sees it.
  */
 export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): Scenario {
   const { workload } = scenario;

@@ -11,9 +11,11 @@ import { minimize } from './delta-debugging';
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Optional keys of a step or operation, which shrinking may remove without changing its action. */
+/** Optional fields of a fault step or operation, which shrinking tries to remove. */
 const OPTIONAL_STEP_KEYS = ['id', 'announce', 'quorum', 'ttl'];
-/** Keys of a step or operation that often have their default value. */
+/**
+ * Fields of a fault step or operation that often have their default value and can then be omitted.
+ */
 const DEFAULTED_STEP_KEYS = ['id', 'value', 'from', 'to', 'after', 'times'];
 
 /** The scenario as YAML, without settings that equal their defaults. */
@@ -21,7 +23,10 @@ export function minimalYaml(scenario: Scenario): string {
   return stringifyFileObject(minimalInput(scenario));
 }
 
-/** The paths of the non-default settings, and a function that resets all but some of them. */
+/**
+ * Returns the paths of the scenario's non-default settings (`said`), and a function (`without`)
+ * that rebuilds the scenario with only the given settings and defaults for the others.
+ */
 export function settingsOf(scenario: Scenario) {
   const input = minimalInput(scenario);
   const paths = pathsIn(input).filter(isSetting);
@@ -32,14 +37,15 @@ export function settingsOf(scenario: Scenario) {
 function isSetting(path: Path): boolean {
   const [part, key] = path;
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
-  // Never reset `keys` to its default, which would undo the reduction of the key count.
+  // Do not reset the workload's `keys` setting, because the default would undo the shrinking of the
+  // key count.
   if (key === undefined || key === 'keys') return false;
   return ['cluster', 'network', 'disk', 'workload'].includes(part!);
 }
 
 /**
- * Whether to test if the key at this path can be omitted as a default. Testing every key would be
- * slow, so this skips required keys and most arguments of steps and checks.
+ * Whether the YAML key at this path might have its default value, and is therefore worth trying to
+ * omit. For speed, this excludes required keys and most arguments of steps and checks.
  */
 function mayBeDefault(path: Path): boolean {
   const [part = '', key = ''] = path;

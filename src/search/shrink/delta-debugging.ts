@@ -13,7 +13,8 @@ export function* minimize<T>(items: readonly T[]): Generator<readonly T[], reado
       if (yield rest) kept = rest;
       else from += size;
     }
-    // Repeat after a removal: an item may have been needed only by one that is now gone.
+    // Stop once a round of single-item removals removes nothing. After any removal, another item
+    // may have become unnecessary.
     if (size === 1 && kept.length === before) break;
     size = Math.max(1, Math.min(Math.ceil(size / 2), kept.length));
   }
@@ -21,8 +22,8 @@ export function* minimize<T>(items: readonly T[]): Generator<readonly T[], reado
 }
 
 /**
- * Binary search for the smallest integer that reproduces the failure. Yields candidates like
- * `minimize`.
+ * Finds the smallest integer that reproduces the failure by binary search. Yields each candidate;
+ * the caller passes back whether it reproduces the failure.
  */
 export function* bisect(tooSmall: number, largeEnough: number): Generator<number, number, boolean> {
   let [low, high] = [tooSmall, largeEnough];

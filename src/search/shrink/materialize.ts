@@ -1,4 +1,7 @@
-/** Replaces a scenario's rules and random choices with the concrete steps of one run. */
+/**
+ * Replaces a scenario's repeating, event-triggered and random faults with the concrete faults that
+ * one run executed.
+ */
 
 import type { EventSink, EventView } from '../../node/events';
 import { isClient } from '../../node/address';
@@ -10,8 +13,8 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { OperationStep } from '../../scenario/parts/workload';
 
 /**
- * Fields that describe how a fault ends. In the record of a run, the end of a fault is a separate
- * step.
+ * The fields of a fault step that say when and how the fault ends. A recorded run omits them and
+ * lists the end as a separate step, so they are copied from the original step.
  */
 const END_FIELDS = ['for', 'restartAfter', 'wipe'];
 
@@ -39,7 +42,10 @@ function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
   return { ...step, ...Object.fromEntries(ends) };
 }
 
-/** Collects the requests that coordinators received from clients, as scripted operations. */
+/**
+ * Records the client requests that coordinators receive, so that a scenario can list them as
+ * explicit operations.
+ */
 export class ClientRequestRecorder implements EventSink {
   readonly kinds = ['invoked'];
   readonly operations: OperationStep[] = [];

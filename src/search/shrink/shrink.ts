@@ -15,10 +15,10 @@ import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { withNodes } from './remove-nodes';
 
 /**
- * After each trial run, yields the smallest scenario so far that reproduces the failure with this
- * seed. No step, operation or node can be removed from the last one. Each result has only the
- * failing check, under `expectFailure`. Yields nothing if the original does not reproduce the
- * failure.
+ * Shrinks a scenario that fails with the given seed. After each trial run, yields the smallest
+ * failing scenario found so far. In the final one, no single step, operation or node can be
+ * removed. Each yielded scenario lists only the failing check, under `expectFailure`. Yields
+ * nothing if the original scenario does not reproduce the failure.
  */
 export function* shrink(
   scenario: Scenario,
@@ -33,7 +33,10 @@ export function* shrink(
   }
 }
 
-/** Keeps only the failing check, whether it came from `expect` or `expectFailure`. */
+/**
+ * Returns the scenario with every check removed except the failing one, or undefined if it then no
+ * longer reproduces the failure.
+ */
 function isolateFailingCheck(
   scenario: Scenario,
   seed: string,
@@ -70,7 +73,9 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   }
 }
 
-/** The reductions to try. Those that make runs faster come first. */
+/**
+ * The shrinking strategies, in the order tried. Those that make later trial runs faster come first.
+ */
 const PASSES = [
   fewerSteps,
   fewerClients,
@@ -98,8 +103,8 @@ function* fewerSteps(trials: Trials): ShrinkStep<void> {
 }
 
 /**
- * Replaces the clients with scripted operations at the same nodes and times. If that changes the
- * failure, tries the operations of each key alone.
+ * Tries to replace the workload clients with an explicit list of the operations that they sent. If
+ * that does not reproduce the failure, tries the operations on one key at a time.
  */
 function* asOperations(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
@@ -117,8 +122,9 @@ function* asOperations(trials: Trials): ShrinkStep<void> {
 }
 
 /**
- * Reduces the number of clients, the number of keys and the request rate. This helps with failures
- * that scripted operations cannot reproduce, such as those caused by client retries.
+ * Reduces the number of clients, the number of keys and the request rate. This shrinks the workload
+ * when it cannot be replaced by a list of operations, such as when the failure needs client
+ * retries.
  */
 function* fewerClients(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;

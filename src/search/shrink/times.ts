@@ -3,7 +3,7 @@
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 
-/** Rounding units in microseconds, and in ticks for course scenarios. */
+/** The units, in microseconds, to which shrinking tries to round times. */
 const UNITS_MICROS = [10_000_000, 5_000_000, 1_000_000, 100_000, 10_000, 1000];
 const COURSE_UNITS = [100, 50, 10, 5];
 

@@ -21,7 +21,8 @@ export type ShrinkStep<T> = Generator<Scenario, T, void>;
 export class Trials {
   smallest: Scenario;
   /**
-   * The record of running the smallest scenario so far; undefined if that run threw an exception.
+   * The result of running the smallest failing scenario found so far; undefined if that run threw
+   * an exception.
    */
   run: RunRecord | undefined;
   private runs = 0;
@@ -40,7 +41,10 @@ export class Trials {
     this.causesMax = this.trivialCauses(this.run);
   }
 
-  /** Accepts a candidate if it is valid and reproduces the failure. */
+  /**
+   * Runs the candidate scenario that `make` builds. If it is valid and reproduces the failure, it
+   * becomes the new smallest scenario and the result is true.
+   */
   *attempt(make: () => Scenario): ShrinkStep<boolean> {
     if (this.runs === RUNS_MAX) return false;
     const scenario = validated(make);
@@ -57,7 +61,10 @@ export class Trials {
     return reproduces;
   }
 
-  /** Drives a minimizing generator, testing each candidate that it yields. */
+  /**
+   * Runs a search such as `minimize` or `bisect`: builds a scenario from each value that it yields,
+   * and passes back whether that scenario reproduces the failure.
+   */
   *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): ShrinkStep<void> {
     let asked = search.next();
     while (asked.done !== true) {
@@ -91,7 +98,10 @@ export function runAndCheck(
   }
 }
 
-/** The first failed check, including those under `expectFailure`. Course points are ignored. */
+/**
+ * Runs the scenario and returns the signature of the first check that fails, even if it is listed
+ * under `expectFailure`. Ignores the course rubric.
+ */
 export function failureIn(scenario: Scenario, seed: string): FailureSignature | undefined {
   const { expect, expectFailure } = scenario;
   const all = [...expect, ...expectFailure];

@@ -1,6 +1,7 @@
 /**
- * Detects changes that make a check fail regardless of the protocol, such as a partition that never
- * heals. Shrinking must not add these, or it would end with a different failure of the same check.
+ * Detects scenario changes that would make a check fail with any protocol, such as a partition that
+ * never heals. Shrinking rejects such changes, because the check would then fail for a reason
+ * unrelated to the original bug.
  */
 
 import type { Address } from '../../node/address';
@@ -14,8 +15,8 @@ import { guaranteedChecks } from '../guaranteed-checks';
 import { faultToleranceOf } from '../fault-tolerance';
 
 /**
- * Whether a candidate tolerates fewer faults than the original, or no longer guarantees the failing
- * check.
+ * Whether a shrunk scenario has weaker settings than the scenario `than`: they tolerate fewer
+ * faults, or no longer guarantee that the failing check passes.
  */
 export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   if (!than.expect.some(({ check }) => needsStore(check))) return false;
@@ -84,7 +85,9 @@ function countActiveFaults(faults: readonly ResolvedFault[]): number {
   return open.size;
 }
 
-/** In a resolved plan, every target is a list of nodes. */
+/**
+ * Returns the nodes of a fault target from a recorded run, where every target is a plain node list.
+ */
 function addressesOf(target: Target): readonly Address[] {
   return 'nodes' in target ? target.nodes : [];
 }

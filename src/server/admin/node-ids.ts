@@ -3,7 +3,7 @@
 import { type NodeName, parseAddress } from '../../node/address';
 import type { ActiveNode } from '../../node/cluster/active-node';
 
-/** `T` with every node name widened to a string. */
+/** The type `T` after its internal node names have been replaced with arbitrary ID strings. */
 export type WithIds<T> = T extends NodeName
   ? string
   : T extends object
@@ -11,7 +11,10 @@ export type WithIds<T> = T extends NodeName
     : T;
 
 const NAME = /^n[0-9]+$/;
-/** Lists of IDs are space-separated, so an ID that contains whitespace is not substituted. */
+/**
+ * Matches node IDs that are safe to print in a space-separated list. A node with any other ID is
+ * shown by its internal name.
+ */
 const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
 
 /**

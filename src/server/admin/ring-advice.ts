@@ -27,7 +27,7 @@ export type ListIds = (nodes: readonly Address[]) => string;
 
 type Advice = readonly [problem: string, fix: string, command?: string];
 
-/** Display text for the rejection reasons that ring events store. */
+/** Maps the rejection reasons recorded in ring events to the text shown to operators. */
 const REJECTION_TEXTS: Readonly<Record<string, string>> = {
   'a movement is under way': 'another ring change is in progress; wait for it to finish',
   'it is on the ring': 'the node is already an owner',

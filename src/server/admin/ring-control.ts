@@ -15,7 +15,7 @@ export type RingOutcome =
   | { readonly outcome: 'begun' }
   /** The change was rejected and had no effect. */
   | { readonly outcome: 'refused'; readonly reason: string }
-  /** The change may still start later. */
+  /** The outcome is not known yet; the change may still start later. */
   | { readonly outcome: 'unknown'; readonly reason: string };
 
 /** What a forced ring change would do, or why it would be rejected. */
@@ -31,8 +31,8 @@ export interface RingControl {
   /** Describes what `force` would do, without changing anything. */
   planForce(ids: readonly string[]): ForcePlan;
   /**
-   * Removes dead ring owners without the agreement of a majority. Given no IDs, it only resets the
-   * lost Paxos votes. `done` is called once.
+   * Removes dead ring owners without the agreement of a majority. If `ids` is empty, removes no
+   * owner and only lets owners that lost their Paxos state vote again. `done` is called once.
    */
   force(ids: readonly string[], done: (outcome: RingOutcome) => void): void;
 }

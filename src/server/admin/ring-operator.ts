@@ -26,23 +26,31 @@ export interface OperatorAccess {
 
 interface PendingRingRequest {
   readonly command: RingCommand | ForceCommand;
-  /** Returns the error text for a rejection, or undefined if it concerns another request. */
+  /**
+   * Returns the error message if the rejected ring change is this request's, and otherwise
+   * undefined.
+   */
   readonly rejection: (refused: RejectedChange) => string | undefined;
   readonly hasStarted: () => boolean;
   readonly end: (outcome: RingOutcome) => void;
 }
 
-/** How long to wait for the ring owners to agree on a change. This is ample if they are up. */
+/**
+ * How long to wait for the ring owners to agree on a change before reporting an unknown outcome.
+ */
 const DECISION_TIMEOUT_MS = 5_000;
 /**
- * How long to wait for a forced ring change. With the default settings, the node abandons the
- * change before this expires.
+ * How long to wait for the outcome of a forced ring change. This is longer than the node's own
+ * default timeout for the change, so the operator normally gets a definite result.
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
   'the owners have not agreed on the ring change yet; it stays pending while this node is running. Run "owners" or RING STATUS to see the cause';
 
-/** Rejections specific to forced changes. Each text is printed after the node's ID. */
+/**
+ * Error messages for rejected forced ring changes. Each is printed after the ID of the node that
+ * caused the rejection.
+ */
 const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, string>> = {
   'it is up':
     'is up, and only nodes that every owner sees as down can be force-removed; use "owners remove" instead',
@@ -58,8 +66,8 @@ export class RingOperator implements RingControl {
   constructor(private readonly node: OperatorAccess) {}
 
   status(): Info[string] {
-    // Take the nodes that the ring change is waiting for from the node's status, which includes the
-    // progress that other nodes have reported.
+    // Find the nodes that the current ring change is still waiting for. Use `status()` for this,
+    // because it includes the progress that other nodes have reported.
     const awaited =
       this.node.status().ring!.movement?.awaited.map((name) => parseAddress(name)!) ?? [];
     const facts = { ...this.node.facts(), awaited };
@@ -113,7 +121,10 @@ export class RingOperator implements RingControl {
     });
   }
 
-  /** Must be called with every event that the node records. */
+  /**
+   * Completes pending requests when the node starts or rejects their ring change. The caller must
+   * pass in every event that the node records.
+   */
   onEvent(event: RecordedEvent): void {
     const ofRing = event as RingEvent;
     if (ofRing.kind === 'ringChanged') this.completeStarted();
@@ -191,12 +202,15 @@ export class RingOperator implements RingControl {
     return `${this.list([member])} ${FORCE_REJECTIONS[reason] ?? 'is not an owner'}`;
   }
 
-  /** Completes the pending requests whose change has started. */
+  /** Reports success for each pending operator request whose ring change has started. */
   private completeStarted(): void {
     for (const { hasStarted, end } of this.pending) if (hasStarted()) end({ outcome: 'begun' });
   }
 
-  /** Detects invalid changes up front; the ring would report them late or not at all. */
+  /**
+   * Returns an error message if the ring change is invalid. Validating it here gives the operator
+   * an immediate error, whereas the ring protocol would reject it late or not at all.
+   */
   private validateChange(change: OwnerChange): string | undefined {
     const ids = this.node.ids();
     const { members, ring } = this.node.status();

@@ -31,7 +31,7 @@ export interface LoadOptions {
   readonly valueBytes: number;
   /** Random seed. The same seed gives each client the same sequence of operations. */
   readonly seed: string;
-  /** Receives the number of completed operations. */
+  /** Called to report progress, with the number of operations completed so far. */
   readonly onProgress: (operations: number) => void;
 }
 
@@ -48,15 +48,15 @@ export interface LoadResult {
   readonly reads: Latencies;
   readonly writes: Latencies;
   readonly all: Latencies;
-  /** Reads of nonexistent keys, which count as successful. */
+  /** Number of reads that found no such key. They count as successful operations. */
   readonly missing: number;
   /** Number of failed operations, by error message. */
   readonly failures: ReadonlyMap<string, number>;
-  /** Operations that were not sent because no server was reachable. */
+  /** Number of operations that were not sent because no server was reachable. */
   readonly skipped: number;
 }
 
-/** Keeps benchmark keys separate from application keys. */
+/** The prefix of all benchmark keys, which keeps them separate from application keys. */
 const KEY_PREFIX = 'load:';
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 

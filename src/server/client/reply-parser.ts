@@ -1,6 +1,6 @@
 /**
- * An incremental parser for RESP2 replies. It omits arrays, because RespClient's callers never
- * receive one.
+ * An incremental parser for RESP2 replies. It does not support arrays, because no command sent
+ * through RespClient returns one.
  */
 
 import { InputBuffer } from '../resp/input-buffer';

@@ -10,8 +10,8 @@ const YOUNG_GENERATION_BYTES = 48 * MIB;
 /** Heap used by the code and the state of an idle node. */
 const BASELINE_BYTES = 16 * MIB;
 /**
- * Fraction of the remaining heap for stored records. The rest is for hints, caches, requests in
- * flight, fragmentation and garbage.
+ * Fraction of the usable heap that stored records may occupy. The rest is left for hints, caches,
+ * requests in flight, fragmentation and uncollected garbage.
  */
 const RECORDS_SHARE = 0.4;
 

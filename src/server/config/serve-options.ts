@@ -34,10 +34,15 @@ export interface ServeOptions {
    * omitted, the node collects no metrics.
    */
   readonly createMetrics?: (() => Metrics) | undefined;
-  /** Receives every event. `withIds` replaces node names in plain data with node IDs. */
+  /**
+   * Called with every event that the node records. `withIds` replaces internal node names (`n3`) in
+   * a value with the operator's node IDs.
+   */
   readonly log: (event: RecordedEvent, withIds: <T>(value: T) => WithIds<T>) => void;
   /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
   readonly onPeerFailure: (address: string, rejection?: string) => void;
-  /** Called when the node stops on its own. If there is no reason, its disk failed. */
+  /**
+   * Called when the node stops on its own. `reason` is undefined if the cause was a disk failure.
+   */
   readonly onExit: (reason?: string) => void;
 }

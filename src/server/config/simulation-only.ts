@@ -7,8 +7,8 @@ const FIXED_NODE_LIST = 'applies only to simulations; start each real node with 
 const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
 
 /**
- * The settings that only a simulation may use. If an entry has a value, only that value is
- * rejected; otherwise the key is rejected with any value.
+ * The settings that only a simulation may use, each with the error to report. If an entry has a
+ * third element, the setting is rejected only when it has that value.
  */
 const REJECTED: readonly (readonly [path: string, reason: string, value?: string])[] = [
   ['cluster.nodes', FIXED_NODE_LIST],

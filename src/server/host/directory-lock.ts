@@ -93,22 +93,25 @@ async function acquire(path: string): Promise<Server | undefined> {
 }
 
 async function acquireByAlias(directory: string): Promise<Server | undefined> {
-  // Earlier releases listen on the truncated socket path, so check whether one of them holds the
-  // lock.
+  // First check whether an older release holds the lock. Older releases listen on the overlong
+  // path, which Node.js truncates.
   if (await isListening(join(directory, LOCK))) return undefined;
   const { path, release } = shortAlias(directory);
   let lock: Server | undefined;
   try {
     lock = await acquire(join(path, LOCK));
-    // Keep the short path until the server closes, because closing unlinks the socket through that
-    // path.
+    // Keep the directory's short alias until the lock is released, because closing the server
+    // unlinks the socket file through that alias.
     return lock?.once('close', release);
   } finally {
     if (lock === undefined) release();
   }
 }
 
-/** A short path to a directory. Prefers /proc, because a container's /tmp may be read-only. */
+/**
+ * Creates a short alias for a directory whose path is too long for a Unix socket. Prefers a /proc
+ * path to a symlink in /tmp, which may be read-only in a container.
+ */
 function shortAlias(directory: string): { path: string; release: () => void } {
   if (existsSync('/proc/self/fd')) {
     const fd = openSync(directory, 'r');

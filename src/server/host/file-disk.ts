@@ -27,8 +27,8 @@ const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
 const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
 /**
- * Bytes to write before yielding to the event loop. Writing this much blocks it for about a
- * millisecond at most.
+ * Number of bytes to write synchronously before yielding to the event loop. Writing this much takes
+ * about a millisecond at most.
  */
 const YIELD_AFTER_BYTES = 65_536;
 
@@ -72,7 +72,8 @@ export class FileDisk implements Disk {
 
   submit(operation: DiskOperation): DiskToken {
     const token = ++this.lastToken;
-    // Record-level operations occur only in simulations; real nodes always use the WAL.
+    // The cast is safe: real nodes submit only file operations. The other kinds exist for
+    // simulations.
     this.queue.push({ token, operation: operation as FileOperation });
     if (!this.isBusy) {
       this.isBusy = true;
@@ -148,8 +149,8 @@ export class FileDisk implements Disk {
   }
 
   /**
-   * Continues right after a small write, but yields to the event loop during bulk writes such as
-   * snapshots.
+   * Schedules `then` after a write. It normally runs at once, but after every `YIELD_AFTER_BYTES`
+   * it waits for the event loop, so that writing a snapshot does not block network I/O.
    */
   private continueAfterWrite(bytesSinceYield: number, then: () => void): void {
     this.bytesSinceYield += bytesSinceYield;
@@ -264,7 +265,10 @@ async function overwrite(path: string, bytes: Uint8Array, offset: number): Promi
   }
 }
 
-/** The file names that the operation removes or replaces, which invalidates their descriptors. */
+/**
+ * Returns the files that the operation removes or replaces. Their cached descriptors become
+ * invalid.
+ */
 function invalidatedNames(operation: PathOperation): readonly string[] {
   if (operation.kind === 'rename') return [operation.file, operation.to];
   return operation.kind === 'unlink' ? [operation.file] : [];
@@ -279,7 +283,7 @@ function catchError(action: () => void): NodeJS.ErrnoException | undefined {
   }
 }
 
-/** Treats a missing file as success. */
+/** Wraps a callback so that a "file not found" error is reported as success. */
 function ignoringMissing(done: Done): Done {
   return (error, content) => {
     done(error?.code === 'ENOENT' ? undefined : error, content);

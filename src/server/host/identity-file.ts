@@ -1,4 +1,4 @@
-/** Reads and writes `node.json`. */
+/** Reads and writes `node.json`, the file in the data directory that stores the node's identity. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, open, rename } from 'node:fs/promises';
@@ -63,7 +63,10 @@ function readJson(path: string): unknown {
   }
 }
 
-/** Replaces the file atomically. On failure, rejects with an InputError and leaves the old file in place. */
+/**
+ * Replaces `node.json` atomically. On failure, rejects with an InputError and leaves the old file
+ * in place.
+ */
 export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
   const path = join(directory, FILE);
   const text = `${JSON.stringify({ format: FORMAT, ...identity }, undefined, 2)}\n`;
@@ -84,8 +87,8 @@ export async function writeIdentity(directory: string, identity: StoredIdentity)
 }
 
 /**
- * Resets a data directory by moving its data to a new `set-aside-N` subdirectory. `node.json` is
- * rewritten last, so that an interrupted reset is repeated.
+ * Resets a data directory by moving its data to a new `set-aside-N` subdirectory. Rewrites
+ * `node.json` last, so that a node that crashes midway repeats the reset at its next start.
  */
 export async function resetDirectory(directory: string, candidate: Candidate): Promise<void> {
   let count = 1;

@@ -76,7 +76,10 @@ export class MachineHost implements ClusterHost {
     await Promise.all([this.identity.close(), this.disk.close()]);
   }
 
-  /** Runs an action on the node, unless the node has stopped. Every input to the node passes through here. */
+  /**
+   * Runs an action on the node, unless the node has stopped. All messages, timers and requests
+   * reach the node through this function.
+   */
   readonly call = (action: (node: ClusterNode) => void): void => {
     if (this.node === undefined) return;
     try {

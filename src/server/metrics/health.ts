@@ -46,7 +46,10 @@ export function clusterInfo({ members, ring }: WithIds<NodeStatus>): Info[string
   };
 }
 
-/** The `owners` command parses this format, so it must not change. */
+/**
+ * Formats a ring change for RING STATUS. The `owners` command parses this format, so keep it
+ * stable.
+ */
 function formatRingChange({ member, change, replaces }: WithIds<RingChange>): string {
   return `${member} ${change}${replaces === undefined ? '' : ` for ${replaces}`}`;
 }

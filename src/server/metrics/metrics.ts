@@ -69,7 +69,10 @@ export class Metrics {
   }
 }
 
-/** The metrics of one scrape. They start at zero, so incrementing a counter by a total sets it. */
+/**
+ * A fresh metrics registry for one scrape. Its counters start at zero, so `inc(total)` sets a
+ * counter to that total.
+ */
 class Scrape {
   readonly registry = new Registry();
 

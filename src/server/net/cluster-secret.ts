@@ -47,8 +47,8 @@ export class ClusterSecret {
 }
 
 /**
- * TLS channel binding. A man in the middle has a different value with each end, so it cannot relay
- * proofs.
+ * Returns a value unique to this TLS connection (channel binding). A man in the middle has two
+ * connections with different values, so it cannot relay an authentication proof between them.
  */
 function channelBinding(socket: Socket): string {
   if (!(socket instanceof TLSSocket)) return '';

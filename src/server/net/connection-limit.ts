@@ -1,14 +1,14 @@
 /** The default `maxclients` of Redis. */
 const CLIENTS_MAX = 10_000;
 /**
- * Fraction of the file descriptor limit that clients may use. Connections that are not yet
- * identified get an equal share, and the rest is for files and peers.
+ * Fraction of the file descriptor limit that clients may use. The same fraction is reserved for new
+ * connections not yet identified as a client or a peer, and the rest for files and peers.
  */
 const DESCRIPTOR_SHARE = 0.4;
 
 /**
- * The maximum number of concurrent clients. Each uses a file descriptor, and a node that cannot
- * open its own files stops.
+ * Returns the maximum number of concurrent clients. It stays well below the file descriptor limit,
+ * because a node stops if it cannot open its data files.
  */
 export function maxClientConnections(): number {
   const report = process.report.getReport() as {

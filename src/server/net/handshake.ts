@@ -11,7 +11,7 @@ import { isNonce, newNonce, type ClusterSecret } from './cluster-secret';
 
 /** The first bytes of a peer connection. No Redis request starts with them. */
 export const MAGIC_BYTES = Buffer.from('\0ringsim');
-/** Time limit for the acceptor to complete the handshake. */
+/** How long the connecting node waits for the peer to complete the handshake. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Maximum length of a rejection reason received from a peer. */
 const REASON_LENGTH_MAX = 200;
@@ -55,9 +55,9 @@ function parseHandshakeFrame(bytes: Buffer): HandshakeMessage {
 }
 
 /**
- * Sends the hello, and calls `onReply` with each frame from the authenticated peer. Invalid input, or an exception from
- * `onReply`, closes the connection. The socket's error is a HandshakeError if there is a reason to
- * report.
+ * Performs the connecting side of the handshake, and then calls `onReply` with each frame from the
+ * authenticated peer. Destroys the socket if the input is invalid or `onReply` throws. If either
+ * side rejects the handshake, the socket emits a HandshakeError with the reason.
  */
 export function initiateHandshake(
   socket: Socket,
@@ -105,8 +105,9 @@ export function initiateHandshake(
 }
 
 /**
- * The acceptor's side of the handshake. It sends its proof last, because anyone can connect, and a
- * proof allows offline guessing of the secret.
+ * The accepting side of the handshake. It proves that it knows the cluster secret only after the
+ * initiator has done so. Otherwise, anyone could connect, obtain a proof and guess the secret
+ * offline.
  */
 export class InboundHandshake {
   private helloBytes: Buffer | undefined;
@@ -141,7 +142,10 @@ export class InboundHandshake {
     return undefined;
   }
 
-  /** Completes the handshake by sending the welcome and this side's proof. */
+  /**
+   * Completes the handshake by sending the reply and, if there is a cluster secret, proof of
+   * knowing it.
+   */
   welcome(welcome: object): void {
     const { socket, secret, nonce, helloBytes } = this;
     const proof = helloBytes && secret?.proof('accepts', socket, helloBytes, nonce);

@@ -1,7 +1,7 @@
 /**
- * Translates discovery messages (greetings) to and from the handshake of version 0.2, for rolling
- * upgrades. That version sends one hello and one welcome per connection and has no session IDs, so
- * its boot number is used as the session ID.
+ * Translates discovery messages (greetings) to and from the handshake of ringsim 0.2, for rolling
+ * upgrades. A 0.2 node exchanges only one request (hello) and one reply (welcome) per connection.
+ * It has no session ID, so its boot number is used as one.
  */
 
 import type { Greeting, GreetingReply, Profile } from '../../node/cluster/greeting';
@@ -11,8 +11,8 @@ import { legacyHelloSchema, legacyWelcomeSchema } from '../cluster-schemas';
 import { HandshakeError } from './handshake';
 
 /**
- * Builds a hello in the format of version 0.2. That version admits any sender that includes the
- * cluster ID, so only an active node includes it.
+ * Builds the first handshake message for a peer that runs version 0.2. Such a peer admits any node
+ * that presents the cluster ID, so the ID is included only once this node is an active member.
  */
 export function toLegacyHello({ id, host, port, settings, member }: Profile): object {
   const cluster = member?.state === 'active' ? member.cluster : undefined;

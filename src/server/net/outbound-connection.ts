@@ -14,8 +14,8 @@ import { initiateHandshake, rejectionReason } from './handshake';
 import type { ClusterSecret } from './cluster-secret';
 
 /**
- * First byte of a frame that holds a discovery message (greeting). No other message kind has this
- * number.
+ * The first byte of a frame that holds a discovery message (greeting). Other frames start with a
+ * nonzero message type.
  */
 export const GREETING_TAG = 0;
 export const IDLE_TIMEOUT_MS = 60_000;
@@ -83,8 +83,9 @@ export class OutboundConnection {
   }
 
   /**
-   * Whether this node must reconnect because its state has changed. A version 0.2 peer accepts
-   * messages only if this node was already active during the handshake.
+   * Whether this connection must be reopened because the peer runs version 0.2 and this node's
+   * membership state has changed since the handshake. Such a peer accepts messages only from nodes
+   * that were active during the handshake.
    */
   isOutdatedFor({ sender }: Greeting): boolean {
     return (
@@ -125,8 +126,8 @@ export class OutboundConnection {
   }
 
   /**
-   * Passes a reply to the node asynchronously, so that the node is not re-entered and the parser
-   * does not catch its exceptions.
+   * Passes a reply to the node asynchronously. This avoids re-entering the node, and keeps
+   * exceptions thrown by the node from being handled as parse errors.
    */
   private deliver(reply: GreetingReply): void {
     process.nextTick(() => {

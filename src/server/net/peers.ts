@@ -26,7 +26,7 @@ import { TrafficCounter } from './traffic-counter';
 
 /** Delay before redialing an address that rejected the handshake. */
 const REDIAL_DELAY_MS = 5000;
-/** Limit on the input from an unauthenticated connection. */
+/** Maximum number of bytes that a connection may send before it is authenticated. */
 const HANDSHAKE_BYTES_MAX = 16_384;
 
 export class Peers {
@@ -56,7 +56,10 @@ export class Peers {
       ?.send(endpoint.session, peerMessages.encode(message, allocate));
   }
 
-  /** Serves a connection whose magic bytes have been read. */
+  /**
+   * Serves an inbound peer connection. The listener has already consumed the protocol's magic
+   * bytes.
+   */
   accept(socket: Socket, onAuthenticated: () => void): void {
     this.inbound.add(socket);
     this.traffic.add(socket);

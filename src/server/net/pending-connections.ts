@@ -1,6 +1,6 @@
 /**
- * Limits the number and age of connections that are not yet identified. When full, closes the
- * oldest.
+ * Limits the number and age of new connections that are not yet identified as a client or a peer.
+ * At the limit, closes the oldest one.
  */
 
 import type { Socket } from 'node:net';
@@ -36,7 +36,7 @@ export class PendingConnections {
     });
   }
 
-  /** Stops tracking a connection that has been identified. */
+  /** Stops tracking a connection once it has been accepted as a client or a peer. */
   release(socket: Socket): void {
     this.remove(remoteKey(socket));
   }

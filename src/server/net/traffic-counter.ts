@@ -1,7 +1,7 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-/** Counts the open connections of one kind, and the total bytes that they have transferred. */
+/** Counts open client or peer connections, and the total bytes that they have transferred. */
 export class TrafficCounter {
   private readonly open = new Set<Socket>();
   private receivedByClosed = 0;

@@ -5,11 +5,14 @@ import type { Queue } from './queue';
  * buffers before it drops messages.
  */
 const IN_FLIGHT_BYTES_MAX = 16_777_216;
-/** The minimum size charged for an operation, which limits the number in flight to 1,024. */
+/**
+ * The minimum size that an operation counts toward `IN_FLIGHT_BYTES_MAX`. This limits the number of
+ * operations in flight to 1,024.
+ */
 const OPERATION_BYTES_MIN = 16_384;
 /**
- * Factor by which the estimated read size decays with each read. It falls from the largest value
- * size to the minimum in about 80 small reads.
+ * Factor by which the estimated size of a read decays after each read. After a maximum-size value,
+ * about 80 small reads bring the estimate back to the minimum.
  */
 const ESTIMATE_DECAY = 0.95;
 

@@ -1,12 +1,15 @@
 export interface Evictable {
-  /** Closes the connection and frees its buffers. It must report no usage afterwards. */
+  /**
+   * Closes the connection and frees its buffers. The connection must not report any memory usage
+   * afterward.
+   */
   evict(): void;
 }
 
 /**
- * Limits the memory that all connections hold in requests and replies, like `maxmemory-clients` in Redis. Over the
- * limit, the largest connection is closed. Pausing instead could deadlock on partially received
- * requests.
+ * Limits the total memory that connections hold in requests and replies, like `maxmemory-clients`
+ * in Redis. Over the limit, closes the connection that uses the most. Pausing reads instead could
+ * deadlock, because partially received requests would never free their memory.
  */
 export class ClientMemory {
   /** Total memory that all connections hold, in bytes. */
@@ -16,7 +19,10 @@ export class ClientMemory {
 
   constructor(readonly bytesMax: number) {}
 
-  /** Sets a connection's current usage. This may evict that connection or others. */
+  /**
+   * Records a connection's current memory usage. If the total exceeds the limit, this connection or
+   * others are closed.
+   */
   report(client: Evictable, bytes: number): void {
     this.set(client, bytes);
     while (this.bytes > this.bytesMax) {

@@ -7,7 +7,9 @@ export class ClientSession {
   name = '';
   libraryName = '';
   libraryVersion = '';
-  /** True from a rejected MULTI until EXEC or DISCARD. */
+  /**
+   * Whether the client has sent MULTI, which is unsupported, and has not yet sent EXEC or DISCARD.
+   */
   isWithinTransaction = false;
   /**
    * Whether the client failed to SELECT another database. Key commands are then rejected, because

@@ -24,8 +24,8 @@ export class Connection {
   private parser = new RequestParser();
   private readonly replies = new ReplyQueue();
   /**
-   * Memory held by requests that have no reply yet. They keep running after the client disconnects,
-   * unless it was evicted.
+   * Bytes held by requests that have no reply yet. Such requests keep running after the client
+   * disconnects, unless the server closed the connection to free memory.
    */
   private requestBytes = 0;
   private isEvicted = false;
@@ -124,8 +124,9 @@ export class Connection {
   }
 
   /**
-   * Parses and starts buffered requests until the connection reaches its limits. It sends no
-   * replies, so a deep pipeline fills the reply queue and other connections get a turn.
+   * Parses and starts buffered requests until the connection's reply queue or operation limit is
+   * full. Replies are sent later, so a long pipeline stops at that limit and cannot starve other
+   * connections.
    */
   private readRequests(): void {
     while (!this.isEnding && !this.isFull) {
@@ -176,7 +177,10 @@ export class Connection {
     if (session.hasQuit) this.isEnding = true;
   }
 
-  /** Reserves the next slot in the reply queue, and charges `bytes` until the reply is ready. */
+  /**
+   * Reserves this request's position in the reply queue, and counts `bytes` toward the connection's
+   * memory usage until the reply is ready.
+   */
   private reserveReply(bytes: number): Pick<CommandCall, 'hold' | 'respond'> {
     const enqueue = this.replies.reserve();
     let held = bytes;

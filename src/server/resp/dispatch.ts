@@ -9,7 +9,10 @@ import { transactionReply } from './commands/transactions';
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
   'ERR the last SELECT failed: only database 0 exists; remove the database number from the client URL or send SELECT 0';
-/** Maximum length of the name, and of the arguments, quoted in an "unknown command" error. */
+/**
+ * Maximum number of bytes of the command name, and of its arguments, that an "unknown command"
+ * error repeats.
+ */
 const SHOWN_MAX = 128;
 
 /**

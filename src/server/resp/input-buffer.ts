@@ -6,7 +6,9 @@
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const EMPTY: Buffer = Buffer.alloc(0);
-/** Approximate memory of a chunk besides its bytes. It dominates when bytes arrive one at a time. */
+/**
+ * Approximate memory overhead of each buffered chunk. It dominates when bytes arrive one at a time.
+ */
 const CHUNK_OVERHEAD_BYTES = 256;
 
 export class InputBuffer {
@@ -67,7 +69,7 @@ export class InputBuffer {
     this.offset += count;
     this.length -= count;
     if (this.offset < this.chunk.length) return;
-    // An idle connection must not keep its last chunk alive.
+    // Release the consumed chunk, so that an idle connection does not hold on to its memory.
     this.chunk = EMPTY;
     this.offset = 0;
   }

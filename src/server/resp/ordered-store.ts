@@ -4,7 +4,7 @@ import { Queue } from './queue';
 
 type Done<Result> = (result: Result) => void;
 
-/** Limits on the unfinished operations of one connection. */
+/** Maximum number of unfinished store operations per connection. */
 const OPERATIONS_MAX = 128;
 const BYTES_MAX = 4_194_304;
 /** Approximate size of a full SCAN page of maximum-length keys. */
@@ -16,14 +16,16 @@ const PAGE_BYTES = 1_048_576;
  * later ones. To preserve this order, callers must not start a command while `isFull` is true.
  */
 export class OrderedStore {
-  /** Keys with a submitted operation, and the operations queued behind it. */
+  /**
+   * Maps each key that has an operation in progress to the later operations waiting for that key.
+   */
   private readonly keys = new Map<string, Queue<AdmittedOperation>>();
   private readonly awaitingAdmission = new Queue<AdmittedOperation>();
   private unfinished = 0;
   private unfinishedBytes = 0;
   /**
-   * Continues a scan, count or multi-key command that is blocking later commands, if any. Called
-   * whenever an operation on a key finishes.
+   * While a scan, count or multi-key command is waiting for earlier operations, the callback that
+   * tries to continue it. It is called whenever an operation on a key finishes.
    */
   private resume: (() => void) | undefined;
 
@@ -70,7 +72,9 @@ export class OrderedStore {
   }
 
   /**
-   * Calls `operate` for each of one or more keys, as capacity allows.
+   * Calls `operate` for each key, waiting whenever the connection has too many unfinished
+   * operations.
+   * @param keys must not be empty
    * @param ended receives the results in the order of the keys
    */
   forEach<Result>(

@@ -23,7 +23,9 @@ export class ReplyQueue {
     return this.slots.length >= REPLIES_MAX || this.bytes >= BYTES_MAX;
   }
 
-  /** Reserves a slot for the next request, and returns the callback that fills it. */
+  /**
+   * Reserves the next position in the queue, and returns a callback that supplies the reply for it.
+   */
   reserve(): (reply: string) => void {
     const slots: ReplySlot = { reply: undefined };
     this.slots.push(slots);
@@ -39,8 +41,8 @@ export class ReplyQueue {
   }
 
   /**
-   * Removes the replies that are ready to send, up to about 1 MiB, so that a slow client's progress
-   * shows up as `drain` events.
+   * Removes and returns up to about 1 MiB of replies that are ready to send. Writing in small
+   * batches produces regular `drain` events, which show that a slow client is still reading.
    */
   take(): string {
     let text = '';

@@ -4,11 +4,14 @@ import { InputBuffer } from './input-buffer';
 import { splitInlineCommand } from './inline-command';
 
 export interface RespRequest {
-  /** The command name and arguments, cut off at the first one that exceeded a size limit. */
+  /**
+   * The command name and arguments. If an argument exceeded a size limit, it and all later ones are
+   * omitted.
+   */
   readonly args: readonly Buffer[];
   /**
-   * Set if the request is too large. It was still consumed in full, so the connection remains
-   * usable.
+   * The error to reply with if the request is too large. The parser still consumes the whole
+   * request, so the connection remains usable.
    */
   readonly rejection: string | undefined;
 }
@@ -21,7 +24,10 @@ const LINE_BYTES_MAX = 65_536;
 /** Maximum size of a length header, such as `$5`. */
 const LENGTH_LINE_BYTES_MAX = 32;
 const ARGS_MAX = 1_048_576;
-/** The bulk string limit of Redis. A longer string is a protocol error instead of being skipped. */
+/**
+ * The longest oversized bulk string that the parser skips. A longer one is a protocol error, as in
+ * Redis.
+ */
 const SKIPPED_BYTES_MAX = 536_870_912;
 /** Approximate memory overhead per argument. */
 const ARG_OVERHEAD_BYTES = 100;

@@ -75,7 +75,8 @@ export class RespServer {
     settings: () => ({
       databases: '1',
       maxclients: String(this.connectionsMax),
-      // These refer to Redis's own AOF and RDB files, which this server does not write.
+      // Report AOF and RDB persistence as off, because this server writes neither Redis file
+      // format.
       appendonly: 'no',
       save: '',
     }),

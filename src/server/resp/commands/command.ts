@@ -23,7 +23,7 @@ export interface CommandCall {
   readonly session: ClientSession;
   readonly store: OrderedStore;
   readonly server: ServerContext;
-  /** Charges the connection for memory that the command holds until it replies. */
+  /** Adds `bytes` to the connection's memory usage until the command replies. */
   readonly hold: (bytes: number) => void;
   /** Sends the encoded reply. Must be called exactly once. */
   readonly respond: (reply: string) => void;

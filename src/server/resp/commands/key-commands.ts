@@ -18,7 +18,10 @@ import { array, bulk, error, integer, simple, toByteString } from '../reply';
 const COUNT_DEFAULT = 10;
 /** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */
 const COUNT_MAX = 10_000;
-/** Limit on keys per SCAN page × pattern length, which bounds the time spent matching one page. */
+/**
+ * Upper limit on the number of keys in a SCAN page multiplied by the length of the MATCH pattern.
+ * It bounds the time spent matching one page.
+ */
 const MATCH_COST_MAX = 16_384;
 const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
 const CURSOR = /^[0-9]{1,16}$/;
