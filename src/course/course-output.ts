@@ -1,4 +1,7 @@
-/** Prints a scenario's announcements and, for course scenarios, its node starts while it runs. */
+/**
+ * Prints a scenario's announcement messages during a run. For course scenarios, it also prints a
+ * line when a node starts.
+ */
 
 import { formatIdAndPort } from '../node/address';
 import type { Scenario } from '../scenario/model/scenario';

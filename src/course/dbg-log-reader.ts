@@ -7,16 +7,22 @@
 import { Utf8Converter } from '../common/text-encoding';
 import type { LogEntry } from './dbg-log';
 
-/** Longer lines are skipped. The course's lines are a few hundred bytes at most. */
+/**
+ * Maximum line length in bytes; longer lines are skipped. Normal dbg.log lines are a few hundred
+ * bytes at most.
+ */
 export const LINE_BYTES_MAX = 4096;
 
 const NEWLINE = 10;
 const RETURN = 13;
 const TICK = /^\[[0-9]{1,9}\]$/;
-/** In logs from the course's original programs, the first entry has no address. */
+/**
+ * Matches a log line without a node address. The course's original programs write their first entry
+ * this way.
+ */
 const NO_ADDRESS = /^ \[[0-9]{1,9}\] /;
 
-/** A count of lines, with the line number of the first. */
+/** The number of log lines with a given problem, and the line number of the first one. */
 export interface LineCount {
   readonly count: number;
   readonly first: number | undefined;
@@ -31,7 +37,7 @@ export class DbgLogReader {
   private lines = 0;
   private readonly converter = new Utf8Converter();
   private readonly decoder = new TextDecoder();
-  /** Buffers a line that spans chunks, up to LINE_BYTES_MAX. */
+  /** Buffers a line that spans several input chunks, up to LINE_BYTES_MAX bytes. */
   private readonly partial = new Uint8Array(LINE_BYTES_MAX);
   private partialLength = 0;
 
@@ -88,7 +94,8 @@ export class DbgLogReader {
     const second = line.indexOf(' ', first + 1);
     const third = second < 0 ? -1 : line.indexOf(' ', second + 1);
     if (third < 0) {
-      // The first line should be `131`, but the graders ignore it.
+      // Do not count the first line as malformed. It is the header (normally `131`), which the
+      // course's graders ignore.
       if (this.lines > 1) this.malformed = this.countLine(this.malformed);
       return;
     }

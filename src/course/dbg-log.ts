@@ -11,7 +11,7 @@ import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../node/events';
 
-/** The file's first line; every entry follows it as `\n ADDRESS [t] TEXT`. */
+/** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';
 const STATS_PREFIX = '#STATSLOG#';
 

@@ -9,8 +9,9 @@ export interface LogFilter {
   readonly node?: Address | undefined;
   /** A key, which must match the entry's key exactly. */
   readonly key?: string | undefined;
-  /** `from` and `to` are inclusive tick bounds. */
+  /** The earliest tick to include. */
   readonly from?: number | undefined;
+  /** The latest tick to include. */
   readonly to?: number | undefined;
   /** A case-insensitive substring of the entry's text. */
   readonly grep?: string | undefined;

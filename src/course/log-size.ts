@@ -4,16 +4,17 @@ import type { FaultStep, Target } from '../scenario/model/fault-plan';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { expectedOperationCount } from '../scenario/parts/clients';
 
-/** Typical size of a join or removal line. */
+/** Typical size in bytes of a log line that reports a join or a removal. */
 const CHANGE_BYTES = 56;
 /**
- * Typical size of an operation line. One is logged at the start, at each replica, and at the end.
+ * Typical size in bytes of a log line about a store operation. Each operation logs one line when it
+ * starts, one per replica, and one when it ends.
  */
 const OPERATION_BYTES = 87;
 
 /**
- * Log lines per cluster member for each node start: the new node logs the member's join, and the
- * member logs the new node's.
+ * Number of log lines that a node start adds for each existing member: the new node and the member
+ * each log the other's join.
  */
 const PER_START = 2;
 
@@ -27,7 +28,7 @@ export function estimatedLogBytes({ cluster, workload, faults }: Scenario): numb
   return changes * nodes * CHANGE_BYTES + operations * lines * OPERATION_BYTES;
 }
 
-/** The number of membership lines per node that a fault step produces. */
+/** Estimates how many join and removal lines each node logs because of a fault step. */
 function changesOf(step: FaultStep, nodes: number): number {
   const times = timesOf(step);
   if ('crash' in step) {

@@ -3,7 +3,10 @@
 import { type Address, nodeName, parseLoggedAddress } from '../node/address';
 import type { LogEntry } from './dbg-log';
 
-/** Maximum number of nodes tracked, and of members tracked per node. */
+/**
+ * Maximum number of logging nodes to track. The same limit applies to the members listed for each
+ * node.
+ */
 const NODES_MAX = 1000;
 const CHANGE = /^Node ([0-9.]{1,15}:-?[0-9]{1,5}) (joined|removed) at time [0-9]{1,15}$/;
 
@@ -11,7 +14,10 @@ interface Changes {
   count: number;
   first: number;
   last: number;
-  /** The members that the lines name, up to `NODES_MAX`. `count` is not subject to this limit. */
+  /**
+   * The members that joined or were removed. Holds at most `NODES_MAX`, whereas `count` includes
+   * every line.
+   */
   readonly members: Set<Address>;
 }
 
@@ -35,7 +41,10 @@ export class MembershipSummary {
   omitted = 0;
   private readonly nodes = new Map<Address, Observed>();
 
-  /** Consumes a join or removal entry. Returns false for any other entry. */
+  /**
+   * Adds a join or removal entry to the summary and returns true. Returns false for any other
+   * entry.
+   */
   add({ address, time, text }: LogEntry): boolean {
     const [, named, kind] = CHANGE.exec(text) ?? [];
     if (named === undefined) return false;

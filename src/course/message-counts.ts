@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import { DROP_REASONS, type EventSink, type EventView } from '../node/events';
 
 const PER_LINE = 10;
-/** Drop reasons that apply on arrival instead of on sending. */
+/** The reasons for which a message is dropped at the receiver rather than at the sender. */
 const AT_ARRIVAL = ['nobody there', 'unknown kind', 'mailbox full'] as const;
 const AT_ARRIVAL_NUMBERS: readonly number[] = AT_ARRIVAL.map((reason) =>
   DROP_REASONS.indexOf(reason),
@@ -29,8 +29,8 @@ export class MessageCounts implements EventSink {
     if (kind === 'sent') this.sent[cell]!++;
     else if (kind === 'delivered') this.received[cell]!++;
     else if (kind === 'lost') this.sent[cell]!--;
-    // The course counts a message as sent once it enters the network buffer, even if its
-    // destination is down.
+    // Uncount only messages that were dropped at the sender. The course counts a message as sent
+    // once it enters the network buffer, even if its destination is down.
     else if (!AT_ARRIVAL_NUMBERS.includes(b)) this.sent[cell]!--;
   }
 

@@ -43,7 +43,7 @@ export class ReadableLog {
     return `${tick}  ${this.nodeOf(entry)}  ${escapeControlCharacters(entry.text)}`;
   }
 
-  /** The summary of collapsed entries, to print after all other lines. */
+  /** Returns the per-node summary of joins and removals, to print after all other lines. */
   collapsedLines(): string[] {
     const lines = this.membership
       .lines()

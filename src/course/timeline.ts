@@ -78,7 +78,8 @@ function failureSteps(
 ): TestSteps {
   const { t1, t2, t3part1, t3part2, t4 } = COURSE_TIMES;
   const valid = doing(`${verb} a valid key`);
-  // The course's update test announces "a valid key" even for the invalid one.
+  // To match the course's output, the update test prints "a valid key" even when it updates the
+  // invalid key.
   const invalid = operation === 'update' ? valid : doing(`${verb} an invalid key`);
   const step = (id: string, at: number, announce: string[]): OperationStep => ({
     id,
@@ -143,7 +144,7 @@ function generatePairs(stream: Stream): Pair[] {
 }
 
 const TIMES = Object.values(COURSE_TIMES).map(String).slice(1);
-/** The fixed words in operation lines, in lowercase. `#` stands for a digit. */
+/** Words that appear in the log lines of store operations, in lowercase. `#` stands for a digit. */
 const FIXED_TEXTS = [
   'create',
   'read',
@@ -161,8 +162,9 @@ const FIXED_TEXTS = [
 ];
 
 /**
- * The course's graders search whole lines for keys, ignoring case, and for operation times. A key
- * therefore must not occur in a line's fixed words or contain an operation time.
+ * Whether a key would cause false matches in the course's graders, which search whole log lines for
+ * keys and times. This happens if the key is a substring of a word in `FIXED_TEXTS`, ignoring case,
+ * or contains the time of a test.
  */
 function misleadsGraders(key: string): boolean {
   if (TIMES.some((time) => key.includes(time))) return true;

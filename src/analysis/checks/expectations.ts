@@ -39,7 +39,10 @@ export class Expectations {
     this.sinks = folds.sinks;
   }
 
-  /** True if no check has failed and none needs a longer run to be decided. */
+  /**
+   * Whether the run can stop at tick `now`: no check is failing, and none needs more time to reach
+   * a verdict.
+   */
   areSettled(run: RunRecord, now: number): boolean {
     return this.all.every(({ evaluate }) => {
       const { verdict, neededTicks } = evaluate(run, now);
@@ -49,7 +52,7 @@ export class Expectations {
 
   /**
    * Returns the result of every check, with `expect` entries before `expectFailure` entries.
-   * @param now the first tick that was not run
+   * @param now the tick at which the run ended (exclusive)
    */
   finish(run: RunRecord, now = this.scenario.durationTicks): ExpectationResult[] {
     return this.all.map(({ expectation, isToFail, evaluate }) => {

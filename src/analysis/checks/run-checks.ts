@@ -33,7 +33,10 @@ export class RunChecks {
     this.sinks = [...registry.sinks, ...this.own.sinks];
   }
 
-  /** Returns the default checks' results in `verdicts` and the scenario's own in `expected`. */
+  /**
+   * Evaluates all checks. Returns the results of the default checks in `verdicts`, and the results
+   * of the scenario's expectations in `expected`.
+   */
   finish(run: RunRecord): {
     readonly verdicts: readonly Verdict[];
     readonly expected: readonly ExpectationResult[];

@@ -5,7 +5,10 @@ import { protocolOf } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 
-/** Extra ticks, beyond the settle time, for diverged views to merge, as after a partition. */
+/**
+ * Returns the extra ticks allowed for diverged membership views to merge, for example after a
+ * partition heals.
+ */
 export function mergeTicksOf({ cluster }: Scenario): number {
   const { membership, nodes } = cluster;
   return protocolOf(membership).mergeTicks?.(membership, nodes) ?? 0;
@@ -15,17 +18,19 @@ export function mergeTicksOf({ cluster }: Scenario): number {
 export function settleTicksOf({ cluster, network, disk }: Scenario): number {
   const { membership, nodes } = cluster;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
-  // A custom protocol may not define this parameter.
+  // Default to 0, because a custom membership protocol may not define `joinRetryTicks`.
   const joinRetryTicks = Number(parameterOf(membership, 'joinRetryTicks') ?? 0);
   const exchange = typicalTicks(network.delay) + disk.latencyTicks;
   const repair = (cluster.store?.offerRetryTicks ?? 0) + 10 * exchange;
-  // Detection, one join retry and repair, doubled as a safety margin.
+  // Allow time for failure detection, one join retry and re-replication, then double the total as a
+  // safety margin.
   return 2 * (noticeTicks + joinRetryTicks + repair);
 }
 
 /**
- * Extra time for replicas to converge under the production preset. Anti-entropy compares with one
- * partner per period, and a full cycle takes longer than membership needs to settle.
+ * Returns the ticks that a node needs to run anti-entropy with every peer, at one peer per period.
+ * Replicas get this much extra time to converge. Returns 0 unless the cluster uses the production
+ * preset.
  */
 export function antiEntropyCycleTicks({ cluster }: Scenario): number {
   if (cluster.preset === undefined) return 0;

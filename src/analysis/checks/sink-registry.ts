@@ -23,7 +23,7 @@ export class SinkRegistry {
     return this.getOrCreate(Sink, () => new Sink());
   }
 
-  /** Registers a sink that is not shared with other checks. */
+  /** Registers an event listener that belongs to a single check. */
   add<T extends EventSink>(sink: T): T {
     this.sinks.push(sink);
     return sink;
@@ -52,7 +52,10 @@ export class SinkRegistry {
     return this.getOrCreate(PurgeTracker, () => new PurgeTracker(store?.graceTicks ?? Infinity));
   }
 
-  /** Returns the shared instance of a sink that depends on the purge tracker. */
+  /**
+   * Returns the shared instance of an event listener class whose constructor takes the
+   * `PurgeTracker`.
+   */
   withPurgeTracker<T extends EventSink>(Sink: new (purgeTracker: PurgeTracker) => T): T {
     const purgeTracker = this.purgeTracker();
     return this.getOrCreate(Sink, () => new Sink(purgeTracker));

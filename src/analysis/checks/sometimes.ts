@@ -17,7 +17,10 @@ export class Sometimes implements EventSink {
     if (this.first === undefined && matchesPattern(event, this.pattern)) this.first = event.id;
   }
 
-  /** Always passes. The evidence is the first matching event, if there was one. */
+  /**
+   * Returns a passing verdict whether or not the event occurred. If it did occur, the verdict cites
+   * its first occurrence as evidence.
+   */
   verdict(): RawVerdict {
     const { first, pattern } = this;
     const passed = pass(

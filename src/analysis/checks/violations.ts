@@ -10,7 +10,7 @@ import {
 } from '../../history/verdict';
 
 export class Violations {
-  /** True once the check has seen an event that could have been a violation. */
+  /** Whether the check has had anything to verify. If it has not, the verdict is undecided. */
   hasChecked = false;
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];

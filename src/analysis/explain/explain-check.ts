@@ -130,7 +130,10 @@ function* explainAvailability(
   return { ...explanation, lines: [...explanation.lines, '', ...all] };
 }
 
-/** A live member that is missing from an observer's view. `since` is an event id. */
+/**
+ * A live member that is missing from an observer's view, and has been since the event with ID
+ * `since`.
+ */
 interface MissingMember {
   readonly observer: Address;
   readonly member: Address;
@@ -171,7 +174,8 @@ function* explainMissingMember(
 }
 
 /**
- * Finds the first node whose final view still contains the node that went down in event `failure`.
+ * Finds a node that still has a failed member in its view at the end of the run. `failure` is the
+ * ID of the event in which the member went down.
  */
 function findStaleObserver(views: ViewTracker, failure: number | undefined): Address | undefined {
   for (const [node, { failedAt, changedBy }] of views.boots) {

@@ -16,13 +16,19 @@ import { HintTracker } from './hints/hint-tracker';
 import { explainerFor, roundsToKeep } from './select-explainer';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 
-/** A request to replay the scenario with these sinks attached until `isEnough` returns true. */
+/**
+ * A request to replay the scenario with the given event listeners attached. The replay stops when
+ * `isEnough` returns true.
+ */
 export interface Pass {
   readonly sinks: readonly EventSink[];
   readonly isEnough: () => boolean;
 }
 
-/** A generator that yields replay requests, receives each replay's record and returns a result. */
+/**
+ * A computation that needs several replays. It yields a request for each replay, is resumed with
+ * that replay's `RunRecord`, and finally returns a `T`.
+ */
 export type Passes<T> = Generator<Pass, T, RunRecord>;
 
 /** Explains the event with this id. If there is no such event, returns the run's event count. */
@@ -71,7 +77,7 @@ export function* explainWith(
   return explanation.render(plan);
 }
 
-/** Replays the run for the first time, to find an event and the ids of its causes. */
+/** Replays the run up to event `id` to find that event and the IDs of its causes. */
 export function* firstPass(
   scenario: Scenario,
   id: number,

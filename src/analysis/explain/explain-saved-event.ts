@@ -1,6 +1,6 @@
 /**
- * Explains an event from a saved event log alone, for runs that this version cannot reproduce. The
- * explanation covers as much of the causal chain as was saved.
+ * Explains an event using only a saved event log, for runs that the current version of ringsim
+ * cannot reproduce. The explanation covers as much of the causal chain as the log contains.
  */
 
 import type { SimulationEvent } from '../../history/event';

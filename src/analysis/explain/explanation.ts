@@ -123,8 +123,8 @@ export class Explanation {
     context: ExplainContext,
   ): Drawing {
     const causes = this.recentCauses();
-    // The causal chain can reach back to a node's start, so start the diagram at the earliest entry
-    // that the explainer added.
+    // Start the diagram at the earliest entry that the explainer found relevant. The causal chain
+    // is a poor starting point, because it can reach back to a node's boot.
     const recent = analysis.marks.filter(({ weight }) => weight < 4);
     const times = (recent.length > 0 ? recent : causes).map(({ time }) => time);
     const first = times.reduce((least, time) => Math.min(least, time), Infinity);
@@ -148,15 +148,18 @@ function formatSection({ title, lines }: Section): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
 
-/** Detects consecutive firings of a periodic timer, which are drawn only once. */
+/**
+ * Whether both events are firings of the same timer on the same node. The diagram shows only one of
+ * them.
+ */
 function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined): boolean {
   if (event.kind !== 'timer' || after?.kind !== 'timer') return false;
   return event.node === after.node && event.timer === after.timer;
 }
 
 /**
- * Whether this is a message or operation event that the explainer's own diagram entries already
- * cover.
+ * Whether to omit an event of the causal chain from the diagram. Message and operation events are
+ * omitted if the explainer supplies its own diagram entries, which already show them.
  */
 function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis): boolean {
   return marks.length > 0 && COVERED_KINDS.includes(kind);

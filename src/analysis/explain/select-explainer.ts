@@ -16,10 +16,13 @@ import { hasProbes, detectorTraitsOf } from './membership/detector-traits';
 const ROUNDS_MAX = 10_000;
 const NOTHING: EventAnalysis = { why: '', parts: [], marks: [], nodes: [] };
 
-/** Used for events whose causal chain is the whole explanation. */
+/** A no-op explainer, for events that need no explanation beyond their causal chain. */
 export const NO_EXPLAINER: Explainer = { on: () => undefined, analyze: () => NOTHING };
 
-/** Returns the number of silent gossip rounds after which a member is suspected and removed. */
+/**
+ * Returns how many gossip rounds without a new heartbeat it takes to suspect a member, and to
+ * remove it.
+ */
 function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remove: number } {
   const heartbeat = asHeartbeat(membership);
   // Only heartbeat gossip measures its timeouts in rounds.
@@ -29,7 +32,10 @@ function roundsOf({ membership }: Scenario['cluster']): { suspect: number; remov
   return { suspect: rounds(failTicks), remove: rounds(removeTicks) };
 }
 
-/** Returns how many past gossip rounds per node the first replay must remember. */
+/**
+ * Returns how many recent gossip rounds to record per node, so that an explanation can look back to
+ * the start of a heartbeat timeout.
+ */
 export function roundsToKeep({ cluster }: Scenario): number {
   return roundsOf(cluster).remove;
 }

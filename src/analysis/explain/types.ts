@@ -27,7 +27,10 @@ export interface Drawing extends TickLength {
   /** Node names, most relevant first. */
   readonly nodes: readonly string[];
   readonly marks: readonly DiagramMark[];
-  /** The symbol for an idle node at a given tick: `|` if up, `:` if paused, empty if down. */
+  /**
+   * Returns the symbol to draw in a node's column when it has no event at that tick: `|` if the
+   * node is up, `:` if paused, empty if down.
+   */
   readonly stateAt: (node: string, time: number) => string;
 }
 

@@ -11,9 +11,9 @@ export interface MedianInterval {
 }
 
 /**
- * Computes the interval from order statistics: the true median lies below the k-th smallest of n
- * values with the probability that fewer than k of n fair coins show heads. Infinity stands for
- * "never" and is ranked like any other value.
+ * Returns the median of a sample with a 95% confidence interval. The interval is computed from
+ * order statistics, using the fact that the number of values below the true median follows
+ * Binomial(n, 1/2). The sample may contain Infinity, for an event that never happened.
  * @param sample at least one value, none of them NaN
  */
 export function medianInterval(sample: readonly number[]): MedianInterval {
@@ -38,10 +38,16 @@ export function medianOf(sorted: readonly number[]): number {
 const TAIL = 0.025;
 /** The z-score that leaves `TAIL` in the upper tail of a normal distribution. */
 const Z_SCORE = 1.959963984540054;
-/** Above this sample size, 2^-n soon underflows and the normal approximation is accurate enough. */
+/**
+ * Largest sample size for which the binomial distribution is computed exactly. Larger samples use
+ * the normal approximation, because 2^-n would soon underflow.
+ */
 const EXACT_MAX = 1000;
 
-/** The largest k for which P(fewer than k heads in n tosses) <= TAIL, or 0 if there is none. */
+/**
+ * Returns the rank of the sample value that is the lower confidence bound of the median. This is
+ * the largest k with P(Binomial(n, 1/2) < k) <= TAIL, or 0 if there is none.
+ */
 export function lowerBoundRank(n: number): number {
   if (n > EXACT_MAX) return Math.floor((n - Z_SCORE * Math.sqrt(n)) / 2);
   let heads = 1;
@@ -61,11 +67,10 @@ export function wilsonInterval(
 ): readonly [low: number, high: number] {
   const square = Z_SCORE * Z_SCORE;
   const share = successes / trials;
-  // The bounds 0 and 1 are special-cased below, because the formula misses them by a rounding
-  // error.
   const middle = share + square / (2 * trials);
   const half = Z_SCORE * Math.sqrt((share * (1 - share)) / trials + square / (4 * trials * trials));
   const scale = 1 + square / trials;
+  // Return exactly 0 or 1 at the extremes, where the formula is off by a rounding error.
   const low = successes === 0 ? 0 : (middle - half) / scale;
   const high = successes === trials ? 1 : (middle + half) / scale;
   return [low, high];

@@ -1,4 +1,4 @@
-/** Tracks the observers of one failure as they detect it. */
+/** Tracks which nodes have detected a given node failure, and when. */
 
 import type { Address } from '../../node/address';
 import type { NodeSet } from './node-set';
@@ -23,7 +23,9 @@ export class DetectionProgress {
   private first: number | undefined;
   private last: number | undefined;
 
-  /** @param pending the observers; this object takes ownership of the set and modifies it */
+  /**
+   * @param pending the nodes that are expected to detect the failure; this object modifies the set
+   */
   constructor(
     private readonly failedAt: number,
     private readonly pending: NodeSet,
@@ -34,7 +36,7 @@ export class DetectionProgress {
     return this.pending.has(observer);
   }
 
-  /** True if no observer is still pending. */
+  /** Whether every observer has either detected the failure or been dropped. */
   get isComplete(): boolean {
     return this.pending.size === 0;
   }

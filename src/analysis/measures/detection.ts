@@ -3,8 +3,9 @@
  *
  * The observers of a failure are the nodes that were up when it happened and have stayed up since.
  * Every observer is assumed to have known the failed node, because tracking views would take
- * quadratic memory. An observer that never knew the node, or had already removed it by mistake,
- * therefore counts as missing. A removal without a prior suspicion also counts as a suspicion.
+ * quadratic memory. An observer that never knew the node, or had already removed it by mistake, is
+ * therefore reported as not having detected the failure. A removal without a prior suspicion also
+ * counts as a suspicion.
  */
 
 import type { Address } from '../../node/address';
@@ -23,7 +24,7 @@ export interface MeasuredFailure {
   readonly returnedAt?: number;
   /** When other nodes suspected the crashed node. */
   readonly suspected: DetectionTimes;
-  /** When other nodes removed it from their views. */
+  /** When other nodes removed the crashed node from their views. */
   readonly removed: DetectionTimes;
 }
 
@@ -63,7 +64,8 @@ class TrackedFailure {
 }
 
 /**
- * Maximum number of failures tracked at once, at two bits per node each. The rest are only counted.
+ * Maximum number of failures tracked at once. Each takes two bits of memory per cluster node.
+ * Further failures are only counted.
  */
 const TRACKED_MAX = 1000;
 
@@ -148,8 +150,9 @@ export class DetectionTracker implements EventSink {
   }
 
   /**
-   * Handles a membership event about a live member. It is not a false alarm if the observer is only
-   * now detecting the member's earlier crash.
+   * Handles a membership event about a node that is up, and counts a suspicion or removal as false.
+   * The exception is an observer that is only now detecting a crash from which the node has already
+   * restarted.
    */
   private onLive(kind: string, observer: Address, earlier: TrackedFailure | undefined): void {
     const isEarlier = earlier?.removal.isPending(observer) === true;

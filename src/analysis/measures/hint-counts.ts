@@ -1,6 +1,6 @@
 /**
- * Counts hints by final state. Unsynced hints lost in a power failure produce no event, so they
- * count as `left`.
+ * Counts hints by what finally happened to them. A hint that is lost in a power failure before it
+ * is synced to disk produces no event, so it is counted as still stored.
  */
 
 import type { Address } from '../../node/address';
@@ -10,19 +10,26 @@ import type { EventSink, EventView } from '../../node/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {
-  /** Hints stored. Each version that a node stored for a replica counts once. */
+  /**
+   * Number of hints stored. Storing the same version again on the same node for the same replica
+   * does not count.
+   */
   readonly stored: number;
-  /** Hints whose target replica now has that version or a newer one. */
+  /**
+   * Number of hints delivered, meaning that the target replica has the hinted version or a newer
+   * one.
+   */
   readonly delivered: number;
   /**
-   * Hints dropped because they outlived the tombstone grace period or their target left the ring.
+   * Number of hints dropped because they outlived the tombstone grace period or their target left
+   * the ring.
    */
   readonly expired: number;
-  /** Hints superseded by a newer hint for the same key and replica. */
+  /** Number of hints superseded by a newer hint for the same key and replica. */
   readonly replaced: number;
-  /** Hints lost because the disk that held them was wiped or corrupt. */
+  /** Number of hints lost because the disk that held them was wiped or corrupt. */
   readonly lost: number;
-  /** Hints still stored at the end of the run. */
+  /** Number of hints still stored at the end of the run. */
   readonly left: number;
 }
 

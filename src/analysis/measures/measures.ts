@@ -10,7 +10,10 @@ import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 export interface Measures {
   /** Node crashes in chronological order, with their detection times. */
   readonly failures: readonly MeasuredFailure[];
-  /** Number of crashes left untracked because 1,000 earlier failures were still being detected. */
+  /**
+   * Number of crashes omitted from `failures`, because at most 1,000 crashes can be tracked at
+   * once.
+   */
   readonly failuresLeftOut: number;
   /** Number of times that a live node was suspected, counted once per suspecting node. */
   readonly falseSuspicions: number;
@@ -37,7 +40,7 @@ export class MeasureCollector {
   /**
    * Returns the measurements of the run.
    * @param sent message counts by kind
-   * @param now the first tick that was not run
+   * @param now the tick at which the run ended (exclusive)
    */
   finish(sent: readonly KindCount[], now = this.scenario.durationTicks): Measures {
     const { detection, upTime, store, scenario } = this;

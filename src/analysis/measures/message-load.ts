@@ -17,7 +17,10 @@ export interface PerNodeSecond {
   readonly bytes: number;
 }
 
-/** The network traffic of a run. If the scenario has no tick length, a tick counts as a second. */
+/**
+ * The network traffic of a run. If the scenario does not define a tick duration, rates assume one
+ * second per tick.
+ */
 export interface MessageLoad {
   /** Total uptime of all nodes, in seconds. */
   readonly nodeSeconds: number;

@@ -1,6 +1,7 @@
 /**
- * Counts operations by outcome and measures their latency. A scripted operation counts as its
- * coordinator saw it. A client operation counts once, as the client saw it, including any retries.
+ * Counts operations by outcome and measures their latency. A client's operation is measured once,
+ * at the client, including any retries. An operation that the scenario submits directly to a node
+ * is measured at the coordinator.
  */
 
 import type { Address } from '../../node/address';
@@ -21,12 +22,18 @@ export interface OutcomeCounts {
   readonly latencyTicks: Latency | undefined;
 }
 
-/** `notFound` and `alreadyExists` are normal responses of a healthy cluster; `other` is an error. */
+/**
+ * Why an operation failed. `notFound` and `alreadyExists` are normal responses of a healthy
+ * cluster; `other` is an error.
+ */
 type FailureKind = 'notFound' | 'alreadyExists' | 'other';
 
 export interface OperationCounts {
   readonly ok: OutcomeCounts;
-  /** All failed operations. `byReason` splits them into three disjoint groups. */
+  /**
+   * Statistics for all failed operations. `byReason` breaks them down into "key not found", "key
+   * exists" and other failures.
+   */
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
   /** Operations with an unknown outcome, including those that never completed. */
   readonly unknown: OutcomeCounts;
@@ -34,7 +41,10 @@ export interface OperationCounts {
 
 interface InFlightOperation {
   readonly since: number;
-  /** The node whose crash abandons the operation. Undefined for a client, which retries. */
+  /**
+   * The operation's coordinator; if it crashes, the outcome is unknown. Undefined for a client's
+   * operation, because the client retries after a crash.
+   */
   readonly coordinator: Address | undefined;
 }
 
@@ -45,8 +55,8 @@ export class OperationCounter implements EventSink {
   /** Number of operations whose coordinator went down before it reported an outcome. */
   private abandoned = 0;
   /**
-   * For each outcome, maps latency to count. The maps stay small, because even a long run has few
-   * distinct latencies.
+   * A latency histogram for each outcome, mapping latency to operation count. The maps stay small,
+   * because even a long run has few distinct latencies.
    */
   private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
 

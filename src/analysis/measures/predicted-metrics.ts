@@ -1,4 +1,7 @@
-/** Theoretical predictions for a scenario's metrics, for the protocols that have a model. */
+/**
+ * Predicts a scenario's metrics from an analytical model of its membership protocol, if there is
+ * one.
+ */
 
 import { exponentialSilence, normalSilence } from '../predictions/phi-accrual';
 import { allToAllLoad, gossipLoad, heartbeatDetection } from '../predictions/gossip';
@@ -88,8 +91,9 @@ function predictSwim(options: SwimOptions, scenario: Scenario): Predictions {
 }
 
 /**
- * Predicts the metrics of the phi accrual failure detector. The last heartbeat arrives up to one
- * period before the crash, or two if one was lost.
+ * Predicts the metrics of the phi accrual failure detector. The timeout runs from the last
+ * heartbeat received, which is up to one period before the crash, or two periods if a heartbeat was
+ * lost.
  */
 function predictPhi(options: PhiOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
@@ -111,9 +115,9 @@ function predictPhi(options: PhiOptions, scenario: Scenario): Predictions {
 function predictSilence(options: PhiOptions, loss: number): Prediction {
   const { distribution, threshold, periodTicks, minDeviationTicks, pauseTicks } = options;
   if (distribution === 'exponential') {
-    // Upper bound on the fraction of sampled heartbeat intervals that last two periods. Whether an
-    // interval with a lost heartbeat is sampled depends on message delays. The first of at least
-    // twenty samples always lasts two periods.
+    // Estimate an upper bound on the fraction of sampled heartbeat intervals that last two periods.
+    // The first term covers lost heartbeats. The second covers the detector's initial two-period
+    // estimate, assuming at least 20 samples.
     const doubled = loss / (1 + loss) + 1 / 20;
     const most = exponentialSilence(threshold, periodTicks * (1 + doubled));
     return range(exponentialSilence(threshold, periodTicks), most);

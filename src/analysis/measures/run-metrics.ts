@@ -39,15 +39,18 @@ export const RUN_METRICS = [
 
 export type RunMetricName = (typeof RUN_METRICS)[number]['name'];
 
-/** Ticks from the first to the last removal of a failed node; undefined until all have happened. */
+/**
+ * Returns the ticks between the first and the last observer's removal of a failed node, or
+ * undefined if some observer has not removed it yet.
+ */
 export function disseminationTicks({ removed }: MeasuredFailure): number | undefined {
   const { first, all } = removed;
   return first === undefined || all === undefined ? undefined : all - first;
 }
 
 /**
- * Defines a metric as the median over a run's failures, skipping nodes that restarted before they
- * were detected.
+ * Defines a metric as the median of `ticksOf` over a run's crashes. Ignores a crash if the node
+ * restarted before the crash was detected.
  */
 function failureMetric<const Name extends string>(
   name: Name,

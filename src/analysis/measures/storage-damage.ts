@@ -14,7 +14,9 @@ export interface FailedDisk {
   readonly operation: DiskOperation['kind'];
 }
 
-/** A corrupt file, which made its node quarantine all of its stored data. */
+/**
+ * A corrupt file found during recovery. The node responds by quarantining all of its stored data.
+ */
 export interface DamagedFile {
   readonly node: Address;
   /** The tick at which recovery found the corruption. */

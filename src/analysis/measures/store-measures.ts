@@ -8,9 +8,14 @@ import { type RefusedMove, RefusedMoves } from './refused-moves';
 /** The store measurements of a run. Times are in ticks. */
 export interface StoreMeasures {
   readonly damage: Damage;
-  /** Operator commands that were rejected or abandoned, in chronological order. */
+  /**
+   * Ring changes requested by the operator that were rejected or abandoned, in chronological order.
+   */
   readonly refusedMoves: readonly RefusedMove[];
-  /** Nodes still waiting to join or leave the ring when the run ended, the active one first. */
+  /**
+   * Nodes that were still waiting to join or leave the ring when the run ended. The node whose
+   * change was in progress comes first.
+   */
   readonly pendingMoves: readonly Address[];
   readonly hints: HintCounts;
 }

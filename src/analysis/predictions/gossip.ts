@@ -34,7 +34,8 @@ export function gossipLoad(nodes: number, fanOut: number, parts = 1): number {
 }
 
 /**
- * When the first and the last node detect a crash by heartbeat gossip, in periods after the crash.
+ * The predicted times at which the first node and the last node detect a crash with heartbeat
+ * gossip, in gossip periods after the crash.
  */
 export interface HeartbeatDetection {
   readonly first: readonly [low: number, high: number];
@@ -42,10 +43,10 @@ export interface HeartbeatDetection {
 }
 
 /**
- * The last heartbeat is sent up to one period before the crash, and a timeout is noticed up to one
- * period late. The first detection therefore comes after the removal timeout, plus or minus one
- * period. The last detection also waits for that heartbeat to spread beyond its first round, which
- * may take one round more than `gossipRounds`.
+ * Predicts when heartbeat gossip detects a crash. The first node detects it after the removal
+ * timeout, plus or minus one period, because heartbeats are sent and timeouts are checked once per
+ * period. The last node detects it later by the time that the final heartbeat takes to spread,
+ * which is within one round of `gossipRounds`.
  */
 export function heartbeatDetection(
   nodes: number,

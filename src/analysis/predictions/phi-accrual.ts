@@ -26,7 +26,8 @@ export function normalSilence(
   deviation: number,
   pause: number,
 ): number {
-  // 10^threshold is large enough to ignore the 1 in the denominator.
+  // Solve e^(y (1.5976 + 0.070566 y^2)) = 10^threshold for y. This drops the `1 +` from the tail
+  // approximation, which is negligible for a threshold of 3 or more.
   const odds = threshold * ln(10);
   // Newton's method converges because the cubic is increasing, and convex for y >= 0.
   let y = odds / SLOPE;

@@ -1,6 +1,6 @@
 /**
- * Analytical model of ring ownership. With N nodes and V uniformly random tokens per node, a node's
- * share of the ring is the sum of V of the N V spacings and follows Beta(V, V (N - 1)).
+ * Analytical model of ring ownership. With N nodes and V uniformly random tokens per node, a node
+ * owns V of the N * V token ranges, and its share of the ring follows Beta(V, V * (N - 1)).
  */
 
 import { power } from './portable-math';
@@ -11,8 +11,8 @@ export function shareDeviation(nodes: number, tokens: number): number {
 }
 
 /**
- * The expected ratio of the largest share to the mean with one token per node: the harmonic number
- * H_N.
+ * Returns the expected ratio of the largest node's share of the ring to the mean share, with one
+ * token per node. This is the harmonic number H_N.
  */
 export function meanPeakOfOneToken(nodes: number): number {
   let sum = 0;
@@ -32,16 +32,16 @@ export function copiedByJoin(nodes: number, replicas: number): number {
 
 /** The quantile of a node's share at `probability`, which is between 0 and 1. */
 export function shareQuantile(nodes: number, tokens: number, probability: number): number {
-  // Bisection would approach 1 without reaching it.
+  // A single node owns the whole ring. Bisection would only approach 1, so return it directly.
   if (nodes === 1) return 1;
   return findRoot((share) => shareCdf(nodes, tokens, share) - probability);
 }
 
 /**
- * An interval that contains the ratio of the largest share to the mean with at least 90%
- * probability. Shares are negatively associated, so the product of their CDFs gives a loose 5%
- * bound at the low end. The union bound gives 5% at the high end and is tight, because two shares
- * rarely exceed it together.
+ * Returns an interval that contains the peak-to-mean ratio of ring ownership with at least 90%
+ * probability. The lower end treats the nodes' shares as independent, which is conservative because
+ * they are negatively associated. The upper end uses the union bound. Each end is crossed with a
+ * probability of at most 5%.
  */
 export function peakBand(nodes: number, tokens: number): readonly [low: number, high: number] {
   const low = findRoot((share) => power(shareCdf(nodes, tokens, share), nodes) - 0.05);
@@ -62,9 +62,9 @@ function findRoot(increasing: (share: number) => number): number {
 }
 
 /**
- * The CDF of a node's share, which equals the probability that at least V of N V - 1 uniform tokens
- * fall below `share`. Sums binomial terms outward from the mode using their ratios, which avoids
- * computing powers.
+ * Returns the probability that a node owns at most `share` of the ring. This equals the probability
+ * that at least V of N * V - 1 uniformly random tokens fall below `share`. The binomial terms are
+ * summed outward from the mode, each derived from its neighbor, to avoid computing powers.
  */
 function shareCdf(nodes: number, tokens: number, share: number): number {
   if (nodes === 1 || share <= 0 || share >= 1) return share >= 1 ? 1 : 0;

@@ -18,8 +18,8 @@ export interface SuspicionSettings {
 }
 
 /**
- * memberlist truncates the scale to thousandths. This epsilon keeps floating-point error from
- * truncating an exact value downward.
+ * Epsilon added before truncating log10(N) to thousandths, as memberlist does. Without it,
+ * floating-point error could turn an exact 3 into 2.999.
  */
 const ROUNDING = 1e-9;
 

@@ -20,8 +20,8 @@ export function firstPingRounds(members: number): number {
  */
 export function meanTimeToFirstPing(members: number): number {
   const others = members - 1;
-  // The wait never exceeds two passes through the member list, and in large clusters it almost
-  // never exceeds PERIODS_MAX.
+  // Integrate up to two passes through the member list, which is the longest possible wait. In
+  // large clusters, stop at PERIODS_MAX, because longer waits are negligibly rare.
   return integral((t) => unpinged(t, others), Math.min(2 * others, PERIODS_MAX));
 }
 

@@ -22,7 +22,9 @@ export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[]
   ];
 }
 
-/** Reports detection times, as medians if there were several crashes. */
+/**
+ * Returns the summary rows for crash detection times. With several crashes, the rows show medians.
+ */
 function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
   const { length } = measures.failures;
   if (length === 0) return [];
@@ -62,7 +64,10 @@ function falseAlarmRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
   ];
 }
 
-/** The message kinds that compare replicas. Messages that transfer the differences are excluded. */
+/**
+ * The message kinds that anti-entropy uses to compare replicas, excluding those that transfer the
+ * differing records.
+ */
 const ANTI_ENTROPY_KINDS = ['syncDigests', 'syncKeys'];
 
 function antiEntropyRows({ load }: Measures): Row[] {

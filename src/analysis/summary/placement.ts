@@ -4,8 +4,8 @@ import { formatIdAndPort } from '../../node/address';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
 
 /**
- * A key, its ring position, and its first three replicas as addresses such as `3:0`. A replica is
- * null if the key has fewer than three.
+ * A key, its ring position, and the addresses of its first three replicas, such as `3:0`. If the
+ * key has fewer than three replicas, the remaining fields are null.
  */
 export interface Placement {
   readonly key: string;

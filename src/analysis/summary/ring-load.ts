@@ -1,6 +1,6 @@
 /**
- * Computes each node's share of a ring, the theoretical values, and the data moved by a ring
- * change.
+ * Computes each node's share of a token ring, the shares that theory predicts, and how much data a
+ * ring change moves.
  */
 
 import { type Address, nodeName } from '../../node/address';
@@ -40,17 +40,22 @@ export interface LoadTheory {
    * `low` with at most 5%.
    */
   readonly ofLargest: readonly [low: number, high: number];
-  /** The expected largest share; null if nodes have more than one token. */
+  /**
+   * The expected share of the most loaded node. Computed only for one token per node, and null
+   * otherwise.
+   */
   readonly meanOfLargest: number | null;
 }
 
 export interface RingLoad {
   readonly loads: readonly NodeLoad[];
-  /** The largest primary share divided by the mean. */
+  /** Peak-to-mean ratio of the fraction of the ring for which each node is the primary replica. */
   readonly peakToMean: number;
   /** Coefficient of variation of the primary shares. */
   readonly deviation: number;
-  /** The largest replica share divided by the mean. */
+  /**
+   * Peak-to-mean ratio of the fraction of the ring that each node stores, counting all replicas.
+   */
   readonly copiesPeakToMean: number;
   readonly theory: LoadTheory;
 }
@@ -66,13 +71,13 @@ export interface RingMove {
   /** The theoretical means of `moved` and `copied`. */
   readonly expected: { readonly moved: number; readonly copied: number };
   /**
-   * Counts for a sample of keys: the sample size, the keys with a new primary, and the transfers of
-   * a key to a new replica.
+   * Results for a sample of keys: how many keys were sampled, how many got a new primary, and how
+   * many copies had to be sent to new replicas.
    */
   readonly keys: { readonly all: number; readonly moved: number; readonly copied: number };
   /**
-   * Number of sample keys whose primary moved between two nodes other than the one that joined or
-   * left.
+   * Number of sampled keys whose primary changed although neither the old nor the new primary is
+   * the node that joined or left.
    */
   readonly movedElsewhere: number;
   /** Replicas per key after the change, limited by the number of nodes. */
@@ -142,7 +147,8 @@ export function ringMove(
   const joins = 'joins' in change;
   const address = joins ? change.joins : change.leaves;
   const after = ringAfter(before, change);
-  // A leaving node moves the same ranges that it would move by joining.
+  // Count the nodes other than the one that joins or leaves. A leave moves as much data as the
+  // corresponding join, so both use the formulas for a join.
   const others = Math.min(before.owners.length, after.owners.length);
   // If every remaining node already stores every key, no data moves when a node leaves.
   const needsCopies = joins || others >= replicas;

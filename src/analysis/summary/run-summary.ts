@@ -38,7 +38,7 @@ export function summaryLines(
   return rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
 }
 
-/** Describes the start schedule, unless all nodes start in the first tick. */
+/** Describes when the nodes start. Returns an empty string if they all start in the first tick. */
 function describeStarts({ cluster, tickMicros }: Scenario): string {
   const { nodes, ticks } = cluster.starts;
   if (ticks === 1) return '';
@@ -92,17 +92,26 @@ function operationRows(
     });
 }
 
-/** Returns `p50 2, p95 2, p99 3 ticks`, or gives each percentile a unit if ticks have a length. */
+/**
+ * Formats latency percentiles, such as `p50 2, p95 2, p99 3 ticks`. Uses real time units if the
+ * scenario defines a tick duration.
+ */
 function formatLatency({ p50, p95, p99 }: Latency, tickMicros: number | undefined): string {
   if (tickMicros === undefined) return `p50 ${p50}, p95 ${p95}, p99 ${p99} ticks`;
   const [half, most, nearlyAll] = [p50, p95, p99].map((ticks) => formatDuration(ticks, tickMicros));
   return `p50 ${half}, p95 ${most}, p99 ${nearlyAll}`;
 }
 
-/** Maximum number of random values or ineffective steps listed. The rest are only counted. */
+/**
+ * Maximum number of items in the summary's lists of random values and of fault steps that had no
+ * effect.
+ */
 const LISTED_MAX = 10;
 
-/** Returns one line with the values that the seed picked from the scenario's ranges, if any. */
+/**
+ * Returns a summary line with the values that were randomly chosen from ranges in the scenario.
+ * Returns no lines if the scenario has no ranges.
+ */
 export function randomValueLines(drawn: Readonly<Record<string, string>>): string[] {
   const draws = Object.entries(drawn).map(([path, value]) => `${path} ${value}`);
   if (draws.length === 0) return [];
@@ -124,7 +133,10 @@ export function ineffectiveStepLines(
   return [`steps that had no effect: ${named.join('; ')}${rest}`];
 }
 
-/** Display text for the `IdleReason` values that are unclear on their own. */
+/**
+ * Readable labels for the reasons why a fault step had no effect. Reasons not listed here are
+ * printed as they are.
+ */
 const IDLE_REASON_TEXTS: Readonly<Record<string, string>> = {
   'it never came to it': 'never triggered',
   'nothing was due meanwhile': 'the node had no events while it was paused',

@@ -44,7 +44,10 @@ function formatFileCounts(damaged: readonly DamagedFile[]): string {
   return listed.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`).join(' and ');
 }
 
-/** Returns one row with the affected nodes appended to `value`, or no row if there are none. */
+/**
+ * Returns a summary row that shows `value` followed by the affected nodes, or no row if no node was
+ * affected.
+ */
 function rowOf(name: string, value: string, where: readonly { readonly node: Address }[]): Row[] {
   if (where.length === 0) return [];
   return [[name, `${value}: ${formatNodes(where.map(({ node }) => node))}`]];
@@ -63,8 +66,8 @@ function formatNodes(nodes: readonly Address[]): string {
 }
 
 /**
- * Display text for rejection reasons. The reasons themselves are recorded in events and cannot
- * change.
+ * Readable labels for the reasons why a node rejects a ring change. The internal names are part of
+ * the event format, so they cannot be reworded.
  */
 const REJECTION_LABELS: Partial<Record<RingRejectionReason, string>> = {
   'a movement is under way': 'another ring change is in progress',

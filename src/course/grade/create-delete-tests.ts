@@ -16,7 +16,10 @@ const SERVERS = 3;
 /** A successful operation logs one line per server and one on the coordinator. */
 const LINES_PER_OPERATION = SERVERS + 1;
 const INVALID_KEY = 'invalidKey';
-/** Limits the quadratic search for every key in every line. The course uses 100 operations. */
+/**
+ * Maximum number of operations to grade, because searching every line for every key takes quadratic
+ * time. The course uses 100 operations.
+ */
 const OPERATIONS_MAX = 1000;
 
 export function createRows(lines: StoreLines): RubricRow[] {
@@ -27,13 +30,15 @@ export function createRows(lines: StoreLines): RubricRow[] {
 export function deleteRows(lines: StoreLines): RubricRow[] {
   const deletion = { operation: 'delete', time: COURSE_TIMES.t1 };
   const valid = lines.operations.filter(({ key }) => key !== INVALID_KEY);
-  // One operation is assumed to be the delete of the invalid key, whether or not it was logged.
+  // The delete test also deletes one nonexistent key, which must fail. Exclude that operation from
+  // the count, even if the log omits it.
   const count = Math.max(0, lines.operations.length - 1);
   return [gradeAllKeys(deletion, valid, count, lines), gradeInvalidDelete(deletion, lines)];
 }
 
 /**
- * Requires four success lines per operation in total, and exactly four that contain each key.
+ * Grades the operations on valid keys. The log must have exactly four success lines for each key,
+ * and no other success lines.
  * @param operations the operations whose keys to search for
  * @param count the number of operations that must have success lines
  */
@@ -44,7 +49,7 @@ function gradeAllKeys(
   { successes, fails, discarded }: StoreLines,
 ): RubricRow {
   const needed = LINES_PER_OPERATION * count;
-  // If the total is already wrong, skip the expensive search for keys.
+  // Run the expensive per-key search only if the total number of success lines is correct.
   const isSearched = successes.length === needed && discarded === 0 && count <= OPERATIONS_MAX;
   const wrong = isSearched
     ? operations.filter(({ key }) => linesContaining(key, successes).length !== LINES_PER_OPERATION)
@@ -64,8 +69,8 @@ function gradeAllKeys(
   const isEarned = isSearched && count > 0 && wrong.length === 0;
   return createRow(words, isEarned ? words.of : 0, (lines) => {
     explainKeys(template, operations, successes, lines);
-    // `count` assumes that one logged operation is on the invalid key. If there are more operations
-    // on valid keys than `count`, that one is missing.
+    // If every logged operation is on a valid key, report the delete of the nonexistent key as
+    // missing.
     if (operations.length > count) {
       lines.missing.add(operationPattern({ ...template, key: INVALID_KEY, value: '' }));
     }
@@ -86,13 +91,14 @@ function explainKeys(
   const named = new Set(operations.map(({ key }) => key));
   for (const [key, lines] of byKey) {
     if (named.has(key)) continue;
-    // All the outcome lines are present, so only the operation line is missing.
+    // This key has all of its success lines but no `OPERATION` line, so report that line as
+    // missing.
     if (lines.length === LINES_PER_OPERATION) missing.add(operationPattern({ ...template, key }));
     else addEntries(instead, lines);
   }
   if (operations.length === 0) missing.add(operationPattern(template));
   for (const { entry, key, value } of operations) {
-    // If several operations use the same key, all but the first are unexpected.
+    // Report any repeated operation on the same key as unexpected.
     if (!named.delete(key)) {
       instead.addEntry(entry);
       continue;
@@ -124,7 +130,7 @@ function gradeInvalidDelete(
       for (const line of missingOutcomes(pattern, 'fail', SERVERS, lines)) missing.add(line);
     }
     addEntries(instead, linesContaining(INVALID_KEY, successes));
-    // Failures for other keys are unexpected, because the course deletes only existing keys.
+    // Report failed deletes of any other key as unexpected, because those keys exist.
     addEntries(
       instead,
       fails.filter((line) => !lines.includes(line)),

@@ -30,7 +30,7 @@ export const ASSIGNMENT_POINTS = 90;
 
 export interface DetectedScenario {
   readonly name: CourseName;
-  /** A description of the evidence for this choice. */
+  /** The reason why this scenario was inferred, such as `several nodes fail`. */
   readonly why: string;
 }
 
@@ -38,8 +38,8 @@ const NAMES = Object.keys(COURSE_RUBRICS) as CourseName[];
 const OPERATION = new RegExp(`(${COURSE_TESTS.join('|')}) OPERATION`, 'i');
 
 /**
- * Advice shown for a single-failure log, which looks the same with and without message loss. Such a
- * log is graded with the stricter no-loss rubric by default, so that false removals are penalized.
+ * Advice printed when a log shows a single node failure. The log does not reveal whether messages
+ * were dropped, so it is graded with the stricter no-loss rubric unless the user says otherwise.
  */
 const DROPS = 'if messages were dropped, say so in the file name or with --scenario';
 
@@ -74,10 +74,10 @@ export class ScenarioDetector {
   }
 
   /**
-   * Returns the scenario that most likely produced the log. Every store run contains creates, so
-   * only another kind of operation identifies the test. A log with only creates may come from a
-   * read test that ended early. In that case the file name takes precedence, so that an incomplete
-   * log is not graded as a complete create test.
+   * Returns the scenario that most likely produced the log. Read, update or delete operations
+   * identify the scenario directly. Creates do not, because every store scenario begins with them.
+   * For a log with only creates, the file name takes precedence, so that a truncated read test is
+   * not graded as a complete create test.
    * @param named the scenario in the log's file name, if any
    * @param number the index in the log's file name, if any
    */
@@ -99,7 +99,8 @@ export class ScenarioDetector {
   }
 
   /**
-   * Maps a submission index to its scenario, unless the log's contents contradict that scenario.
+   * Returns the scenario that a submission's `dbg.<number>.log` should contain, or undefined if the
+   * log's contents contradict it.
    */
   private numbered(number = NaN): CourseName | undefined {
     if (this.isStore || this.operations.size > 0) return ASSIGNMENTS.store[number];

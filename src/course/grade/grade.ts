@@ -6,7 +6,7 @@ import { MembershipGrader } from './membership-rubric';
 import type { RubricRow } from './rubric-row';
 import { StoreGrader } from './store-rubric';
 
-/** A log's grade: one row per test, and the total `points` out of `of`. */
+/** A log's grade: one row per test, the total `points` earned, and the maximum possible in `of`. */
 export interface Grade {
   readonly rows: readonly RubricRow[];
   readonly points: number;

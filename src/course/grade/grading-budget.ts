@@ -3,13 +3,13 @@
 import type { LogEntry } from '../dbg-log';
 
 /**
- * Approximate memory limit for stored log lines. The removal lines of a 1,000-node run in which
- * half of the nodes fail use three quarters of it.
+ * Approximate memory limit for stored log lines (64 MiB). A 1,000-node run in which half of the
+ * nodes fail needs about three quarters of this.
  */
 const BYTES_MAX = 1 << 26;
 /**
- * Maximum number of distinct node names, and of distinct join messages, to track. A run has at most
- * 1,000 nodes.
+ * Maximum number of distinct node names to track. The same limit applies to distinct join messages.
+ * A valid run has at most 1,000 nodes.
  */
 export const NAMES_MAX = 4096;
 
@@ -33,7 +33,10 @@ export class GradingBudget {
   }
 }
 
-/** Returns a suffix for a rubric row that reports discarded lines, or an empty string. */
+/**
+ * Returns a note about discarded log lines to append to a test's result, or an empty string if none
+ * were discarded.
+ */
 export function describeDiscarded(discarded: number): string {
   return discarded === 0 ? '' : `, and ${discarded} more lines over the grader's limit`;
 }

@@ -1,4 +1,4 @@
-/** Tracks which nodes logged which other nodes as joined. */
+/** Tracks the `joined` lines of a log: which node reported the join of which other node. */
 
 import type { LogEntry } from '../dbg-log';
 import { NAMES_MAX } from './grading-budget';
@@ -32,7 +32,7 @@ class NumberSet {
 
 interface Observer {
   readonly texts: NumberSet;
-  /** The observer's distinct join messages about nodes other than itself. */
+  /** The distinct join messages that this node logged about other nodes. */
   readonly others: NumberSet;
 }
 
@@ -74,7 +74,7 @@ export class Joins {
     return { pairs, observers: this.observers.size };
   }
 
-  /** Whether every node logged the join of every node, either including or excluding its own. */
+  /** Whether every node logged the join of every other node. Nodes may also log their own joins. */
   areComplete(): boolean {
     const { nodes } = this;
     if (this.discarded > 0) return false;
@@ -84,8 +84,8 @@ export class Joins {
   }
 
   /**
-   * Adds the required join lines that are missing. A node need not log itself unless it is the only
-   * node.
+   * Adds to `lines` an example of each required join line that the log lacks. A node need not log
+   * its own join unless it is the only node.
    */
   addMissing(lines: LineSample): void {
     const names = this.names.all();
@@ -101,7 +101,10 @@ export class Joins {
     }
   }
 
-  /** True if the line is well formed and both its author and its subject are cluster nodes. */
+  /**
+   * Whether a join line is well formed, and both the logging node and the joining node belong to
+   * the cluster.
+   */
   private isValidJoin(address: string, fields: readonly string[]): boolean {
     const [, member = ''] = fields;
     const isAboutNode = this.names.has(member) && fields.join(' ') === textOf(member);

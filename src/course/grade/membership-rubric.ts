@@ -80,8 +80,8 @@ export class MembershipGrader {
   }
 
   /**
-   * Grades accuracy, meaning that no live node was removed. Unlike the course's grader, this does
-   * not require a removal in a single-node cluster.
+   * Grades accuracy for a single failure: the failed node must be removed, and no other node.
+   * Unlike the course's grader, this does not require the removal in a single-node cluster.
    */
   private accuracy(): RubricRow {
     const { removals } = this;
@@ -117,7 +117,7 @@ export class MembershipGrader {
     return this.failed.size === 0 ? 'no failed node' : `${this.failed.size} failed nodes`;
   }
 
-  /** Removal lines that neither come from `node` nor name it. */
+  /** Returns the removal lines in which `node` is neither the logging node nor the removed node. */
   private removalsWithout(node: string | undefined): RemovalLine[] {
     const all = [...this.removals.all()];
     return all.filter(({ observer, name }) => observer !== node && name !== node);
@@ -142,8 +142,9 @@ export class MembershipGrader {
   }
 
   /**
-   * Grades accuracy when several nodes fail. For each failed node, the number of removal lines that
-   * do not name it must equal survivors × other failed nodes.
+   * Grades accuracy when several nodes fail. For each failed node, it counts the removal lines that
+   * do not mention that node. The count must equal the number of survivors times the number of
+   * other failed nodes.
    */
   private multiFailureAccuracy(): RubricRow {
     const { removals } = this;
@@ -207,7 +208,7 @@ export class MembershipGrader {
     }
   }
 
-  /** Adds the removals of nodes that did not fail. */
+  /** Adds to `instead` the log lines that report the removal of a node that did not fail. */
   private addFalseRemovals(instead: LineSample): void {
     for (const { name, text, line } of this.removals.all()) {
       if (!this.failed.has(name)) instead.add(text, line);

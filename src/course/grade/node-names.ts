@@ -1,6 +1,6 @@
 /**
- * Learns node addresses as a log spells them. Student programs may use port 0 or any other port,
- * and the graders match the address literally.
+ * Records the exact address that each node uses in a log. Student programs may use any port, and
+ * the course's graders match addresses literally.
  */
 
 import { formatDottedAddress } from '../../node/address';
@@ -16,7 +16,9 @@ export class NodeNames {
     this.written = new Map(hosts.map((host) => [host, undefined]));
   }
 
-  /** Records the address of a log line. */
+  /**
+   * Records a node's address, including its port, the first time that the node appears in the log.
+   */
   record(address: string): void {
     const host = hostOf(address);
     if (!this.written.has(host) || this.written.get(host) !== undefined) return;

@@ -23,7 +23,7 @@ interface FailureTest {
   readonly of: number;
   /** The tick at which the course's programs issue the operation. */
   readonly time: number;
-  /** The numbers of matching log lines for which the test earns its points. */
+  /** The test passes if the number of matching log lines is one of these values. */
   readonly allowed: readonly number[];
   /** Number of servers expected to log the result, in addition to the coordinator. */
   readonly servers: number;
@@ -67,7 +67,7 @@ interface Subject {
   readonly template: LinePattern;
   /** The lines that count toward the test, before filtering by time window. */
   readonly counted: readonly OutcomeLine[];
-  /** Other lines that are allowed in the window. */
+  /** Lines that do not count toward the test but are not reported as unexpected either. */
   readonly tolerated: readonly OutcomeLine[];
   /** If set, the reason why no log line can count toward the test. */
   readonly problem?: string | undefined;
@@ -81,8 +81,8 @@ export function failureRows(operation: 'read' | 'update', lines: StoreLines): Ru
 }
 
 /**
- * Selects the log lines that each test examines. T1 to T4 use the key of T1, and the tests that
- * must succeed also use its value.
+ * Selects the log lines that each test examines. Tests T1 to T4 match lines by the key that T1
+ * used. Tests that expect success also match on T1's value.
  */
 function subjectsOf(
   operation: 'read' | 'update',
@@ -107,7 +107,7 @@ function subjectsOf(
     // A failed read logs no value.
     template: { operation, key, value: operation === 'read' ? '' : value },
     counted: linesContaining(lines.operationsWith(times[2])[0]?.key, lines.fails),
-    // The one surviving replica may still log a success.
+    // Two of the three replicas are down in this test, but the third may still log a success.
     tolerated: passing.filter(({ lowercase }) => lowercase.includes('server')),
   };
   const invalid = {
@@ -148,7 +148,7 @@ function failureRow(
     const [least = 0] = allowed;
     const most = allowed.at(-1) ?? 0;
     explainOperations(template.operation, index, lines.operations, explanation);
-    // A timeout can be logged at any tick.
+    // If no server replies, the coordinator times out, so do not require a specific tick.
     const pattern = { ...template, time: servers === 0 ? undefined : (from ?? time) };
     const lacking = missingOutcomes(pattern, result, servers, found);
     for (const line of lacking.slice(0, Math.max(0, least - found.length))) {
@@ -163,7 +163,10 @@ function failureRow(
   });
 }
 
-/** Reports missing and extra operations, which shift the time windows of all later tests. */
+/**
+ * Reports missing and extra `OPERATION` lines. They matter because each test's time window is
+ * derived from the order of these lines.
+ */
 function explainOperations(
   operation: string,
   index: number,

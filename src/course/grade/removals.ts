@@ -39,7 +39,10 @@ export class Removals {
     return this.lines.size;
   }
 
-  /** Counts the lines that name a node, either as the removed node or as the author. */
+  /**
+   * Counts the removal lines that mention a node, either as the removed node or as the logging
+   * node.
+   */
   countNaming(name: string): number {
     return this.naming.get(name) ?? 0;
   }

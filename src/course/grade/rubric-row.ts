@@ -15,7 +15,7 @@ export interface RubricRow {
   readonly instead: LogLines;
 }
 
-/** The lines that explain lost points. Collected only if points were lost. */
+/** The missing and unexpected log lines that explain why a test lost points. */
 export interface RowExplanation {
   readonly missing: LineSample;
   readonly instead: LineSample;

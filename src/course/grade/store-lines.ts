@@ -5,7 +5,7 @@ import type { CourseTest } from '../../scenario/parts/workload';
 import { GradingBudget } from './grading-budget';
 import { formatLogLine, type LineSample } from './line-sample';
 
-/** A success or failure line. */
+/** A log line that reports the success or failure of an operation. */
 export interface OutcomeLine {
   readonly entry: LogEntry;
   /** The text in lowercase. The course's graders ignore case except in keys and values. */
@@ -34,7 +34,7 @@ export class StoreLines {
     const { operation } = this;
     const lowercase = entry.text.toLowerCase();
     if (lowercase.includes(`${operation} operation`)) {
-      // In `OP OPERATION KEY: k VALUE: v`, the key and value are fields 7 and 9 of the full line.
+      // The text has the form `OP OPERATION KEY: k VALUE: v`; extract the key and the value.
       const [, , , key = '', , value = ''] = entry.text.split(' ', 6);
       if (this.budget.tryReserve(entry)) this.operations.push({ entry, key, value });
     } else if (lowercase.includes(`${operation} success`)) {
@@ -49,7 +49,10 @@ export class StoreLines {
     return this.budget.discarded;
   }
 
-  /** The operations whose line contains `time` anywhere, as the course's graders match it. */
+  /**
+   * Returns the operations whose log line contains `time` as a substring. The course's graders
+   * match times in the same way.
+   */
   operationsWith(time: number | undefined): OperationLine[] {
     if (time === undefined) return [];
     return this.operations.filter(({ entry }) => formatLogLine(entry).includes(String(time)));

@@ -3,8 +3,8 @@
 import type { OutcomeLine } from './store-lines';
 
 /**
- * A template for a log line. Unknown parts are printed with the course's placeholders: A, t, n, k
- * and v.
+ * A template for an expected log line. Unknown fields are printed as placeholders: A (address), t
+ * (time), n (transaction ID), k (key) and v (value).
  */
 export interface LinePattern {
   readonly operation: string;
@@ -26,7 +26,10 @@ export function operationPattern({
   return ` A [${at}] ${operation.toUpperCase()} OPERATION KEY: ${key}${part} at time: ${at}`;
 }
 
-/** Returns patterns for the coordinator and server lines that `found` lacks. */
+/**
+ * Returns an example of each coordinator or server result line that is expected but missing from
+ * `found`.
+ */
 export function missingOutcomes(
   pattern: LinePattern,
   result: 'success' | 'fail',

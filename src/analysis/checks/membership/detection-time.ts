@@ -15,21 +15,23 @@ import {
 
 type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 
-/** A time limit on one phase of detecting a failure. */
+/** A time limit on how long a crash may take to be detected, or its removal to be disseminated. */
 interface Deadline {
   readonly failure: MeasuredFailure;
   readonly what: string;
   readonly atMost: number;
-  /** The tick at which the phase began; undefined if it has not begun. */
+  /**
+   * The tick from which the time limit is measured; undefined if that tick has not been reached.
+   */
   readonly since: number | undefined;
-  /** The duration of the phase in ticks; undefined if it has not finished. */
+  /** How many ticks detection or dissemination took; undefined if it has not finished. */
   readonly took: number | undefined;
 }
 
 /**
- * Checks that the first observer, and then all observers, detect each crash within their time
- * limits.
- * @param now the first tick that was not run
+ * Checks that each crash is detected in time, with one limit for the first node to detect it and
+ * another for the last.
+ * @param now the tick at which the run ended (exclusive)
  */
 export function detectionTime(
   detection: DetectionTracker,
@@ -51,7 +53,7 @@ export function detectionTime(
 
 /**
  * Checks that all observers remove a crashed node within `atMost` ticks of its first removal.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  */
 export function disseminationTime(
   detection: DetectionTracker,
@@ -68,7 +70,8 @@ export function disseminationTime(
 }
 
 function checkDeadlines(check: string, deadlines: readonly Deadline[], now: number): RawVerdict {
-  // Skip nodes that restarted before their deadline: the outcome can no longer be observed.
+  // Ignore a crash if the node restarted before it was detected and before the time limit, because
+  // we cannot tell whether the limit would have been met.
   const observable = deadlines.filter(
     (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
   );
@@ -81,7 +84,9 @@ function checkDeadlines(check: string, deadlines: readonly Deadline[], now: numb
   return pass(check, `${what} took at most ${took} ticks`);
 }
 
-/** Whether the phase exceeded its limit, whether or not it has finished. */
+/**
+ * Whether the time limit was exceeded. An unfinished detection is late once the limit has passed.
+ */
 function isLate({ failure, atMost, since, took }: Deadline, now: number): boolean {
   if (took !== undefined) return took > atMost;
   return since !== undefined && (failure.returnedAt ?? now) - since > atMost;

@@ -17,7 +17,7 @@ const CHECK = 'failedRemoved';
 
 /**
  * Checks that no live node still has a failed node in its membership view.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  * @param settleTicks time allowed between a failure and its removal
  */
 export function failedRemoved(views: ViewTracker, now: number, settleTicks: number): RawVerdict {

@@ -1,6 +1,6 @@
 /**
- * Tracks the nodes that start with each other already in their membership views. Each reports one
- * `knewAll` event instead of a `joined` event per member.
+ * Tracks the nodes that start with a prepopulated membership view. Such a node emits a single
+ * `knewAll` event instead of one `joined` event per member.
  */
 
 import type { Address } from '../../../node/address';
@@ -16,8 +16,8 @@ export class InitialViews {
   }
 
   /**
-   * Records that `node` started with a full view, and returns the nodes that add `subject` to their
-   * views as a result.
+   * Records that `node` started with a prepopulated membership view. Returns the nodes whose views
+   * gain `subject` because of this start.
    */
   addTo(subject: Address, node: Address): Address[] {
     if (node === subject) return [...this.add(node), node];

@@ -6,13 +6,16 @@ import { InitialViews } from './initial-views';
 
 export class JoinTracker implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'];
-  /** The tick of the subject's latest start; undefined if it never started. */
+  /** The tick at which the tracked node last started; undefined if it never started. */
   startedAt: number | undefined;
-  /** The tick at which the subject failed; undefined while it is up. */
+  /** The tick at which the tracked node failed; undefined while it is up. */
   failedAt: number | undefined;
-  /** The start tick of every other live node. */
+  /** The tick at which each live node started, excluding the tracked node. */
   readonly others = new Map<Address, number>();
-  /** When each node, including the subject, first added the subject's latest boot to its view. */
+  /**
+   * The tick at which each node first added the tracked node to its view after the tracked node
+   * last started. Includes the tracked node's own view.
+   */
   readonly joinedAt = new Map<Address, number>();
 
   private readonly first = new InitialViews();

@@ -7,7 +7,7 @@ const CHECK = 'messageLoad';
 
 /**
  * Checks that the average message rate per node does not exceed a limit.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  * @param atMost limit in messages per node per 1000 ticks
  */
 export function messageLoad(

@@ -10,7 +10,7 @@ const CHECK = 'noFalseRemovals';
 interface Allowed {
   /** Nodes whose removal does not count as a violation, even while they are up. */
   readonly except?: readonly Address[];
-  /** Number of false removals tolerated for all other nodes. */
+  /** Number of false removals to tolerate, not counting removals of the nodes in `except`. */
   readonly atMost?: number;
 }
 

@@ -8,13 +8,13 @@ const LIFECYCLE_KINDS = ['started', 'crashed', 'stopped'];
 
 export class RemovalTracker implements EventSink {
   readonly kinds = [...LIFECYCLE_KINDS, 'knewAll', 'joined', 'returned', 'removed', 'left'];
-  /** The tick at which the subject failed; undefined if it never failed or has restarted. */
+  /** The tick at which the tracked node failed; undefined if it never failed or has restarted. */
   failedAt: number | undefined;
-  /** Live nodes that have had the subject in their views. */
+  /** Live nodes that have had the tracked node in their membership views. */
   readonly observers = new Set<Address>();
   /**
-   * The tick at which each observer removed the subject from its view, whether or not the subject
-   * had failed. An entry is deleted if the observer adds the subject again.
+   * The tick at which each observer removed the tracked node from its view, including false
+   * removals. The entry is deleted if the observer adds the node back.
    */
   readonly removedAt = new Map<Address, number>();
 
@@ -44,7 +44,8 @@ export class RemovalTracker implements EventSink {
       return;
     }
     this.failedAt = kind === 'started' ? undefined : time;
-    // A node that had already removed the subject by mistake cannot detect this failure.
+    // When the tracked node fails, stop waiting for observers that had already removed it by
+    // mistake, because they will not remove it again.
     if (kind === 'started') return;
     for (const observer of this.removedAt.keys()) this.observers.delete(observer);
     this.removedAt.clear();

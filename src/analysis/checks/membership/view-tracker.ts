@@ -23,15 +23,15 @@ export interface FalseRemoval {
   readonly member: number;
 }
 
-/** A count of false removals, with enough of the earliest to cite as evidence. */
+/** The number of times that a live node was removed, and the first few removals as evidence. */
 export interface FalseRemovalTally {
   count: number;
   readonly earliest: FalseRemoval[];
 }
 
-/** The slowest removal of a failed node by any observer. */
+/** Describes the observer that took longest to remove a failed node from its view. */
 export interface SlowestRemoval {
-  /** ID of the removal event, or of the start event if the node restarted first. */
+  /** ID of the removal event, or of the failed node's restart if that came before the removal. */
   readonly event: number;
   readonly observer: number;
   readonly failedAt: number;
@@ -114,8 +114,8 @@ export class ViewTracker implements EventSink {
   }
 
   /**
-   * Returns the ID of the event after which `member` has been missing from the observer's view: a
-   * removal or a node start.
+   * Returns the ID of the event since which `member` has been missing from the observer's view.
+   * This is the member's removal or the last start of either node, whichever came last.
    */
   missingSince(observer: number, member: number): number {
     const removal = this.falseRemovals.findLast((one) => {

@@ -15,7 +15,7 @@ const CHECK = 'viewsAgree';
 
 /**
  * Checks that each live node's membership view contains exactly the live nodes.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  * @param settleTicks how long the check stays undecided after a start or a failure
  * @param mergeTicks extra time allowed if live nodes are missing from each other's views
  */

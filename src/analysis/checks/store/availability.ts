@@ -1,11 +1,11 @@
 /**
- * Availability check: the fraction of finished operations that were answered. An operation is
- * answered if it succeeded or was rejected because the key was missing or already existed. Other
- * failures (disk full, no quorum) and unknown outcomes count as unanswered.
+ * Availability check: requires a minimum fraction of the finished operations to be answered. An
+ * operation is answered if it succeeded or returned "key not found" or "key exists". Other failures
+ * (disk full, no quorum) and unknown outcomes count as unanswered.
  *
- * A scripted operation counts as its coordinator saw it, and a client operation as the client saw
- * it. A time window selects operations by start time, so an outage is charged to the operations
- * that ran into it.
+ * The outcome of a client's operation is taken from the client. An operation that the scenario
+ * submits directly to a node has no client, so its outcome is taken from the coordinator. If the
+ * check has a time window, it counts the operations that started in that window.
  */
 
 import type { Address } from '../../../node/address';
@@ -19,13 +19,14 @@ import type { CheckOptions } from '../../../scenario/generated/validators';
 const CHECK = 'availability';
 const KEY_STATE_REASONS: readonly Reason[] = ['no such key', 'exists'];
 /**
- * Stands in for the coordinator's address in client operations, which no node crash can abandon.
+ * Placeholder coordinator address for operations issued by clients. It matches no node, so a node
+ * crash never marks these operations as abandoned.
  */
 const CLIENT = 0;
 
 export class AvailabilityCheck implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'];
-  /** In-flight operations, each mapped to the node whose crash would abandon it. */
+  /** Maps each in-flight operation to its coordinator, or to `CLIENT` if a client issued it. */
   private readonly inFlight = new Map<RequestKey, Address>();
   private ended = 0;
   private answered = 0;
@@ -83,7 +84,10 @@ export class AvailabilityCheck implements EventSink {
     return time >= firstTick && time <= lastTick;
   }
 
-  /** Counts the scripted operations of a coordinator that went down as unanswered. */
+  /**
+   * Handles a node going down: counts the operations that the scenario submitted directly to it,
+   * and that are still in flight, as unanswered.
+   */
   private abandon(node: Address): void {
     for (const [id, coordinator] of this.inFlight) {
       if (coordinator !== node) continue;

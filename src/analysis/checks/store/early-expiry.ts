@@ -18,8 +18,8 @@ export function earlyExpiryTicks({ cluster, faults, durationTicks }: Scenario): 
     for (const node of step.clock.nodes) errors.set(node, (errors.get(node) ?? 0) + ticks);
   }
   const [, secondWorst = 0] = [...errors.values()].sort((a, b) => b - a);
-  // A trusted clock is within maxClockOffset of the estimated cluster time, and that estimate has
-  // an error of its own.
+  // The clock guard accepts a clock within maxClockOffset of the estimated cluster time. The
+  // estimate can itself be off by that much, so add the offset twice.
   const trustedError = secondWorst + 2 * store.maxClockOffsetTicks!;
   // A slow clock may timestamp the value and a fast clock may expire it, so the error counts twice.
   return 2 * trustedError;

@@ -20,8 +20,8 @@ import type { RawVerdict } from '../../../history/verdict';
 import { VersionsNeverFall } from './versions-never-fall';
 
 /**
- * Evaluates a check after its event listeners have observed the run. `now` is the first tick that
- * was not run.
+ * Evaluates a check after its event listeners have observed the run. `now` is the tick at which the
+ * run ended (exclusive).
  */
 export type CheckEvaluator = (run: RunRecord, now: number) => RawVerdict;
 
@@ -40,13 +40,12 @@ export type StoreExpectation = Exclude<Expectation, { readonly check: Membership
 /** How long the cluster may take to restore missing replicas. */
 interface SettleTimes {
   readonly settleTicks: number;
-  /** Extra time allowed if live nodes were removed from views. */
+  /** Extra ticks allowed for membership views to merge if a live node was removed by mistake. */
   readonly mergeTicks: number;
 }
 
 /**
- * Checks that are implemented by a single event listener, which takes no options and produces the
- * verdict.
+ * The checks that take no options. Each is a single event listener that also produces the verdict.
  */
 const INVARIANTS = {
   readsWereWritten: ReadsWereWritten,

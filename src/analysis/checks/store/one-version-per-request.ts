@@ -1,8 +1,8 @@
 /**
  * Idempotency check: a client request takes effect once, however often it is retried. All
- * successful responses to a request must report the same version. For an uncontended put, they must
- * also report the same replaced value; under contention, only some attempts may have seen the other
- * write. Scripted operations are never retried, so they are not checked.
+ * successful responses to a request must report the same version. If no other write competed with a
+ * put, its responses must also report the same previous value. Only client requests are checked,
+ * because operations that the scenario submits directly to a node are never retried.
  */
 
 import { compareVersions } from '../../../node/store/record';
@@ -14,7 +14,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 
 const CHECK = 'oneVersionPerRequest';
-/** Maximum number of answered writes to remember. The oldest is evicted. */
+/** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
 const ANSWERED_MAX = 10_000;
 
 /** A successful response to a request. */
@@ -25,11 +25,14 @@ interface WriteResponse {
 
 export class OneVersionPerRequest implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
-  /** Writes that may still get responses, each with its first successful response. */
+  /**
+   * Maps each tracked write request to its first successful response, or to undefined if it has
+   * none yet.
+   */
   private readonly writes = new Map<RequestKey, WriteResponse | undefined>();
   /**
-   * Writes for which the client has already received a response. Coordinators of other attempts may
-   * still respond.
+   * Writes whose client has already received a response. They stay tracked because the coordinator
+   * of another attempt may still respond.
    */
   private readonly answered = new Set<RequestKey>();
   private readonly uncontended = new UncontendedWrites();

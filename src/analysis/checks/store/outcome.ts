@@ -32,8 +32,8 @@ export class ScriptedOutcomes implements EventSink {
       return nothingToCheck(CHECK, `operation ${JSON.stringify(operation)} was started`);
     }
     const end = this.ends.get(step.request);
-    // An operation fails if its coordinator was down. If it never completed, its outcome is
-    // unknown.
+    // Without a recorded result, the operation counts as failed if no coordinator was up to receive
+    // it, and as unknown otherwise.
     const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
     const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;

@@ -22,11 +22,14 @@ const CHECK = 'quorumsKeepAcknowledged';
 export class QuorumsKeepAcknowledged implements EventSink {
   readonly kinds: readonly string[];
   private readonly violations = new Violations();
-  /** Keys that changed since the last check. An `undefined` entry means all keys. */
+  /**
+   * Keys that changed since they were last checked. If the set contains `undefined`, every key must
+   * be checked.
+   */
   private readonly changed = new Set<string | undefined>();
   /** Keys already reported. A violation persists for a while, so each key is reported once. */
   private readonly reported = new Set<string>();
-  /** For each key, the last acknowledged version that has no TTL. */
+  /** For each key, the version of the last acknowledged value that was written without a TTL. */
   private readonly values = new Map<string, Version>();
   private readonly storages = new Map<Address, number>();
   /** Nodes that lost their storage and have not been rebuilt yet. */
@@ -36,8 +39,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private time = 0;
 
   /**
-   * Both trackers must be private to this check. It forwards each event to them only after it has
-   * checked the state of the previous tick.
+   * `copies` and `purges` must not be shared with other checks. This check forwards events to them
+   * itself, so that it can inspect their state at the end of each tick.
    */
   constructor(
     private readonly readQuorum: number,
@@ -48,7 +51,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   }
 
   on(event: EventView): void {
-    // Check only between ticks: WAL replay reports keys one at a time within a single tick.
+    // Check keys only when the tick advances. During WAL replay, a node reports its keys one at a
+    // time within a tick, so they would briefly appear to be missing.
     if (event.time !== this.time) this.checkChangedKeys();
     this.time = event.time;
     const { kind, node } = event;
@@ -102,8 +106,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (without.length === 0) return undefined;
     const name = JSON.stringify(key);
     const value = this.values.get(key);
-    // Look for replicas that still hold the last value written before the delete. An even older
-    // version may be a harmless tombstone.
+    // If the key's tombstone was purged, look for replicas that still hold the deleted value. Match
+    // that exact version, because an older version could be a harmless tombstone.
     const isSuperseded =
       value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
     const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));

@@ -25,7 +25,10 @@ interface ReadResult {
 }
 
 interface Read {
-  /** The newest result of any read of the key that ended before this read began. */
+  /**
+   * The oldest result that this read may return: the newest result among the reads of the key that
+   * ended before this one began.
+   */
   readonly floor: ReadResult;
   result: ReadResult | undefined;
 }
@@ -49,7 +52,7 @@ export class ReadsAreMonotone implements EventSink {
       this.reads.set(name, { floor: this.newest.get(payload.key) ?? NOTHING, result: undefined });
     }
     const read = this.reads.get(name);
-    // Ignore responses that arrive after the client has its result.
+    // Ignore a coordinator's late response to a read that the client has already completed.
     if (read === undefined) return;
     if (kind === 'completed' && read.result === undefined && isFinalResult(payload)) {
       read.result = { version: payload.version, isValue: payload.outcome === 'ok', event: id };

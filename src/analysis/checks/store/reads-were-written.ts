@@ -1,4 +1,7 @@
-/** Checks that every value returned by a read was submitted to a coordinator for that key. */
+/**
+ * Checks that reads never invent data: some write of the key must have submitted each value that a
+ * read returns.
+ */
 
 import type { StoreCompletedEvent } from '../../../node/store/events';
 import type { EventSink, EventView } from '../../../node/events';

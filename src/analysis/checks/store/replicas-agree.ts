@@ -20,9 +20,9 @@ const CHECK = 'replicasAgree';
 
 /**
  * Checks that the live replicas of each key store the same version.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  * @param settleTicks time allowed for replicas to converge
- * @param mergeTicks extra time allowed if live nodes were removed from views
+ * @param mergeTicks extra time allowed for views to merge if a live node was removed by mistake
  */
 export function replicasAgree(
   copies: ReplicaTracker,
@@ -68,7 +68,8 @@ function findDisagreements(
     return compareVersions(versionOf(node), versionOf(first)) !== 0;
   });
   const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
-  // A replica without the key may simply have purged the tombstone before the others.
+  // Do not report replicas that lack the key if the others hold only a tombstone that is being
+  // purged. Replicas purge at different times.
   const isPurged = compareVersions(versionOf(first), purges.newestPurged(key)) === 0;
   return [
     ...(strays.length > 0

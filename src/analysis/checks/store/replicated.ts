@@ -17,9 +17,9 @@ const CHECK = 'replicated';
 
 /**
  * Checks that every live replica stores the last acknowledged value of each of its keys.
- * @param now the first tick that was not run
+ * @param now the tick at which the run ended (exclusive)
  * @param settleTicks time allowed to re-replicate a missing value
- * @param mergeTicks extra time allowed if live nodes were removed from views
+ * @param mergeTicks extra time allowed for views to merge if a live node was removed by mistake
  */
 export function replicated(
   copies: ReplicaTracker,
@@ -34,9 +34,10 @@ export function replicated(
     if (!isWritten || expiresAt <= now) continue;
     keys++;
     if (underReplicatedSince === undefined) continue;
-    // With a skewed clock, the value may have legitimately expired on that replica.
+    // If clocks were skewed, a value with a TTL may have expired early on a replica, so leave the
+    // result for this key undecided.
     const isInDoubt = copies.hasClockFaults && expiresAt < Infinity;
-    // A node that has only just come back needs time to take part in re-replication.
+    // Restart the time limit whenever a node comes back, because the node needs time to catch up.
     const since = Math.max(underReplicatedSince, copies.lastRecoveryAt);
     const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
     problems.push({ description: describeMissingCopies(copies, key), event: writtenBy, decidedAt });

@@ -6,8 +6,8 @@ import {
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 
 /**
- * Builds a verdict from the detected stale reads: those of deleted values if `byDelete` is true,
- * otherwise all others.
+ * Returns a verdict that fails if stale reads were detected. If `byDelete` is true, it considers
+ * only reads that returned a deleted value. Otherwise it considers all other stale reads.
  */
 export function noStaleReads(
   check: string,

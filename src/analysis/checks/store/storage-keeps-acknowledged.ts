@@ -22,20 +22,20 @@ interface Stored {
 }
 
 interface NodeStorage {
-  /** The storage ID. A new ID means an empty disk. */
+  /** Identifies the node's disk. The ID changes when the node starts with an empty disk. */
   readonly storage: number;
   /**
    * Whether the disk has suffered bit rot, in which case the node may detect corruption and start
    * empty.
    */
   hasBitRot: boolean;
-  /** Acknowledged records that have not been removed since. */
+  /** Records that the node has acknowledged and not removed since, by key. */
   readonly stored: Map<string, Stored>;
-  /** Acknowledged records that the current recovery has not replayed yet. */
+  /** Acknowledged records that the WAL replay in progress has not restored yet, by key. */
   readonly missing: Map<string, Stored>;
-  /** Number of records that the current WAL replay has yet to report in `recalled` events. */
+  /** Number of records that the WAL replay in progress has yet to restore. */
   remaining: number;
-  /** ID of the `recovered` event that began the current recovery. */
+  /** ID of the event that marked the start of the node's latest WAL replay. */
   recoveryEvent: number;
 }
 
@@ -89,8 +89,9 @@ export class StorageKeepsAcknowledged implements EventSink {
   }
 
   /**
-   * Stops tracking a disk with bit rot: a corrupt last entry looks like a torn write and is
-   * legitimately truncated.
+   * Handles a backup restore or a bit rot fault. After bit rot, the node's existing records are no
+   * longer required to survive, because recovery may mistake a corrupt last entry for a torn write
+   * and truncate it.
    */
   private onChanged({ node, data }: EventView): void {
     const { text } = data as { readonly text: string };
@@ -116,7 +117,7 @@ export class StorageKeepsAcknowledged implements EventSink {
       case 'recalled':
         this.onRecalled(disk, event, payload.key, payload.version);
         break;
-      // After any of these events, the key may legitimately be missing.
+      // The node dropped the key on purpose, so the key need not survive a restart.
       case 'removing':
       case 'handedOff':
       case 'purged':
@@ -133,8 +134,9 @@ export class StorageKeepsAcknowledged implements EventSink {
   }
 
   /**
-   * Reports acknowledged records that a node restored from a backup has lost. Called when a peer
-   * replicates a record to the node, which proves that the node has rejoined the cluster.
+   * Reports a violation for each acknowledged record that a node lost by being restored from a
+   * backup. Called when a peer replicates a record to the node, which shows that the node has
+   * rejoined the cluster.
    */
   private checkRollback({ stored }: NodeStorage, { id, node, time }: EventView): void {
     for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {

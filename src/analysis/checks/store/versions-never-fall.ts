@@ -51,8 +51,8 @@ export class VersionsNeverFall implements EventSink {
     key: string,
     version: Version,
   ): void {
-    // Ignore "key not found" results: the replica may have dropped the key before the event that
-    // reports the drop.
+    // Ignore "key not found" results. A replica can drop a key and serve a read before it emits the
+    // event for the drop, which would look like a version decrease.
     if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
     if (before !== undefined) this.violations.hasChecked = true;

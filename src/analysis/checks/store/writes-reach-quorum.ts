@@ -20,7 +20,7 @@ import type { RawVerdict } from '../../../history/verdict';
 const CHECK = 'writesReachQuorum';
 
 interface Write {
-  /** The version on each node that applied the write, across all attempts. */
+  /** Maps each node that applied the write, in any attempt, to the version that it stored. */
   readonly stored: Map<Address, Version>;
   /** Number of nodes that must store the write. */
   readonly quorum: number;
@@ -41,7 +41,7 @@ export class WritesReachQuorum implements EventSink {
     if (kind === startEventKind(payload))
       this.writes.set(name, this.createWrite(payload as StoreInvokedEvent));
     const write = this.writes.get(name);
-    // Ignore attempts that complete after the client has its result.
+    // Ignore a coordinator's late response to a write that the client has already completed.
     if (write === undefined) return;
     if (kind === 'served') onServed(write, node, payload as StoreServedEvent);
     else if (kind === 'completed')
@@ -68,7 +68,7 @@ export class WritesReachQuorum implements EventSink {
     if (outcome !== 'ok') return;
     this.acknowledged++;
     this.violations.hasChecked = true;
-    // A replica that acknowledged the write stores this version or a newer one.
+    // Count the replicas that store this version or a newer one.
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;
     const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;

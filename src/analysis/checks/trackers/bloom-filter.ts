@@ -10,8 +10,8 @@ import { murmur3 } from '../../../node/ring/placement/murmur3';
 const BITS = 0x400_0000;
 const BITS_PER_VALUE = 4;
 /**
- * Maximum number of set bits stored in a Set before the full bit array is allocated. Zeroing that
- * array takes longer than a short run.
+ * The filter keeps up to this many bits in a Set before it allocates the full bit array. This
+ * speeds up short runs, which take less time than zeroing the array would.
  */
 const SPARSE_BITS_MAX = 16_384;
 

@@ -14,7 +14,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 
-/** A delete or a write with a TTL, which replicas eventually purge. */
+/** The time from which replicas may purge a tombstone or a value with a TTL. */
 interface PurgeDeadline {
   readonly version: Version;
   /** The first tick at which replicas may purge the version. */
@@ -23,9 +23,9 @@ interface PurgeDeadline {
 
 /** Purge deadlines of one key. */
 interface KeyDeadlines {
-  /** The newest version whose deadline has passed. */
+  /** The newest version whose grace period has ended, so that replicas may purge it. */
   purgeable: Version;
-  /** Future deadlines, earliest first. */
+  /** Versions whose grace period has not ended yet, earliest deadline first. */
   readonly upcoming: PurgeDeadline[];
 }
 
@@ -55,7 +55,8 @@ export class PurgeTracker implements EventSink {
 
   /** Whether this version of the key, or a newer one, may have been purged by `time`. */
   mayBePurged(key: string, version: Version, time: number): boolean {
-    // Past the deadline, a purge may be in progress even though no event has reported it yet.
+    // Also count versions whose grace period has ended, because a replica may be purging one
+    // without having reported it yet.
     const purgeable = newestPurgeable(this.deadlines.get(key), time);
     return (
       compareVersions(this.newestPurged(key), version) >= 0 ||

@@ -11,7 +11,7 @@ export class ReplicaPlacement {
   private readonly ring: ObservedRing;
   private readonly cache = new Map<string, readonly Address[]>();
 
-  /** @param count replicas per key; a ring with fewer nodes uses all of them */
+  /** @param count the replication factor; if the ring has fewer nodes, every node is a replica */
   constructor(
     private readonly count: number,
     plan: RingPlan,
@@ -19,12 +19,14 @@ export class ReplicaPlacement {
     this.ring = new ObservedRing(plan);
   }
 
-  /** Must be called whenever the set of live nodes changes. */
+  /**
+   * Updates the placement for a new set of live nodes. Call it whenever a node starts or goes down.
+   */
   onLiveNodesChanged(up: Iterable<Address>): void {
     if (this.ring.onUp(up)) this.cache.clear();
   }
 
-  /** Must be called whenever a node adopts a new version of the operator-managed ring. */
+  /** Updates the placement when a node adopts a new version of the operator-managed ring. */
   onRingChanged(event: RingChangedEvent): void {
     if (this.ring.onRingChanged(event)) this.cache.clear();
   }

@@ -1,7 +1,6 @@
 /**
- * Tracks which nodes hold the last acknowledged value of each key. A node holds the value if it
- * stores that version or a newer one, since a newer version comes from a write that has not been
- * acknowledged yet.
+ * Tracks which nodes hold the last acknowledged value of each key. A node that stores a newer, not
+ * yet acknowledged version also counts as holding the value.
  */
 
 import type { Address } from '../../../node/address';
@@ -37,7 +36,10 @@ export interface KeyReplication {
   underReplicatedSince: number | undefined;
   /** The last tick at which a node stored or dropped the key. */
   changedAt: number;
-  /** The longest period of under-replication that has since ended, in ticks. */
+  /**
+   * The longest time for which the key was under-replicated, in ticks, excluding any ongoing
+   * period.
+   */
   longestUnderReplication: number;
 }
 
@@ -68,8 +70,8 @@ export class ReplicaTracker implements EventSink {
   /** The last tick at which a node went down, which can assign its keys to new replicas. */
   lastFailureAt = 0;
   /**
-   * Whether nodes may have computed different rings, because they derive the ring from their views
-   * and a live node was removed.
+   * Whether nodes may have disagreed about the ring. This happens if each node derives the ring
+   * from its membership view and some node removes a live member.
    */
   hasDiverged = false;
   /** True once a fault has changed the clock or disk of any node. */
@@ -169,7 +171,7 @@ export class ReplicaTracker implements EventSink {
   }
 
   private onStart({ node, time, b: storage }: EventView): void {
-    // A different storage ID means that the node's previous data was destroyed.
+    // If the storage ID changed, the node started with an empty disk and no longer holds any keys.
     if (this.storages.get(node) !== storage) {
       for (const { held } of this.keys.values()) held.delete(node);
     }
@@ -180,7 +182,8 @@ export class ReplicaTracker implements EventSink {
   }
 
   private onRingChanged(payload: RingChangedEvent, time: number): void {
-    // The new ring may assign keys to nodes that do not store them yet.
+    // Restart the repair timer, because the new ring may assign keys to nodes that do not store
+    // them yet.
     this.lastRecoveryAt = time;
     this.placement.onRingChanged(payload);
     for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
@@ -228,8 +231,8 @@ export class ReplicaTracker implements EventSink {
   }
 
   /**
-   * Clears the keys of a node that is replaying its WAL. The `recalled` events that follow list the
-   * keys that it recovered.
+   * Resets this tracker's record of which keys a node holds when the node begins WAL replay. Each
+   * key is recorded again as the replay restores it.
    */
   private onRecovered(node: Address, time: number): void {
     for (const [key, copies] of this.keys) {
@@ -238,8 +241,8 @@ export class ReplicaTracker implements EventSink {
   }
 
   /**
-   * Handles a tombstone purge. Unless a newer write was acknowledged, the key counts as deleted
-   * from now on.
+   * Records that a node purged a key's tombstone. The key counts as deleted from now on, unless a
+   * newer write has been acknowledged.
    */
   private onPurged(node: Address, key: string, version: Version): void {
     const copies = this.getOrCreate(key);

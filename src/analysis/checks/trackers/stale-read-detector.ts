@@ -1,12 +1,12 @@
 /**
- * Detects stale reads by modeling each key as a regular register (Lamport, 1986). A value is
- * superseded if another write began after its write ended and was acknowledged before the read
- * began. A write with an unknown outcome may take effect at any later time, so it never supersedes
- * a value and is never superseded. A value with a TTL may be missing once the TTL has elapsed on
- * the nodes' clocks.
+ * Detects stale reads by modeling each key as a regular register (Lamport, 1986). A read is stale
+ * if it returns a superseded value. Write B supersedes write A if B began after A ended and B was
+ * acknowledged before the read began. A write with an unknown outcome may take effect at any later
+ * time, so it never supersedes a value and is never superseded. A read may find a key missing once
+ * its TTL has elapsed on the nodes' clocks.
  *
- * A scripted operation counts as its coordinator saw it, and a client operation as the client saw
- * it.
+ * The timing and outcome of a client's operation are taken from the client. For an operation that
+ * the scenario submits directly to a node, they are taken from the coordinator.
  */
 
 import type { Address } from '../../../node/address';
@@ -31,15 +31,15 @@ export interface StaleRead {
 
 /** Summarizes all writes of one value to a key, or all deletes of the key. */
 interface Writes {
-  /** Number of these writes that are in flight. */
+  /** Number of writes of this value that are still in flight. */
   open: number;
-  /** The tick of the latest acknowledgment. */
+  /** The tick at which a write of this value was last acknowledged. */
   endedAt: number;
   /** The first tick at which the value may have expired, assuming correct clocks. */
   expiresFrom: number;
 }
 
-/** The most recently started of a key's acknowledged writes. */
+/** Among a key's acknowledged writes, the one that started last. */
 interface NewestWrite {
   readonly begunAt: number;
   readonly event: number;
@@ -47,18 +47,27 @@ interface NewestWrite {
 }
 
 interface KeyHistory {
-  /** Writes by value. The `undefined` entry covers deletes and the initial absence of the key. */
+  /**
+   * The key's writes, grouped by the value written. Deletes and the key's initial absence are
+   * grouped under `undefined`.
+   */
   readonly writes: Map<string | undefined, Writes>;
   /** Values of writes with an unknown outcome; `undefined` stands for a delete. */
   readonly unknown: Set<string | undefined>;
-  /** The earliest `expiresFrom` among writes with an unknown outcome. */
+  /** The first tick at which a value from a write with an unknown outcome may have expired. */
   unknownExpiresFrom: number;
   /** In-flight operations, oldest first. */
   readonly open: Map<RequestKey, TrackedOperation>;
   newest: NewestWrite;
-  /** True once a superseded value has been pruned from `writes`. */
+  /**
+   * Whether a superseded value has been dropped from `writes` to save memory. If so, a value
+   * missing from `writes` may still have been written.
+   */
   hasPruned: boolean;
-  /** True once a value has been evicted from `unknown`, although a read may still return it. */
+  /**
+   * Whether a value has been evicted from `unknown` to save memory. If so, a read that looks stale
+   * may be valid.
+   */
   hasEvictedUnknown: boolean;
 }
 
@@ -87,7 +96,10 @@ interface OperationPayload {
   readonly options?: OperationOptions;
 }
 
-/** Maximum number of stale reads kept of each kind. The rest are only counted. */
+/**
+ * Maximum number of stale reads to store. The limit applies separately to reads that missed a write
+ * and reads that missed a delete. Further stale reads are only counted.
+ */
 const STALE_READS_MAX = 1000;
 /** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
 export const UNKNOWN_MAX = 10_000;
@@ -96,26 +108,34 @@ const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
 export class StaleReadDetector implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped', 'changed'];
   readonly staleReads: StaleRead[] = [];
-  /** Total stale reads, by the kind of operation that superseded the value. */
+  /**
+   * Number of stale reads that missed a write (`byWrite`) and that missed a delete (`byDelete`).
+   */
   readonly staleCounts = { byWrite: 0, byDelete: 0 };
   /**
    * Whether any read has followed an acknowledged write (`byWrite`) or delete (`byDelete`) of its
    * key.
    */
   readonly hasChecked = { byWrite: false, byDelete: false };
-  /** Reads that look stale but may have returned a value that was evicted from `unknown`. */
+  /**
+   * Number of reads that could not be checked. Each looks stale, but may have returned the value of
+   * a write with an unknown outcome that the detector no longer remembers.
+   */
   readonly undecidedCounts = { byWrite: 0, byDelete: 0 };
-  /** Reads that found no value when a skewed clock may have expired it early. */
+  /**
+   * Number of "key not found" reads that could not be checked, because clock skew may have made the
+   * value expire early.
+   */
   undecidedByClockFaults = 0;
   /** True once a fault has changed the clock or disk of any node. */
   private hasClockFaults = false;
   private readonly keys = new Map<string, KeyHistory>();
-  /** The values of writes with an unknown outcome, oldest first, which is the order of eviction. */
+  /** Eviction queue of the values written by operations with an unknown outcome, oldest first. */
   private readonly unknown: UnknownValue[] = [];
 
   /**
-   * @param earlyExpiryTicks how early skewed clocks can expire a value; a value that disappears
-   * earlier is a lost write
+   * @param earlyExpiryTicks the maximum number of ticks by which clock skew can shorten a TTL; a
+   * value that disappears earlier than that counts as a lost write
    */
   constructor(private readonly earlyExpiryTicks = Infinity) {}
 
@@ -138,7 +158,8 @@ export class StaleReadDetector implements EventSink {
   }
 
   /**
-   * When a coordinator goes down, records an unknown outcome for its in-flight scripted operations.
+   * Handles a node going down: records an unknown outcome for the operations that the scenario
+   * submitted directly to it and that are still in flight.
    */
   private abandon(event: EventView): void {
     for (const { open } of this.keys.values()) {
@@ -232,7 +253,7 @@ export class StaleReadDetector implements EventSink {
     this.staleReads.push({ event: id, time, key: payload.key, value, supersededBy, byDelete });
   }
 
-  /** Prunes values that no in-flight or future read may return. */
+  /** Forgets superseded values that no in-flight or future read can validly return. */
   private prune(key: KeyHistory): void {
     const { writes, open, newest } = key;
     const [first] = open.values();
@@ -249,7 +270,8 @@ export class StaleReadDetector implements EventSink {
   private keepUnknown(key: KeyHistory, written: string | undefined): void {
     if (key.unknown.has(written)) return;
     key.unknown.add(written);
-    // Deletes take only one entry per key, so they never need eviction.
+    // Do not queue deletes for eviction: all deletes of a key share one entry, so they use little
+    // memory.
     if (written === undefined) return;
     this.unknown.push({ key, value: written });
     if (this.unknown.length <= UNKNOWN_MAX) return;
@@ -277,15 +299,18 @@ export class StaleReadDetector implements EventSink {
 }
 
 /**
- * Whether the key may still hold this value after a write that began at tick `newest` was
- * acknowledged.
+ * Whether the value of `writes` may still be current, given that the key's latest acknowledged
+ * write began at tick `newest`.
  */
 function mayBeCurrent(writes: Writes | undefined, newest: number): boolean {
   if (writes === undefined) return false;
   return writes.open > 0 || writes.endedAt >= newest;
 }
 
-/** The earliest possible expiry among the values that the key may have held since tick `newest`. */
+/**
+ * Returns the first tick at which the key may have expired, considering every value that it may
+ * have held since tick `newest`.
+ */
 function firstExpiry({ writes, unknownExpiresFrom }: KeyHistory, newest: number): number {
   const standing = [...writes.values()].filter((all) => mayBeCurrent(all, newest));
   return Math.min(unknownExpiresFrom, ...standing.map(({ expiresFrom }) => expiresFrom));

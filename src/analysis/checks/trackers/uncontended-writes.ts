@@ -1,7 +1,7 @@
 /**
- * Tracks uncontended client writes. A write is uncontended if no other write of its key was in
- * flight, ended without an acknowledgment, or had a TTL. Every attempt at an uncontended write must
- * replace the same previous value.
+ * Tracks uncontended client writes. A write is uncontended if it overlaps no other write of its
+ * key, every earlier write of the key was acknowledged, and none had a TTL. All retries of an
+ * uncontended write must report the same previous value.
  */
 
 import type { RequestKey } from '../../../history/request-key';
@@ -10,7 +10,7 @@ import type { StoreCompletedEvent, StoreInvokedEvent } from '../../../node/store
 export class UncontendedWrites {
   /** In-flight writes by key. */
   private readonly inFlight = new Map<string, Set<RequestKey>>();
-  /** Keys whose replicas may disagree. */
+  /** Keys whose replicas may disagree, so that no later write of them counts as uncontended. */
   private readonly uncertain = new Set<string>();
   private readonly uncontended = new Set<RequestKey>();
 
@@ -19,8 +19,9 @@ export class UncontendedWrites {
   }
 
   /**
-   * Marks the key as uncertain after a write with a TTL, or after a scripted write, which has no
-   * `answered` event to mark its end.
+   * Stops treating writes of a key as uncontended once the key is written with a TTL or directly by
+   * the scenario. A write by the scenario has no client response, so this tracker cannot tell when
+   * it ends.
    */
   onInvoked({ client, key, options }: Pick<StoreInvokedEvent, 'client' | 'key' | 'options'>): void {
     if (client !== 0 && (options?.ttlTicks ?? 0) === 0) return;

@@ -12,7 +12,10 @@ import { WriteVersions } from '../operations/write-versions';
 export interface Holding extends Moment {
   readonly node: string;
   readonly version: Version | undefined;
-  /** How the node lost the key, as a verb phrase. Empty if it still holds a version. */
+  /**
+   * A phrase that says how the node lost the key, such as `lost the key during recovery`. Empty if
+   * the node still holds the key.
+   */
   readonly how: string;
 }
 
@@ -49,8 +52,8 @@ export class KeyHolders implements EventSink {
 
   private onStoreEvent(event: EventView, data: StoreEvent | StorageEvent): void {
     if (data.kind === 'recovered') {
-      // WAL replay starts from an empty store. The `recalled` events that follow restore the keys
-      // that survived.
+      // Treat the key as lost when WAL replay begins. If the key survived, a later `recalled` event
+      // marks it as held again.
       this.lose(event, 'lost the key during recovery');
     } else if ('key' in data && data.key === this.key) this.onKey(event, data);
   }

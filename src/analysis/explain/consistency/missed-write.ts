@@ -21,7 +21,7 @@ interface Copy {
 /** A tombstone purge at the end of the grace period. */
 type Purge = Omit<Copy, 'from'>;
 
-/** Number of most recent record transfers, and of tombstone purges, to retain. */
+/** Maximum length of the lists of record transfers and tombstone purges. The newest are kept. */
 const RETAINED_MAX = 1000;
 
 export class MissedWrite {

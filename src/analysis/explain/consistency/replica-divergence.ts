@@ -123,7 +123,10 @@ export class ReplicaDivergenceExplainer implements Explainer {
     return `${node}: ${this.valueOf(version)}, ${this.nameOf(version)}, stored at ${when}. ${last}.`;
   }
 
-  /** Formats a version as `version 30000`, adding the storage id if that breaks a timestamp tie. */
+  /**
+   * Formats a version as `version 30000`. Appends the storage ID if another node holds a different
+   * version with the same timestamp.
+   */
   private nameOf(of: Version): string {
     const { timestamp, logical, storageId } = of;
     const isTie = this.held().some(([, holding]) => {
@@ -162,7 +165,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
     return `${node} had the newest version at ${timeOf(since, context)} but ${change} at ${eventTimeOf(holding, context)}.`;
   }
 
-  /** Returns the diagram entries that show each node's final value in the last row. */
+  /** Returns the entries for the diagram's last row, which shows each node's final value. */
   private endMarks({ scenario }: ExplainContext): DiagramMark[] {
     return this.held().map(([node, holding]) => {
       const version = holding?.version;

@@ -19,8 +19,8 @@ export class RingMismatch {
   }
 
   /**
-   * Builds the section that shows which ring each coordinator used. It is empty if the write and
-   * the read used the same replicas, or if sloppy quorums can explain the difference.
+   * Builds the report section that shows which ring each coordinator used. The section is empty if
+   * the write and the read went to the same replicas, or if the cluster uses sloppy quorums.
    */
   section(asked: readonly NamedAttempt[], context: ExplainContext): Section {
     const lines = usedDifferentRings(asked, context)
@@ -56,8 +56,8 @@ export class RingMismatch {
   }
 
   /**
-   * Returns the coordinator's last ring change before the attempt, or undefined if it used the
-   * initial ring or one derived from its view.
+   * Returns the last ring change that the coordinator adopted before the attempt. Returns undefined
+   * if the coordinator still used the initial ring, or derives its ring from its membership view.
    */
   private changeBefore({ coordinator, id }: Attempt): RingChangedEvent | undefined {
     return this.rings.before(coordinator, id);

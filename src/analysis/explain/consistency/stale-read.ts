@@ -26,8 +26,8 @@ interface Stored {
 }
 
 /**
- * The event that ends an operation: the client's response, or the completion of a scripted
- * operation.
+ * The event that ends an operation: the response that a client receives or, for an operation
+ * without a client, its completion at the coordinator.
  */
 export type OperationEndEvent = AnsweredEvent | OutcomeEvent;
 
@@ -107,7 +107,10 @@ export class StaleReadExplainer implements Explainer {
     return attempts.findLast(({ end }) => end?.outcome === this.event.outcome) ?? attempts.at(-1);
   }
 
-  /** Returns the final attempts of the write and the read, or nothing if either is missing. */
+  /**
+   * Returns the write's last attempt and the read attempt that produced the result. Returns an
+   * empty list if either is unknown.
+   */
   private finalAttempts(used: Attempt | undefined): NamedAttempt[] {
     const { finalAttempt } = this.write;
     if (finalAttempt === undefined || used === undefined) return [];
@@ -131,13 +134,17 @@ export class StaleReadExplainer implements Explainer {
     };
   }
 
-  /** Explains, for each replica that the read used, why it did not have the newer write. */
+  /**
+   * Builds the report section that explains why each replica that answered the read lacked the
+   * newer write.
+   */
   private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
     const lines = this.repliesUsedBy(used).flatMap((node) => {
       const readAt = this.read.served.get(node)?.id ?? Infinity;
       const stored = this.write.operationTrace.served.get(node);
       const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
-      // The write path section already reports that this replica kept a newer value.
+      // Skip a replica that kept a newer value instead of this write, because the "Write path"
+      // section already reports that.
       if (hadIt && this.write.operationTrace.supersedingWrite(node) !== undefined) return [];
       if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
       return [this.write.explainMissingWrite(node, readAt, context)];

@@ -1,5 +1,6 @@
 /**
- * Traces where each replica that served a read got its value, even if no client wrote that value.
+ * Traces how each replica that served a read obtained the value that it returned. Used to explain
+ * reads of values that no client wrote.
  */
 
 import { nodeName } from '../../../node/address';

@@ -1,11 +1,11 @@
-/** Finds the outcome events that differ between two runs after they diverge. */
+/** Compares the node, membership and operation events of two runs after the runs diverge. */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
 import type { EventSink, EventView } from '../../../node/events';
 import { canonicalJson } from '../../../history/canonical-json';
 
-/** Maximum number of distinct outcomes compared. Further outcomes are only counted by kind. */
+/** Maximum number of distinct events to compare. Further events are only counted by kind. */
 const OUTCOMES_MAX = 200_000;
 
 /** Identifies one of the two compared runs. */
@@ -20,12 +20,12 @@ interface OutcomeGroup {
 export class OutcomeDiff {
   private readonly groups = new Map<string, OutcomeGroup>();
   private readonly kinds = new Map<string, Record<Side, number>>();
-  /** Number of events not compared because the limit was reached. */
+  /** Number of events that were not compared because `OUTCOMES_MAX` was reached. */
   leftOut = 0;
 
   /**
-   * Returns the event listener for one of the two runs, which ignores events before id `from`.
-   * Replay the runs one at a time.
+   * Returns the event listener for one of the two runs. It ignores events whose ID is below `from`.
+   * The two runs must be replayed one after the other.
    */
   sinkFor(side: Side, from: number): EventSink {
     const kinds = EVENT_LEVELS.outcomes.filter((kind) => kind !== 'note');
@@ -37,7 +37,9 @@ export class OutcomeDiff {
     };
   }
 
-  /** Returns the events that occurred only in this run, or more often in it, oldest first. */
+  /**
+   * Returns the events that occurred more often in run `side` than in the other run, oldest first.
+   */
   only(side: Side): SimulationEvent[] {
     const other = side === 'a' ? 'b' : 'a';
     const found = [...this.groups.values()].filter(({ times }) => times[side] > times[other]);

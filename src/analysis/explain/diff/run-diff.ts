@@ -7,12 +7,15 @@ import { type TimedPlan, timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import { truncateLine, wrapLine } from '../format/wrap-line';
 
-/** Height of a 24-line terminal, minus one line for the closing replay command. */
+/**
+ * Maximum height of the report: a 24-line terminal, minus one line for the replay command that is
+ * printed after it.
+ */
 const LINES_MAX = 23;
-/** Maximum number of lines for wrapped text of unbounded length, such as the title. */
+/** Maximum number of lines that a long text, such as the title, may occupy after wrapping. */
 const WRAPPED_MAX = 3;
 
-/** One run's event at the point of divergence, with its causes. */
+/** The first event at which one run differs from the other, with the event's causes. */
 export interface DivergencePoint {
   /** The first event that differs; undefined if this run had already ended. */
   readonly event: SimulationEvent | undefined;
@@ -91,7 +94,7 @@ function describeSide(name: string, { event, plan }: DivergencePoint): string {
   );
 }
 
-/** True if the two events have the same description, although they differ. */
+/** Whether the first differing events of the two runs would be printed as identical text. */
 function isEquivalent(a: DivergencePoint, b: DivergencePoint): boolean {
   if (a.event === undefined || b.event === undefined) return false;
   return describeSide('', a) === describeSide('', b);
@@ -132,7 +135,8 @@ function wrapAndTruncate(line: string): string[] {
 }
 
 /**
- * Shares `room` lines evenly among the lists. A truncated list ends with a count of omitted lines.
+ * Truncates the lists to a total of `room` lines, shared evenly. A truncated list ends with the
+ * number of omitted lines.
  */
 function fitLists(lists: readonly List[], room: number): string[][] {
   const shares = lists.map(() => 0);

@@ -29,8 +29,8 @@ function formatVerdict(verdict: Verdict | undefined): string {
 }
 
 /**
- * Indexes the scenario's verdicts, plus those of the default checks that it does not list. The nth
- * verdict of a check has the key `<check> <n>`.
+ * Maps `<check> <n>` to the nth verdict of that check. Includes the scenario's own checks, and the
+ * default checks that the scenario does not list itself.
  */
 function byName({ verdicts, expected }: Finished): Map<string, Verdict> {
   const own = expected.map(({ verdict }) => verdict);

@@ -4,16 +4,16 @@ import type { SimulationEvent } from '../../../history/event';
 import { type TimedPlan, timeOf } from './times';
 import { formatStepSuffix, describeEvent } from './describe-event';
 
-/** Number of lines shown from the latest and the earliest end of a long chain. */
+/** Number of most recent steps to show when a causal chain is too long to print in full. */
 const LATEST_SHOWN = 10;
 const EARLIEST_SHOWN = 2;
 
 /** One line of a causal chain, covering one event or several related events. */
 export interface ChainStep {
-  /** The latest of the covered events. */
+  /** The most recent of the events that this line describes. */
   readonly event: SimulationEvent;
   readonly text: string;
-  /** Number of events covered. */
+  /** Number of events that this line describes. */
   readonly count: number;
 }
 

@@ -2,7 +2,10 @@
 
 import type { Drawing, DiagramMark } from '../types';
 
-/** Rows that show only routine events are added until the diagram has this many rows. */
+/**
+ * A diagram with fewer rows than this is padded with rows of routine events, such as normal
+ * traffic.
+ */
 const ROUTINE_ROWS = 12;
 const NODES_MAX = 8;
 
@@ -48,7 +51,7 @@ function chosenTicks(marks: readonly DiagramMark[], rows: number): number[] {
     weights.set(time, Math.max(weights.get(time) ?? 0, weight));
   }
   const significantRows = [...weights.values()].filter((weight) => weight > 1).length;
-  // A few routine rows are enough to show the normal traffic pattern.
+  // Show every significant row that fits, but add routine rows only up to ROUTINE_ROWS in total.
   const shown = Math.min(rows, Math.max(significantRows, ROUTINE_ROWS));
   return [...weights]
     .sort(([time, weight], [otherTime, otherWeight]) => otherWeight - weight || otherTime - time)

@@ -99,14 +99,14 @@ function messageName(type: string): string {
   return type === 'answer' ? 'a response' : type;
 }
 
-/** Display text for the stored drop reasons that are not self-explanatory. */
+/** Readable labels for the message drop reasons whose internal names are unclear. */
 const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
   'nobody there': 'receiver down',
   'unknown kind': 'unknown message type',
   cut: 'link cut',
 };
 
-/** Display text for the stored reasons for rejecting a ring change. */
+/** Readable labels for the reasons why a node rejects a ring change. */
 const RING_REJECTION_LABELS: Readonly<Record<string, string>> = {
   'a movement is under way': 'another ring change is in progress',
   'it is on the ring': 'already a ring owner',

@@ -10,7 +10,7 @@ const LINES_MAX = 25;
 const CELL_MAX = 14;
 const TIME_WIDTH_MIN = 8;
 
-/** Legend text, keyed by the first character of a diagram label. */
+/** The legend's description of each diagram symbol. A label's symbol is its first character. */
 const LEGEND: Readonly<Record<string, string>> = {
   '<': '<3 received from n3',
   '>': '>3 sent to n3',
@@ -24,7 +24,7 @@ const LEGEND: Readonly<Record<string, string>> = {
   '~': '~3 hint for n3',
   '*': '* timer fired',
 };
-/** Suffix of a truncated cell. */
+/** Marker appended to a diagram cell whose text was truncated. */
 const MORE = ' ..';
 
 export function renderDiagram(drawing: Drawing): string[] {

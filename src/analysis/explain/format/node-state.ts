@@ -29,14 +29,15 @@ export function columnAt(node: string, context: ExplainContext, time: number): s
   if (before !== undefined && DOWN.includes(before)) return '';
   if (before === 'paused') return ':';
   if (before !== undefined) return '|';
-  // Infer the state before the earliest retained lifecycle event from that event's kind.
+  // No retained lifecycle event precedes this tick, so infer the state from the next one. For
+  // example, a node that resumes next must be paused now.
   const next = lifecycle[0]?.kind;
   return next === undefined || UP.includes(next) ? '' : next === 'resumed' ? ':' : '|';
 }
 
 /**
- * Returns a diagram entry for a node's last lifecycle event, such as a crash, if a fault step
- * caused it. Cropping never removes this entry.
+ * Returns a diagram entry for a node's last lifecycle event, such as a crash, if an injected fault
+ * caused it. The entry is kept even when the diagram is cropped.
  */
 export function lastLifecycleMark(node: string, context: ExplainContext): DiagramMark[] {
   const event = lifecycleOf(node, context).at(-1);

@@ -1,10 +1,15 @@
-/** Formats simulated time for explanations: in seconds if ticks have a length, otherwise in ticks. */
+/**
+ * Formats simulated time for explanations. Uses seconds if the scenario defines a tick duration,
+ * and ticks otherwise.
+ */
 
 import type { RunRecord } from '../../../history/run';
 import { formatTime, formatDuration } from '../../../common/time-format';
 
 export interface TickLength {
-  /** Microseconds per tick. Undefined for `.conf` scenarios, whose ticks have no length. */
+  /**
+   * Microseconds per tick. Undefined for `.conf` scenarios, which do not define a tick duration.
+   */
   readonly tickMicros?: number | undefined;
 }
 

@@ -2,7 +2,7 @@
 
 export const WIDTH = 80;
 
-/** Matches text around a space that separates a number from its time unit. */
+/** Matches a digit, a space and a time unit, as in `5 ms`. Lines are not broken at such a space. */
 const BEFORE_TIME_UNIT = /^\d (s|ms|us)\b/;
 
 /**
@@ -26,8 +26,8 @@ export function wrapLine(line: string): string[] {
 }
 
 /**
- * Joins `what` and `end` on one line, truncating `what` if necessary so that `end` stays visible.
- * It is cut at a word boundary unless that would drop more than half of the text that fits.
+ * Concatenates `what` and `end`, truncating `what` so that the result fits on one line. Truncates
+ * at a word boundary unless that would waste more than half of the available space.
  */
 export function truncateLine(what: string, end: string): string {
   const room = WIDTH - end.length;

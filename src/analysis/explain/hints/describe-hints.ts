@@ -6,7 +6,8 @@ import { eventTimeOf } from '../format/times';
 
 /**
  * Builds the section that lists which nodes stored hints for a write and what happened to them.
- * @param read the stale read being explained, if any; hints that ended after it are flagged
+ * @param read the stale read being explained, if any, so that the section can point out hints that
+ * were still pending at that time
  */
 export function hintsSection(
   hints: readonly TrackedHint[],
@@ -23,7 +24,7 @@ export function hintsSection(
   return { title: 'Hinted handoff:', lines };
 }
 
-/** Describes how a hint ended as a verb phrase: `delivered it at 8.3 s (event 281)`. */
+/** Describes what finally happened to a hint, for example `delivered it at 8.3 s (event 281)`. */
 export function describeHintEnd({ end }: TrackedHint, context: ExplainContext): string {
   if (end === undefined) return 'had not delivered it by the end of the run';
   return `${ENDS[end.how]} at ${eventTimeOf(end, context)}`;
@@ -44,8 +45,7 @@ export function marksOfHints(
   const marks = hints.flatMap(({ id, time, node, home, end }) => {
     const text = hintLabel(home);
     const kept = { id, time, node, text, weight: 3 as const };
-    // A lost hint needs no entry for its end, because the diagram already shows the restart of the
-    // node that held it.
+    // Do not draw the loss of a hint, because the diagram already shows the restart that caused it.
     if (end === undefined || end.how === 'lost') return [kept];
     return [kept, { ...kept, id: end.id, time: end.time, text: `${text} ${END_SIGNS[end.how]}` }];
   });

@@ -1,4 +1,7 @@
-/** Explains a hint: which write it carries, the attempts to deliver it and how it ended. */
+/**
+ * Explains a hinted handoff: which write the hint carries, the attempts to deliver it, and what
+ * finally happened to it.
+ */
 
 import { type HintedEvent, type HintEndedEvent, messageTypeOf } from '../../../history/event';
 import { parseAddress } from '../../../node/address';

@@ -10,14 +10,17 @@ import type { RequestId } from '../../../node/store/messages';
 import type { EventSink, EventView } from '../../../node/events';
 import { type OperationResultEvent, WriteVersions } from '../operations/write-versions';
 
-/** How a hint ended. `lost` means that its holder restarted with an empty disk. */
+/**
+ * What finally happened to a hint. `lost` means that the node storing it restarted with an empty
+ * disk.
+ */
 export interface HintEnd {
   readonly how: 'delivered' | 'expired' | 'replaced' | 'lost';
   readonly id: number;
   readonly time: number;
 }
 
-/** A write that `node` holds for delivery to the replica `home`. */
+/** A hint: a write that `node` stores until it can deliver it to the intended replica, `home`. */
 export interface TrackedHint {
   /** Id of the `hinted` event. */
   readonly id: number;
@@ -25,7 +28,7 @@ export interface TrackedHint {
   readonly node: string;
   readonly home: string;
   readonly version: Version;
-  /** How the hint ended; undefined if it is still pending at the end of the run. */
+  /** What finally happened to the hint; undefined if it is still pending at the end of the run. */
   end: HintEnd | undefined;
 }
 
@@ -63,7 +66,7 @@ export class HintTracker implements EventSink {
     return this.writes.of(version)?.result;
   }
 
-  /** True if the hint belongs to this operation, or if its write is unknown. */
+  /** Whether the hint may carry this request's write. Also true if the hint's write is unknown. */
   mayBelongTo(hint: TrackedHint, { client, request }: RequestId): boolean {
     const write = this.writeOf(hint);
     return write === undefined || (write.client === client && write.request === request);
@@ -95,7 +98,8 @@ export class HintTracker implements EventSink {
     }
     const { version } = data;
     if (before !== undefined && compareVersions(before.version, version) === 0) {
-      // A retry of the same write stored the same hint again.
+      // A retry of the write stored the same version again, so link this event to the existing
+      // hint.
       this.byEvent.set(id, before);
       return;
     }

@@ -13,13 +13,16 @@ export interface DetectorTraits {
   /** Message types that can show that a member is alive. */
   readonly carriers: readonly string[];
   /**
-   * Whether the protocol uses direct heartbeats: only messages from the member itself count, and
-   * each proves that it is alive.
+   * Whether members send heartbeats directly instead of through gossip. If so, only a message from
+   * the member itself shows that it is alive.
    */
   readonly usesDirectHeartbeats: boolean;
   /** True if a member must learn that it is suspected in order to refute the suspicion. */
   readonly usesRefutation: boolean;
-  /** A sentence giving the protocol's timeouts, or empty if the causal chain shows them. */
+  /**
+   * A sentence that states the protocol's suspicion and removal timeouts. Empty for protocols other
+   * than heartbeat gossip and phi accrual.
+   */
   readonly limits: string;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Explains why a heartbeat-based failure detector suspected or removed a member. With gossip, any
- * message to the observer could have carried a newer heartbeat, so all of them are reported.
+ * node could have relayed the member's heartbeat, so the report covers gossip from all senders.
  */
 
 import {
@@ -20,7 +20,7 @@ import { lastLifecycleMark, describeNodeState } from '../format/node-state';
 import { timeOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
 
-/** Diagram symbols for the changes in a member's status at the observer. */
+/** Diagram symbols for the events in which the observer changes a member's status. */
 const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
   suspected: '?',
   aliveAgain: '+',
@@ -28,15 +28,15 @@ const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
   returned: '+',
 };
 /**
- * Events that reset the time since the member was last heard from, if the protocol uses direct
- * heartbeats.
+ * Events in which the observer adds the member to its view. With direct heartbeats, these count as
+ * hearing from the member.
  */
 const JOIN_KINDS = ['joined', 'returned'];
 const STATUS_CHANGES_MAX = 3;
 
 /** Tracks the messages that could have shown an observer that a member was alive. */
 export class LivenessTracker {
-  /** The most recent changes in the member's status at the observer, oldest first. */
+  /** The latest events in which the observer changed the member's status, oldest first. */
   readonly statusChanges: SimulationEvent[] = [];
   /** The tick since which the observer has had no evidence that the member is alive. */
   since: number;
@@ -172,8 +172,8 @@ export class HeartbeatTimeoutExplainer implements Explainer {
 }
 
 /**
- * Returns diagram entries for messages, giving the highest priority to undelivered ones from the
- * member to the observer.
+ * Returns diagram entries for the tracked messages. Undelivered messages from the member to the
+ * observer get the highest priority.
  */
 function marksOfLiveness(
   all: readonly TrackedMessage[],

@@ -14,7 +14,10 @@ import { formatStepName } from '../trace/fault-steps';
 import { eventTimeOf, timeOf } from '../format/times';
 
 export class MissingMemberExplainer implements Explainer {
-  /** The observer's last removal of the member, unless it has added the member again since. */
+  /**
+   * The event in which the observer last removed the member; undefined if it has added the member
+   * back since.
+   */
   private removal: MemberEvent | undefined;
   /** The incarnation with which the member last started. */
   private incarnation = 0;
@@ -23,7 +26,7 @@ export class MissingMemberExplainer implements Explainer {
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
-  /** @param event the removal, or a later start of either node */
+  /** @param event the member's removal, or a later restart of the member or the observer */
   constructor(
     private readonly event: MemberEvent | LifecycleEvent,
     private readonly observer: NodeName,
@@ -104,9 +107,9 @@ export class MissingMemberExplainer implements Explainer {
   }
 
   /**
-   * Finds when the observer and the member could first have reconnected: at the event being
-   * explained, or when the partition between them healed. `prefix` is an introductory phrase for
-   * the second case.
+   * Returns the first tick at which the observer and the member could have reconnected. Normally
+   * this is the tick of the event being explained. If a partition separated them and healed later,
+   * it is the tick of the heal, and `prefix` is a phrase that says so.
    */
   private findReconnectTime(context: ExplainContext): {
     readonly prefix: string;
@@ -121,7 +124,10 @@ export class MissingMemberExplainer implements Explainer {
     return { prefix, since: healed.time };
   }
 
-  /** Returns the step that blocked messages from the member to the observer at an event. */
+  /**
+   * Returns the injected fault, if any, that was blocking messages from the member to the observer
+   * at the time of the given event.
+   */
   private cutAt(event: number, changes: ExplainContext['changes']) {
     const link = { from: this.memberAddress, to: this.observerAddress };
     const cut = changes.findLinkRule('cut', link, event);

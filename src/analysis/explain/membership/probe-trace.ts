@@ -1,6 +1,6 @@
 /**
  * Traces one SWIM probe: the direct ping and, if its ack is late, the indirect pings through helper
- * nodes. Messages are matched to the probe by their causes alone.
+ * nodes. A message belongs to the probe if its causal chain leads back to the probe's timer.
  */
 
 import { messageTypeOf } from '../../../history/event';
@@ -27,8 +27,8 @@ export class ProbeTrace {
   /** Id of the timer event that starts the indirect pings. */
   private helpId = 0;
   /**
-   * The message sequence that each delivered message belongs to, by the id of its `delivered`
-   * event.
+   * Maps the ID of each `delivered` event to the message sequence that contains the delivered
+   * message.
    */
   private readonly arrivals = new Map<number, Trail>();
 

@@ -27,14 +27,17 @@ const REFUTATIONS_KEPT = 3;
 export class SuspicionTracker {
   /** The observer's current suspicion of the member, if any. */
   own: SuspicionRecord | undefined;
-  /** The oldest probe-based suspicion at the time the observer began suspecting the member. */
+  /**
+   * The earliest suspicion raised by any node's failed probe that was still active when the
+   * observer began suspecting the member.
+   */
   first: SuspicionRecord | undefined;
   /**
    * The first few events in which other nodes learned that the member is alive, since the observer
    * began suspecting it.
    */
   readonly refutations: SimulationEvent[] = [];
-  /** The suspicions that resulted from a node's own failed probe, by node and oldest first. */
+  /** The active suspicion of each node whose own probe of the member failed, oldest first. */
   private readonly accusers = new Map<Address, SuspicionRecord>();
   private readonly removals = new Map<Address, MemberEvent>();
   /** Unanswered probes of the member, by probing node. */
@@ -54,12 +57,12 @@ export class SuspicionTracker {
     return this.handled.from;
   }
 
-  /** The earliest removal by a node that has not readmitted the member. */
+  /** The earliest removal of the member by a node that has not added it back since. */
   get firstRemoval(): MemberEvent | undefined {
     return [...this.removals.values()][0];
   }
 
-  /** The earliest probe-based suspicion that has not been cleared. */
+  /** The earliest suspicion that was raised by a failed probe and is still active. */
   get firstAccuser(): SuspicionRecord | undefined {
     return [...this.accusers.values()][0];
   }
@@ -112,7 +115,10 @@ export class SuspicionTracker {
     this.refutations.length = 0;
   }
 
-  /** Clears a node's suspicion and removal, because it saw the member alive or went down itself. */
+  /**
+   * Forgets that `node` suspected or removed the member. Called when `node` learns that the member
+   * is alive, or when `node` goes down.
+   */
   private forget(node: Address): void {
     this.accusers.delete(node);
     this.removals.delete(node);

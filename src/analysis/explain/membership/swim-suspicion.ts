@@ -16,7 +16,10 @@ import { describeEventWithTime } from '../format/describe-event';
 
 export class SwimSuspicionExplainer implements Explainer {
   private readonly suspicions: SuspicionTracker;
-  /** Tracks messages since the observer began suspecting the member; undefined if it does not. */
+  /**
+   * Tracks the messages sent since the observer began suspecting the member; undefined while the
+   * observer has no such suspicion.
+   */
   private liveness: LivenessTracker | undefined;
   /** The sender of the message that triggered the event; undefined if a timer triggered it. */
   private informant: NodeName | undefined;

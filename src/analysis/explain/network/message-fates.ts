@@ -10,7 +10,7 @@ import { formatStepName } from '../trace/fault-steps';
 import { timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 
-/** Describes a message's fate as a verb phrase: `was lost at 8.3 s (1% network loss)`. */
+/** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {
   const { fate, sentAt, fateAt, to } = message;
   const why = describeFateCause(message, context);
@@ -31,7 +31,9 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
   }
 }
 
-/** Counts messages by fate, failures first: `1 lost (1% network loss) and 8 arrived`. */
+/**
+ * Counts messages by delivery outcome, failures first: `1 lost (1% network loss) and 8 arrived`.
+ */
 export function summarizeFates(
   messages: readonly TrackedMessage[],
   context: ExplainContext,
@@ -60,7 +62,8 @@ const FATE_LABELS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Names the step, network setting or limit that caused a message's fate. Empty if there is none.
+ * Names the injected fault, network setting or limit that kept a message from arriving. Returns an
+ * empty string if there is none.
  */
 export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
   const { changes, scenario } = context;
@@ -120,7 +123,10 @@ function describeLossCause(
   return `${formatPercent(share)} loss set by ${formatStepName(deciding.step)}`;
 }
 
-/** Diagram symbols for undelivered messages. Any other fate is a drop, shown as `!`. */
+/**
+ * Diagram symbols for undelivered messages, by delivery outcome. Outcomes not listed here are
+ * drops, shown as `!`.
+ */
 const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', cut: '/' };
 
 /**
@@ -142,8 +148,9 @@ export function marksOf(
 }
 
 /**
- * Returns diagram entries for the faults that stopped these messages: the most recent link cut, and
- * the last lifecycle event of each receiver that was down. Cropping never removes these entries.
+ * Returns diagram entries for the faults that kept these messages from arriving: the most recent
+ * link cut, and the crash or stop of each receiver that was down. The entries are kept even when
+ * the diagram is cropped.
  */
 export function faultMarksOf(
   messages: readonly TrackedMessage[],

@@ -6,7 +6,7 @@ import type { EventSink, EventView } from '../../../node/events';
 import { formatPercent } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 
-/** Maximum number of message types, and of senders, listed individually. */
+/** Maximum number of entries in the report's lists of message types and of senders. */
 const NAMED_MAX = 5;
 
 export class MessageLoadCounter implements EventSink {

@@ -16,7 +16,7 @@ import { type ClientExchange, type Attempt, OperationTrace } from './operation-t
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
 
-/** Number of final attempts shown in addition to the first. */
+/** If an operation had many attempts, the report shows the first one and this many of the last. */
 const LAST_ATTEMPTS_SHOWN = 4;
 
 export class ClientOutcomeExplainer implements Explainer {

@@ -1,5 +1,6 @@
 /**
- * Explains the outcome of an operation at its coordinator from the replicas' requests and replies.
+ * Explains an operation's outcome at its coordinator, based on the requests that the coordinator
+ * sent to replicas and their replies.
  */
 
 import type { OutcomeEvent } from '../../../history/event';
@@ -19,7 +20,7 @@ export class CoordinatorOutcomeExplainer implements Explainer {
   private readonly operationTrace: OperationTrace;
 
   /**
-   * @param event a `completed` event
+   * @param event the event in which the coordinator completed the operation
    * @param hintTracker hints for the operation's key, if hinted handoff is enabled
    */
   constructor(

@@ -34,7 +34,8 @@ export function explainAttemptOutcome(
   const isRead = operationTrace.of.operation === 'read';
   const served = (part: ReplicaExchange) => operationTrace.served.get(part.request.to);
   const answered = exchanges.filter((part) => hasAnswered(part, attempt));
-  // A replica on a different ring epoch rejects the request without recording a `served` event.
+  // A replica on a different ring epoch rejects the request without executing it, so infer that
+  // rejection from the missing result and the attempt's failure reason.
   const isEpochMismatch = (part: ReplicaExchange) =>
     served(part) === undefined && attempt.end?.reason === 'wrong epoch';
   const rejected = answered.filter((part) => {
@@ -159,7 +160,10 @@ export function describeSupersedingWrite({
   return `${what}, which has a higher timestamp (${version.timestamp})`;
 }
 
-/** Summarizes an attempt in one line: its start, its outcome and the fates of its messages. */
+/**
+ * Summarizes an attempt in one line: when it started, its outcome, and what happened to its
+ * messages.
+ */
 export function summarizeAttempt(attempt: Attempt, context: ExplainContext): string {
   const { coordinator, time, end, exchanges } = attempt;
   const ended =

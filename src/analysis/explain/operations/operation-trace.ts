@@ -25,7 +25,10 @@ export interface OperationId extends RequestId {
   readonly key: string;
 }
 
-/** The result of executing the operation on one replica, shared by all attempts. */
+/**
+ * The result of executing the operation on one replica. One result is kept per replica, not per
+ * attempt.
+ */
 export interface ReplicaResult {
   readonly id: number;
   readonly time: number;
@@ -34,7 +37,7 @@ export interface ReplicaResult {
   readonly value: string;
   /** The reason for a rejection. */
   readonly reason: Reason;
-  /** The replica's version of the key at that time. */
+  /** The version of the key that the replica held after it executed the operation. */
   readonly version: Version;
 }
 
@@ -77,8 +80,8 @@ export interface Attempt {
 export class OperationTrace {
   readonly attempts: Attempt[] = [];
   /**
-   * The client's requests to coordinators. Empty for scripted operations and for clients that act
-   * as their own coordinator.
+   * The client's requests to coordinators. Empty if the scenario submitted the operation directly
+   * to a node, or if the client acts as its own coordinator.
    */
   readonly clientExchanges: ClientExchange[] = [];
   /** The result of the operation on each replica, by node name. */
@@ -89,14 +92,15 @@ export class OperationTrace {
   readonly rings = new RingHistory();
   private readonly writes = new WriteVersions();
   /**
-   * Maps a reply's message id to its request. If there are several replies, the first to arrive
-   * counts.
+   * Maps the message ID of each replica reply to the request that it answers. If a request gets
+   * several replies, the first to arrive is used.
    */
   private readonly replies = new Map<number, ReplicaExchange>();
   /** Ids of the events that can cause the client to send a request for this operation. */
   private readonly requestCauses = new Set<number>();
   /**
-   * Ids of the events that can cause a coordinator to respond: a completion or a repeated request.
+   * Ids of the events that can cause a coordinator to respond to the client: those that complete
+   * the operation or deliver a retry of the request.
    */
   private readonly ends = new Set<number>();
   /** Ids of the events that can cause a replica to reply: a request's arrival or its execution. */
@@ -109,8 +113,8 @@ export class OperationTrace {
   ) {}
 
   /**
-   * Returns the hints that coordinators and contacted nodes stored for this write during the whole
-   * run.
+   * Returns the hints for this write that its coordinators, or the nodes that they contacted,
+   * stored at any time in the run.
    */
   hints(): TrackedHint[] {
     const { attempts, hintTracker, of } = this;
@@ -123,8 +127,9 @@ export class OperationTrace {
   }
 
   /**
-   * Returns the hint held by a fallback node that received this request in place of a replica. For
-   * a read, this is the hint that the node could have returned.
+   * If this request went to a fallback node instead of a replica, returns the relevant hint on that
+   * node. For a write, this is the hint that stores the write. For a read, it is the hint that the
+   * node held when the request arrived.
    */
   hintAt({ request: { to, fate, fateId } }: ReplicaExchange): TrackedHint | undefined {
     if (fate !== 'arrived' || this.served.has(to)) return undefined;
@@ -133,8 +138,8 @@ export class OperationTrace {
   }
 
   /**
-   * Returns the newer write that a replica kept instead of this one, or undefined if it applied
-   * this one.
+   * Returns the newer write that a replica kept instead of the traced write. Returns undefined if
+   * the replica applied the traced write.
    */
   supersedingWrite(node: string): OperationResultEvent | undefined {
     const { of, served, writes } = this;

@@ -12,8 +12,8 @@ export interface RequiredQuorum {
   /** A remark explaining why `count` exceeds R or W; empty if it does not. */
   readonly remark: string;
   /**
-   * Pairs of a pending replica and the replica it replaces. A pair counts once toward the quorum,
-   * and only if both reply.
+   * Each pending replica, paired with the replica that it replaces. A pair counts as one reply
+   * toward the quorum, and only if both nodes reply.
    */
   readonly slots: readonly PendingReplica[];
 }
@@ -34,7 +34,10 @@ export function requiredQuorumOf(
   return { count: own + pending.length, remark, slots: [] };
 }
 
-/** Describes replies that did not count because the other replica of their pair had not replied. */
+/**
+ * Describes the replies that did not count toward the quorum, because a pending replica and the
+ * replica that it replaces must both reply and only one did.
+ */
 export function describeUnpairedReplies(
   { slots }: RequiredQuorum,
   answered: readonly string[],

@@ -33,14 +33,17 @@ export class RingHistory {
   }
 
   /**
-   * Returns a node's last ring change before an event. Undefined means that it used the initial
-   * ring or one derived from its membership view.
+   * Returns the last ring change that a node adopted before an event. Returns undefined if the node
+   * still used the initial ring, or derives its ring from its membership view.
    */
   before(node: string, event: number): RingChangedEvent | undefined {
     return this.changes.get(node)?.findLast((change) => change.id < event);
   }
 
-  /** Returns a key's pending replicas according to the ring that a node used at an event. */
+  /**
+   * Returns a key's pending replicas, according to the ring that `node` was using at the time of
+   * `event`.
+   */
   pendingAt(node: string, event: number, key: string, { cluster }: Scenario): PendingReplica[] {
     const change = this.before(node, event);
     const { space, owners = [] } = ringPlan(cluster);

@@ -8,7 +8,7 @@ import { joinWithAnd } from '../format/join-with-and';
 import { type TickLength, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
 
-/** Maximum number of operations, and of nodes, listed individually. */
+/** Maximum number of entries in the report's lists of operations and of nodes. */
 const NAMED_MAX = 4;
 
 export class UnansweredOperations {
@@ -26,8 +26,8 @@ export class UnansweredOperations {
   }
 
   /**
-   * Reports the count per node, then lists the earliest operations except the first, which the
-   * caller explains in full.
+   * Returns report lines that give the number of unanswered operations per node and list the
+   * earliest ones. The very first is omitted, because the caller explains it in full.
    */
   lines(tickLength: TickLength): string[] {
     const where = [...this.byNode].sort(([, a], [, b]) => b - a);

@@ -6,7 +6,10 @@ import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/store/
 /** An event in which a coordinator or a replica reports the result of an operation. */
 export type OperationResultEvent = StoreCompletedEvent | StoreServedEvent;
 
-/** A write and the event that reported it, preferably the coordinator's `completed` event. */
+/**
+ * The event that reported a write: the coordinator's completion if there was one, and otherwise a
+ * replica's result.
+ */
 export interface RecordedWrite {
   readonly id: number;
   readonly result: OperationResultEvent;

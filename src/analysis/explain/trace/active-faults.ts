@@ -10,13 +10,15 @@ import {
 } from '../../../simulation/network/message-filter';
 import { nodesIn } from './fault-steps';
 
-/** The `changed` event with which a fault step took effect. */
+/** Identifies the event at which an injected fault took effect. */
 export interface FaultStart {
   readonly id: number;
   readonly time: number;
 }
 
-/** An active step and its link rules, which are empty unless it is a network fault. */
+/**
+ * An active injected fault and the link rules that it adds. Only network faults have link rules.
+ */
 interface ActiveStep {
   readonly step: ResolvedFault;
   readonly rules: readonly LinkRule[];
@@ -34,7 +36,10 @@ export class ActiveFaults {
     return this.changes.get(step.id);
   }
 
-  /** Returns the steps that were active just before an event, in plan order. */
+  /**
+   * Returns the injected faults that were active just before an event, in the order of the run's
+   * fault plan.
+   */
   before(event: number): ResolvedFault[] {
     return this.activeAt(event).map(({ step }) => step);
   }
@@ -53,7 +58,10 @@ export class ActiveFaults {
       .map(({ step }) => step);
   }
 
-  /** Returns the step that determined a link setting for a message. The last matching step wins. */
+  /**
+   * Finds the injected fault and link rule that set a link property, such as loss or delay, for a
+   * message. If several active rules match, the last one wins.
+   */
   findLinkRule(
     setting: keyof LinkSettings,
     link: { readonly from: number; readonly to: number } & Partial<FilteredMessage>,

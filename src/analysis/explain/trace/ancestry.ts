@@ -7,7 +7,10 @@ import { type SimulationEvent, toSimulationEvent } from '../../../history/event'
 import { EVENT_LEVELS } from '../../../history/history';
 import type { EventSink, EventView } from '../../../node/events';
 
-/** Highest event id that can be explained. Each earlier event costs four bytes of memory. */
+/**
+ * Highest event ID that can be explained. The limit bounds memory use, since four bytes are stored
+ * for every earlier event.
+ */
 export const EXPLAINED_MAX = 100_000_000;
 const PAGE = 1 << 16;
 /** Name of the timer that drives a node's gossip rounds. */
@@ -54,8 +57,8 @@ export class Ancestry implements EventSink {
   }
 
   /**
-   * Returns the tick at which the event's node gossiped `rounds` rounds ago, or the tick of its
-   * first round if it has had fewer.
+   * Returns the tick of the gossip round that the target event's node ran `rounds` rounds before
+   * the event. If the node has run fewer rounds, returns the tick of its first.
    */
   roundBefore(rounds: number): number {
     const ticks = this.roundsOfNode;

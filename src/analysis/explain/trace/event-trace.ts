@@ -20,7 +20,7 @@ export interface TraceObserver {
   on(event: EventView, sendOrder: () => number): void;
 }
 
-/** Number of causes retained from the latest and the earliest end of a long chain. */
+/** Number of most recent events to keep when a causal chain is too long to keep in full. */
 const LATEST_RETAINED = 400;
 const EARLIEST_RETAINED = 20;
 const LIFECYCLE_EVENTS_MAX = 4;
@@ -61,7 +61,7 @@ export class EventTrace implements EventSink {
     this.wanted = new Set(kept);
   }
 
-  /** True once the replay has reached event `last`. */
+  /** Whether the replay has reached the last event that the explanation needs. */
   isComplete = false;
 
   on(event: EventView): void {

@@ -14,8 +14,8 @@ const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
 };
 
 /**
- * Returns the fault step that caused a lifecycle event, or undefined if there is none, as for a
- * node's initial start.
+ * Returns the fault step that caused a node lifecycle event, such as a crash. Returns undefined if
+ * no step caused it, for example when a node first starts.
  */
 export function stepOf(
   { kind, time, node }: SimulationEvent,
@@ -30,7 +30,10 @@ export function stepOf(
   });
 }
 
-/** Returns the addresses of a resolved target, which always lists its nodes explicitly. */
+/**
+ * Returns the addresses of the nodes that a fault step targets. The target must already be resolved
+ * to an explicit node list.
+ */
 export function nodesIn(target: Target): readonly number[] {
   return 'nodes' in target ? target.nodes : [];
 }

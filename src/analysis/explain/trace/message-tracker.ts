@@ -16,7 +16,7 @@ export interface TrackedMessage {
   /** 0-based index among the messages sent on the same link in the same tick. */
   readonly order: number;
   fate: 'under way' | 'arrived' | 'lost' | DropReason;
-  /** Tick and id of the event that determined `fate`. */
+  /** The tick at which the message was delivered, lost or dropped. */
   fateAt: number;
   fateId: number;
 }
@@ -50,7 +50,10 @@ export class MessageTracker {
     return message;
   }
 
-  /** Records a `delivered`, `lost` or `dropped` event. Returns the message if it was updated. */
+  /**
+   * Records that a message was delivered, lost or dropped. Returns the message, or undefined if it
+   * is not tracked or had already arrived.
+   */
   recordFate({ kind, id, cause, b, time }: EventView): TrackedMessage | undefined {
     const message = this.all.get(cause);
     // Ignore duplicates of a message that has already arrived.
