@@ -1,7 +1,7 @@
 /**
- * Replicas and coordinators identify a request by its client id and number. A client loses its
- * counter when it restarts, so each boot uses its own block of numbers, above those of all earlier
- * boots.
+ * Allocates request numbers. Replicas and coordinators detect duplicate requests by client id and
+ * request number. A client loses its counter when it restarts, so each boot uses a new, higher
+ * block of numbers.
  */
 
 const REQUESTS_PER_BOOT = 0x1_0000_0000;

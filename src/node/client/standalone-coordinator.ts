@@ -1,8 +1,8 @@
 /**
- * A coordinator outside the cluster: either part of a smart client, or a proxy that all clients
- * use. It is not a member, owns no ranges and stores nothing. It uses the initial operator-managed
- * ring until a replica rejects a request with `wrong epoch`. The two then exchange ring versions,
- * and the client's retry uses the newer one.
+ * A coordinator that runs outside the cluster, either inside a smart client or as a shared proxy.
+ * It is not a member, owns no ranges and stores nothing. It starts with the cluster's initial ring.
+ * When a replica rejects a request with `wrong epoch`, the coordinator and that replica exchange
+ * ring versions, so the client's retry uses the newer ring.
  */
 
 import type { Address } from '../address';

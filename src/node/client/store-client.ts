@@ -1,7 +1,7 @@
 /**
- * A store client. It has a fixed list of contact nodes and no failure detector. After a timeout or
- * an inconclusive response, it retries on another node with the same request id. It always starts
- * with the same node, but temporarily skips nodes that have failed.
+ * A client of the key-value store. It has a fixed list of contact nodes and no failure detector.
+ * Each operation goes to the preferred contact, unless that node has failed recently. After a
+ * timeout or an inconclusive response, the client retries on another node with the same request id.
  */
 
 import type { Address } from '../address';
@@ -21,7 +21,10 @@ import { timeAfter } from '../store/hybrid-clock';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 
 export interface ClientOptions {
-  /** The nodes to send requests to; at least one. A smart client lists only itself. */
+  /**
+   * The nodes to send requests to; at least one. A smart client coordinates its own operations, so
+   * it lists only its own address.
+   */
   readonly contacts: readonly Address[];
   /** The index of the preferred contact. The others are tried in order, wrapping around. */
   readonly first: number;
@@ -41,7 +44,10 @@ export interface ClientOptions {
    * hybrid logical clock assigns a later one.
    */
   readonly sendsSeenTime: boolean;
-  /** Set for a smart client, which coordinates its own operations. */
+  /**
+   * Settings of the embedded coordinator. Set only for a smart client, which contacts replicas
+   * directly.
+   */
   readonly coordinator?: StandaloneCoordinatorOptions | undefined;
 }
 
@@ -50,8 +56,8 @@ export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
 /** How long the client avoids a node after a failed request, as a multiple of the timeout. */
 const SKIP_FOR_TIMEOUTS = 10;
 /**
- * Added to a client's id to form the writer id in the versions that it assigns, so that it cannot
- * collide with a node's writer id.
+ * A client's writer id in versions is its client id plus this offset, which keeps it distinct from
+ * the writer ids of nodes.
  */
 const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
@@ -185,7 +191,8 @@ export class StoreClient implements Program {
       if (pending.isWaiting && pending.asked === from) this.retryOrGiveUp(pending, reason);
       return;
     }
-    // A rejection is inconclusive after a retry, because an earlier attempt may have been applied.
+    // A retried write that is rejected has an unknown outcome, because an earlier attempt may have
+    // been applied.
     const isCertain = outcome === 'ok' || operation.operation === 'read' || attempts === 1;
     this.end(pending, { outcome: isCertain ? outcome : 'unknown', value, reason });
   }
@@ -230,7 +237,10 @@ export class StoreClient implements Program {
     this.host.record(event);
   }
 
-  /** Adds the client's version and newest seen timestamp, which stay the same in all attempts. */
+  /**
+   * Returns the operation with the client-assigned version and the client's newest seen timestamp
+   * added, if those options are enabled. All retries reuse these values.
+   */
   private withClientOptions(of: Operation): Operation {
     const { kind, client, request, operation, key, value, options } = of;
     const { stamps, sendsSeenTime } = this.options;

@@ -28,8 +28,9 @@ export const peerMessages = Catalog.union(nodeMessages, scanMessages, progressMe
 const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
 
 /**
- * Greeting rounds (one minute in total) to wait after startup before checking which peers left the
- * cluster while this node was down. By then its membership view and ring are up to date.
+ * How long a node waits after startup before it checks which peers left the cluster while it was
+ * down, in units of `ROUND_TICKS` (one minute in total). The wait lets its membership view and ring
+ * catch up.
  */
 const SETTLE_ROUNDS = 240;
 
@@ -55,8 +56,8 @@ export class ActiveNode {
     const node = new Node(host, {
       ...settings,
       isLegacyPeer: (peer) => peers.isConnected(peer) && peers.get(peer)!.storageId === undefined,
-      // List this node as its own seed only if it has no peers. Otherwise it retries its join
-      // request at short intervals until a peer responds.
+      // Use the known peers as gossip seeds, and this node itself only if there are none. A node
+      // that is not a seed keeps resending its join request until a peer responds.
       membership: {
         ...settings.membership,
         introducers: others.length === 0 ? [host.self] : others,
@@ -130,9 +131,9 @@ export class ActiveNode {
   }
 
   /**
-   * Counts a forced ring change as a restore from backup, which makes the surviving nodes' data
-   * authoritative. Otherwise a force-removed node could return, report that a survivor has an
-   * outdated data directory, and cause the survivor to discard its data.
+   * Raises the restore count after a forced removal, so that outdated peer records are ignored in
+   * rollback detection. Otherwise a force-removed node could return, report a surviving node's data
+   * directory as rolled back, and make that node discard its data.
    */
   private outrankForceRemoved(): void {
     const restores = this.node.ringFacts()?.state.forced?.epoch ?? 0;

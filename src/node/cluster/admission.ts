@@ -32,7 +32,7 @@ import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
 import type { NodeSession } from './session';
 
-/** Interval between keep-alive greetings to connected peers, in greeting rounds. */
+/** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
 const KEEP_ALIVE_ROUNDS = 4;
 const CHECKPOINT_ROUNDS = 40;
 const FORK_HINT = 'To start a backup as a separate cluster, run fork on it first.';
@@ -45,7 +45,10 @@ export interface AdmissionListener {
   activated(): void;
   disconnected(peer: Address): void;
   store(): StoreStatus | undefined;
-  /** Current and pending owners; undefined while the node's ring may be outdated. */
+  /**
+   * Returns the current and pending ring owners, or undefined while this node's ring may be
+   * outdated.
+   */
   owners(): Address[] | undefined;
 }
 
@@ -60,13 +63,15 @@ export class Admission {
   /** What each peer has recorded about this node's latest boot, keyed by peer id. */
   private readonly ownRecords = new Map<string, Peer>();
   /**
-   * The latest self-description received from each known peer, and when it arrived. Includes peers
-   * that have not been admitted.
+   * The latest profile received from each known peer and its arrival time, keyed by peer id.
+   * Includes peers that have not passed the startup checks.
    */
   private readonly heard = new Map<string, { readonly profile: Profile; readonly at: number }>();
   /** The ring owners according to each peer, by peer id. */
   private readonly reportedOwners = new Map<string, readonly Address[]>();
-  /** When a peer last reported another connected node with this id. */
+  /**
+   * When a peer last reported that it is connected to another node with the same id as this one.
+   */
   private duplicateAt = -Infinity;
 
   constructor(
@@ -89,7 +94,8 @@ export class Admission {
       return;
     }
     const missing = peers.present.filter(({ number }) => !peers.isConnected(number));
-    // A missing peer may have moved to an address in --join.
+    // Dial the disconnected peers. Also dial the --join addresses, because a peer may have moved to
+    // one of them.
     if (missing.length > 0 || peers.all.length === 0)
       session.greet([...missing, ...this.unlinkedSeeds()], profile);
     if (++this.rounds % KEEP_ALIVE_ROUNDS !== 0) return;
@@ -109,12 +115,13 @@ export class Admission {
       this.observeProfile(sender);
       const isNews =
         before?.session !== sender.session || before.member?.state !== sender.member?.state;
-      // Greet the sender in return, because sending messages to it requires an outgoing connection.
+      // If the sender is new, has restarted or has changed state, start a handshake with it too,
+      // because messages to it need an outgoing connection.
       if (isNews && this.heard.get(sender.id)?.profile === sender)
         session.greet([sender], this.profile);
     } else if (this.mayBeClaimedBy(sender)) {
-      // Version 0.2 sends its peer table only to members of its cluster and to nodes without a
-      // cluster, so greet it as a node without one.
+      // Request the sender's peer table while posing as a node without a cluster. Version 0.2 does
+      // not send its peer table to members of other clusters.
       session.greet([sender], session.profile(this.identity.storageId));
     }
     const { profile } = this;
@@ -214,8 +221,9 @@ export class Admission {
   }
 
   /**
-   * Records a peer's self-description, and admits the peer if it is active and not rolled back.
-   * Ignores it and returns false if its node id is already in use by another node.
+   * Records a peer's profile. If the peer is active and its data has not been rolled back, allows
+   * messages to be exchanged with it. Returns false, without recording anything, if another node
+   * already uses the peer's id.
    */
   private observeProfile(sender: Profile): boolean {
     const { id, member } = sender;
@@ -241,7 +249,8 @@ export class Admission {
     if (owners !== undefined) this.reportedOwners.set(sender.id, owners);
     for (const peer of peers) {
       if (peer.id === identity.id) this.ownRecords.set(sender.id, peer);
-      // A peer's record of itself is accepted only through `observeProfile`, which validates it.
+      // Merge the sender's records of other nodes. Skip its record of itself, which
+      // `observeProfile` has already checked for rollback.
       else if (peer.id !== sender.id && peer.number !== identity.number) this.peers.learn(peer);
     }
     if (duplicate !== undefined) {
@@ -315,8 +324,8 @@ export class Admission {
     ) {
       session.reset(this.peers.present, problem);
     } else {
-      // An old copy at a new address may be a test restore while the original node is restarting,
-      // so stop instead of replacing the original.
+      // The data directory is outdated and the node has a new address, so someone may be testing a
+      // backup. Stop, to avoid replacing the original node, which may only be restarting.
       session.halt(
         `${problem} of the ${identity.id} at ${addressOf(evidence)}. To replace that node, use an empty directory and --join. ${FORK_HINT}`,
       );
@@ -324,8 +333,9 @@ export class Admission {
   }
 
   /**
-   * Returns the peers that may hold data. Prefers the ring owners that peers have reported, because
-   * the local peer table also lists spare nodes and may list removed ones.
+   * Returns the peers that may hold data: the ring owners that other nodes have reported or, if
+   * there are no reports, all current peers. The reports are preferred because the local peer table
+   * also lists nodes that own no tokens.
    */
   private dataHolders(): Peer[] {
     if (this.reportedOwners.size === 0) return this.peers.present;

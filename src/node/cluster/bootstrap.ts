@@ -1,9 +1,11 @@
 /**
- * Finds or creates the cluster of a node with an empty data directory. Joining always takes precedence.
+ * Decides which cluster a node with an empty data directory belongs to. The node joins an existing
+ * cluster if it finds one, and only otherwise creates a new one.
  *
- * With `--bootstrap-expect`, only the listed node with the lowest id may create a cluster, and only after every listed
- * address has reported that it has none. Nodes that share a `--join` list therefore create exactly one cluster, and a
- * wiped node cannot create another while any listed node still has its data, even if that node is down.
+ * With `--bootstrap-expect`, only the node with the lowest id in the `--join` list may create a
+ * cluster, and only after every listed node has reported that it belongs to no cluster. Nodes that
+ * share a `--join` list therefore create exactly one cluster. A wiped node cannot create a second
+ * cluster while any listed node still has its data, even if that node is down.
  */
 
 import {
@@ -17,7 +19,10 @@ import { addressOf, type Candidate, type Contact, type Identity, type Peer } fro
 import { numberFor } from './node-numbers';
 import { randomId, type NodeSession } from './session';
 
-/** A wiped node skips this many boot numbers, because the reachable peers may have missed its last boots. */
+/**
+ * A node that has lost its data adds this margin to the last boot number that its peers remember.
+ * The margin avoids reusing the numbers of later boots that those peers did not see.
+ */
 const BOOTS_SKIPPED = 16;
 
 type Cluster = Pick<Identity, 'cluster' | 'founders' | 'restores' | 'peers'>;
@@ -26,14 +31,19 @@ export class Bootstrap {
   private readonly startedAt: number;
   /** The addresses to contact: the seed nodes and all nodes discovered so far. */
   private readonly contacts = new Map<string, Contact>();
-  /** The latest reply from each address; undefined after a failed connection. */
+  /**
+   * The latest handshake reply from each address; undefined if the last connection to it failed.
+   */
   private readonly replies = new Map<string, GreetingReply | undefined>();
   /** For each node id, when that node last reported that it belongs to no cluster. */
   private readonly emptyAt = new Map<string, number>();
-  /** Replies of active members of a cluster that this node may join, by node id. */
+  /**
+   * The handshake replies received from active members of a cluster that this node may join, keyed
+   * by the sender's id.
+   */
   private readonly offers = new Map<string, GreetingReply>();
   private firstOfferAt = Infinity;
-  /** Whether any node has reported that this node is in its `--join` list. */
+  /** Whether at least one node has reported that its `--join` list contains this node. */
   private isListed = false;
 
   constructor(
@@ -69,8 +79,8 @@ export class Bootstrap {
     }
     this.replies.set(addressOf(contact), reply);
     const isInvited = session.isListed(contact) && this.candidate.rejoin.length === 0;
-    // Ignore a reply from before its sender reported having no cluster. The sender has lost its
-    // data since, and may be creating a new cluster with this node.
+    // Ignore the reply if its sender has since reported that it belongs to no cluster. That sender
+    // has lost its data, and may now be creating a new cluster with this node.
     const isCurrent = sentAt >= (this.emptyAt.get(sender.id) ?? -Infinity);
     if (sender.member?.state === 'active' && (isOwnCluster || isInvited) && isCurrent) {
       if (sender.id === this.candidate.id) {
@@ -136,13 +146,18 @@ export class Bootstrap {
     else if (hasWaited) this.reportWaiting();
   }
 
-  /** The node at an address, if it has responded recently. */
+  /**
+   * Returns the profile of the node at an address, or undefined if it has not responded recently.
+   */
   private nodeAt(contact: Contact): Profile | undefined {
     const reply = this.replies.get(addressOf(contact));
     return reply && this.session.now - reply.sentAt < SILENCE_TICKS ? reply.sender : undefined;
   }
 
-  /** The nodes that are willing to create a cluster with this one, including itself. */
+  /**
+   * Returns the nodes that are ready to create a new cluster: this node, and the reachable nodes
+   * with the same `--bootstrap-expect` value.
+   */
   private founders(): Profile[] {
     const nodes = [...this.contacts.values()].flatMap((contact) => this.nodeAt(contact) ?? []);
     const willing = [...nodes, this.profile].filter(({ expects }) => expects === this.expects);
@@ -226,8 +241,8 @@ export class Bootstrap {
       this.session.halt(
         'some nodes still run version 0.2. Upgrade them first, or choose a --node-id that ends in an unused number.',
       );
-    // A node that has run before must not restart at boot 1, because the store rebuilds lost data
-    // only on later boots.
+    // Give a returning node a boot number above 1. On boot 1, the store treats empty storage as new
+    // and would not rebuild the lost data.
     const isFirstBoot = known === undefined || (known.boot === 0 && known.storageId === storageId);
     const boot = isFirstBoot ? 0 : known.boot + BOOTS_SKIPPED;
     const isMember = known !== undefined && known.hasLeft !== true;

@@ -12,7 +12,10 @@ export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
 
-/** A field type for simulated greetings, sized as JSON because real nodes send them as JSON. */
+/**
+ * A message field for simulated handshakes. Its size is that of its JSON encoding, which real nodes
+ * use on the wire.
+ */
 function json<T>(): Field<T> {
   const field = text(0xffff);
   return {

@@ -1,7 +1,7 @@
 /**
- * Decides whether a single-node cluster was created by mistake, because its node lost its data
- * directory and started without `--join` while its peers were unreachable. Such a node must abandon
- * its new cluster. This never applies to a cluster that has had a second node.
+ * Detects a single-node cluster that was created by mistake. This happens when a node loses its
+ * data directory and starts without `--join` while its peers are unreachable. The node must then
+ * abandon the new cluster. A cluster that has ever had a second node is never abandoned.
  */
 
 import type { GreetingReply } from './greeting';
@@ -9,13 +9,17 @@ import { addressOf, type Contact } from './identity';
 import type { NodeSession } from './session';
 
 /**
- * How long a new single-node cluster is abandoned on the report of just one former peer. After this
- * time, or after a restart, a majority of the former cluster is required.
+ * For this long after creating a single-node cluster, a node abandons it as soon as one member of
+ * another cluster lists the node as a peer. Later, or after a restart, a majority of that other
+ * cluster must list the node.
  */
 const NEW_TICKS = 600_000;
 
 export class Claims {
-  /** Maps each node that lists this node as a member of its own cluster to that cluster's id. */
+  /**
+   * The members of other clusters that list this node as a peer. Maps each one's node id to its
+   * cluster id.
+   */
   private readonly claimants = new Map<string, string>();
   private readonly establishedAt: number;
 
@@ -39,8 +43,8 @@ export class Claims {
     const { cluster } = sender.member!;
     this.claimants.set(sender.id, cluster);
     if (this.session.now < this.establishedAt) return true;
-    // Require a majority of the other cluster. Its member count includes this node, so one stray
-    // peer is never enough.
+    // Require a majority of the other cluster's members to list this node. The member count
+    // includes this node, so a single peer is never a majority.
     return (
       2 * [...this.claimants.values()].filter((each) => each === cluster).length > members.length
     );

@@ -1,10 +1,11 @@
 /**
- * The clock guard keeps a wrong wall clock from damaging data.
+ * The clock guard detects a wrong wall clock before it can damage data.
  *
- * Every clock is represented by its base: its reading minus this node's monotonic clock. A base
- * changes only when a clock steps or drifts. Probes establish the cluster's base, and every reading
- * of the local clock is compared with it, so a step is caught before its first use. A skewed node
- * keeps time by the cluster's base, which lets it go on serving reads and acting as a replica.
+ * The guard describes each wall clock by its base: the clock's reading minus this node's monotonic
+ * clock. A base changes only when the wall clock jumps or drifts. The guard probes peers to find
+ * the cluster's base, and checks every local clock reading against it, so a jump is detected before
+ * the wrong time is used. A node with a skewed clock computes the time from the cluster's base, so
+ * it can still serve reads and act as a replica.
  */
 
 import type { Address } from '../address';
@@ -19,7 +20,10 @@ export interface ClockGuardOptions {
 }
 
 export interface ClockGuardView {
-  /** Returns the other ring owners, up or down, or undefined while the ring is not known. */
+  /**
+   * Returns all ring owners except this node, including those that are down. Returns undefined
+   * until the ring is known.
+   */
   peers(): readonly Address[] | undefined;
   isUp(peer: Address): boolean;
   /** Whether a peer runs an older release that does not answer clock probes. */
@@ -31,7 +35,10 @@ export interface ClockGuardView {
 /** The result of comparing a node's wall clock with its peers' clocks. */
 export interface ClockStatus {
   readonly state: ClockState;
-  /** Local wall clock minus the cluster's; 0 if unknown. */
+  /**
+   * How far the local wall clock is ahead of the cluster's time, in ticks. Negative if it is
+   * behind, and 0 if unknown.
+   */
   readonly offsetTicks: number;
 }
 
@@ -45,14 +52,14 @@ const PROBE: TimerKind = { name: 'clockProbe', layer: 'store' };
 /** The maximum number of peers whose clocks are probed, which bounds traffic in large clusters. */
 const VOTERS_MAX = 6;
 /**
- * How many rounds of clock probes are sent per `maxOffsetTicks`, depending on whether the local
- * clock is trusted.
+ * How many times peers' clocks are probed in each period of `maxOffsetTicks`. Probes are more
+ * frequent while the local clock is not trusted.
  */
 const ROUNDS = { trusted: 10, untrusted: 50 };
 const SAMPLE_LIFETIME_ROUNDS = 3;
 /**
- * Probe rounds that a starting node waits for a majority to confirm its clock. After that, a write
- * quorum is enough.
+ * The number of probe rounds for which a starting node waits for a majority of nodes to confirm its
+ * clock. After that, agreement among W nodes is enough.
  */
 const BOOT_ROUNDS = 10;
 
@@ -66,8 +73,8 @@ export class ClockGuard implements StoreClock {
   private voters: readonly Address[] | undefined;
   private readonly samples = new Map<Address, Sample>();
   /**
-   * When the local clock was last found to be skewed. Replies to earlier probes are ignored,
-   * because the peers' clocks may have jumped at the same time.
+   * The monotonic time at which the local clock last became skewed. Replies to probes sent before
+   * this time are ignored, because the peers' clocks may have jumped too.
    */
   private skewedAt = 0;
   private round = 0;
@@ -120,7 +127,9 @@ export class ClockGuard implements StoreClock {
     return { state: this.state, offsetTicks: base === undefined ? 0 : this.localBase() - base };
   }
 
-  /** Called when the ring changes or a peer comes up. Selects the peers to probe again. */
+  /**
+   * Reselects the peers whose clocks are probed. Called when the ring changes or a peer comes up.
+   */
   onPeersChanged(): void {
     this.chooseVoters();
     this.evaluate();
@@ -207,8 +216,9 @@ export class ClockGuard implements StoreClock {
   }
 
   /**
-   * Whether a starting node may trust its clock without a majority, provided that no peer disagrees
-   * with it. This is needed because a majority may never reply.
+   * Whether a starting node may trust its clock although no majority has confirmed it. It may if W
+   * nodes agree after `BOOT_ROUNDS` rounds, or if a peer is too old to answer probes. The caller
+   * checks that no peer disagrees.
    */
   private mayBootWith(agreeing: number): boolean {
     if (this.round >= BOOT_ROUNDS && agreeing >= this.options.writeQuorum) return true;
@@ -266,8 +276,8 @@ function basesOf(samples: readonly Sample[]): number[] {
 }
 
 /**
- * Returns the median, rounding toward the earlier clock. A slow clock only delays expiry, while a
- * fast one deletes keys early.
+ * Returns the median of the clock values, or the lower middle value if their number is even. The
+ * lower one is safer: a slow clock only delays expiry, while a fast one deletes keys early.
  */
 function median(values: readonly number[]): number | undefined {
   return [...values].sort((a, b) => a - b)[(values.length - 1) >> 1];

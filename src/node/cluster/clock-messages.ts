@@ -4,8 +4,9 @@ import { counter, oneOf } from '../fields';
 import { Catalog } from '../message';
 
 /**
- * The state of a node's wall clock. `unchecked` means that too few peers have replied since boot.
- * `skewed` means that it differs from the cluster's by more than `maxClockOffset`.
+ * The state of a node's wall clock. `unchecked` means that too few peers have answered clock probes
+ * since boot. `ok` means that the clock is within `maxClockOffset` of the cluster's time, and
+ * `skewed` that it is not.
  */
 export type ClockState = 'unchecked' | 'ok' | 'skewed';
 

@@ -1,4 +1,4 @@
-/** Events of bootstrap and peer admission. */
+/** Events that a node records while it joins a cluster and connects to its peers. */
 
 import { oneOf, text } from '../fields';
 import { Catalog } from '../message';

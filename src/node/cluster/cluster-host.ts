@@ -1,4 +1,7 @@
-/** The environment of a cluster node. The server implements it with sockets and files, the simulator with EmulNet. */
+/**
+ * The interface through which a cluster node performs I/O. The server implements it with sockets
+ * and files, and the simulator with an emulated network.
+ */
 
 import type { Host } from '../host';
 import type { Message } from '../message';
@@ -12,17 +15,19 @@ export interface Endpoint extends Contact {
 }
 
 /**
- * The environment of a cluster node. Unlike `Host`, it provides no node number, boot number or
+ * The I/O interface of a cluster node. Unlike `Host`, it provides no node number, boot number or
  * storage id, because the node determines them during startup.
  */
 export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send'> {
   /**
-   * Sends a greeting (a handshake request) to an address. The result is a call of `onReply`, a call
-   * of `onDisconnected`, or nothing. Replies are never delivered after this node has restarted.
+   * Sends a handshake request to an address. The host later calls the node's `onReply` or
+   * `onDisconnected`, or neither if the request is lost. Replies to requests from before a restart
+   * are never delivered.
    */
   greet(contact: Contact, greeting: Greeting): void;
   /**
-   * Sends a message to a peer. It is lost if the peer has restarted with a different session id.
+   * Sends a message to a peer. The message is dropped if the peer has restarted, so that its
+   * session id no longer matches `endpoint`.
    */
   sendTo(endpoint: Endpoint, message: Message): void;
   /** Delivers the message to `onOwnMessage` asynchronously. */
@@ -32,9 +37,12 @@ export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 
    * a later one is durable.
    */
   save(identity: StoredIdentity, then?: () => void): void;
-  /** Starts the node again in a new session. With `reset`, first moves its data aside and stores that identity. */
+  /**
+   * Restarts the node. If `reset` is given, first moves the data files aside and stores `reset` as
+   * the node's new identity.
+   */
   restart(reset?: Candidate): never;
-  /** Stops the node because it must not run until an operator intervenes. */
+  /** Stops the node because of a problem that an operator must fix. */
   halt(reason: string): never;
 }
 

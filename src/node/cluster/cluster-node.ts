@@ -21,7 +21,10 @@ export class ClusterNode {
   readonly session: NodeSession;
   /** The components that serve requests; undefined until the node has passed its startup checks. */
   active: ActiveNode | undefined;
-  /** The current startup phase; undefined until the identity of a new data directory is durable. */
+  /**
+   * The handler of the current startup phase. Undefined while a node with an empty data directory
+   * is saving its initial identity.
+   */
   private phase: Bootstrap | Admission | undefined;
 
   constructor(
@@ -49,7 +52,9 @@ export class ClusterNode {
     else this.beginBootstrap({ ...stored, id: session.options.id });
   }
 
-  /** Returns the reply to a peer's greeting, or undefined if the node cannot respond yet. */
+  /**
+   * Returns the reply to a peer's handshake request, or undefined if the node cannot respond yet.
+   */
   onGreeting(greeting: Greeting): GreetingReply | undefined {
     return this.phase?.onGreeting(greeting);
   }
@@ -58,7 +63,10 @@ export class ClusterNode {
     this.phase?.onReply(contact, reply);
   }
 
-  /** The connection to an address failed or closed. `rejection` gives the reason if the handshake was rejected. */
+  /**
+   * Called when the connection to an address fails or closes. If the peer rejected the handshake,
+   * `rejection` is the reason.
+   */
   onDisconnected(contact: Contact, rejection?: string): void {
     this.phase?.onDisconnected(contact, rejection);
   }

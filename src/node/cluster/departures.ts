@@ -33,7 +33,10 @@ export class Departures {
   }
 }
 
-/** The ring's owners, and the nodes in its active or queued changes. */
+/**
+ * Returns the ring's owners, plus the nodes that are being added or removed by a running or queued
+ * ring change.
+ */
 export function ownersOf({ owners, movement, next }: RingStatus): NodeName[] {
   const changes = movement === undefined ? next : [movement, ...next];
   return [...owners, ...changes.map(({ member }) => member)];

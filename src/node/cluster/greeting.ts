@@ -1,4 +1,7 @@
-/** The request and response with which nodes discover, admit and monitor each other. */
+/**
+ * The handshake messages. Nodes exchange a `Greeting` and a `GreetingReply` to discover each other,
+ * to run startup checks and as a keep-alive.
+ */
 
 import type { Address } from '../address';
 import type { Boot, Contact, Peer } from './identity';
@@ -11,14 +14,17 @@ export const STARTUP_WAIT_TICKS = 3 * ROUND_TICKS;
 /** A node that has not responded for this long counts as disconnected. */
 export const SILENCE_TICKS = 3_000;
 
-/** The self-description that a node sends to its peers in each greeting and reply. */
+/** A node's identity, address, settings and state, which it sends in every handshake message. */
 export interface Profile extends Contact {
   readonly id: string;
   readonly session: number;
   /** Identifies the node's data directory. Undefined if the node runs version 0.2. */
   readonly storageId?: number | undefined;
   readonly settings: SharedSettings;
-  /** The node's `--bootstrap-expect` value. Set only while it is willing to create a cluster. */
+  /**
+   * The node's `--bootstrap-expect` value. Undefined if the flag is not set or the node has already
+   * found a cluster.
+   */
   readonly expects?: number | undefined;
   /** The node's cluster membership; undefined while it belongs to no cluster. */
   readonly member?: MemberProfile | undefined;
@@ -39,9 +45,12 @@ export interface MemberProfile {
 
 export interface Greeting {
   readonly sender: Profile;
-  /** When the greeting was sent, on the sender's monotonic clock. */
+  /** When this handshake request was sent, on the sender's monotonic clock. */
   readonly sentAt: number;
-  /** Whether the reply should contain the whole peer table, or only the entry for the sender. */
+  /**
+   * Whether the sender requests the receiver's whole peer table. If false, the reply contains only
+   * the entry that describes the sender.
+   */
   readonly wantsPeers: boolean;
   /** Whether the receiver is in the sender's `--join` list. */
   readonly isListed: boolean;
@@ -49,17 +58,20 @@ export interface Greeting {
 
 export interface GreetingReply {
   readonly sender: Profile;
-  /** The send time of the greeting that this reply answers. */
+  /** The `sentAt` value of the handshake request that this reply answers. */
   readonly sentAt: number;
   readonly founders: readonly Address[];
   readonly peers: readonly Peer[];
-  /** Why the greeting was rejected, such as a different cluster id or mismatched settings. */
+  /** Why the handshake was rejected, such as a different cluster id or mismatched settings. */
   readonly rejection?: string | undefined;
-  /** The address of another connected node that has the same id as the greeting's sender. */
+  /**
+   * If the responder is already connected to another node with the requester's id, that node's
+   * address.
+   */
   readonly duplicate?: Contact | undefined;
   /**
-   * Current and pending ring owners. Sent only by a node with intact data, and only to a node whose
-   * data directory was rolled back.
+   * The current and pending ring owners. Included only if the requester's data directory was rolled
+   * back and the responder's data is intact.
    */
   readonly owners?: readonly Address[] | undefined;
 }

@@ -7,8 +7,8 @@ import type { NodeSession } from './session';
 import { permanentSettings } from './shared-settings';
 
 /**
- * The number of recent boots kept for rollback detection. If a peer last saw an older boot, no
- * rollback is assumed.
+ * The number of recent boots kept for rollback detection. If the last boot that a peer saw is no
+ * longer in the history, the rollback check passes.
  */
 const HISTORY_MAX = 32;
 
@@ -59,8 +59,9 @@ export class IdentityStore {
   }
 
   /**
-   * Increments and saves the checkpoint counter, so that peers can detect a rollback to a backup
-   * taken earlier in this boot. Also saves the peers' latest counters.
+   * Increments this node's checkpoint counter and saves it together with the peer table. Peers
+   * remember the counter, so they can detect a restore from a backup that was taken earlier in the
+   * same boot.
    */
   checkpoint(): void {
     if (this.isCheckpointing) return;

@@ -25,13 +25,16 @@ export interface Boot {
 }
 
 /**
- * What this node knows about a peer and its latest boot. Version 0.2 reports none of the optional
- * fields except `hasLeft`.
+ * What this node knows about a peer and its latest boot. Records that come from a version 0.2 node
+ * have no optional fields other than `hasLeft`.
  */
 export interface Peer extends Contact {
   readonly number: Address;
   readonly id: string;
-  /** The peer's latest known boot number; 0 for a founding node that has not been seen running. */
+  /**
+   * The peer's latest known boot number. It is 0 if the peer helped to create the cluster but has
+   * not yet been seen active.
+   */
   readonly boot: number;
   readonly session?: number | undefined;
   readonly checkpoint?: number | undefined;
@@ -39,8 +42,8 @@ export interface Peer extends Contact {
   /** The cluster's restore count (`Identity.restores`) when this record was made. */
   readonly restores?: number | undefined;
   /**
-   * Whether the peer has left the cluster: it stopped while it owned no token ranges. It is then no
-   * longer dialed.
+   * Whether the peer has left the cluster, meaning that it stopped while it owned no token ranges.
+   * This node does not try to reconnect to such a peer.
    */
   readonly hasLeft?: boolean | undefined;
 }
@@ -68,19 +71,28 @@ export interface Identity {
   readonly boot: number;
   /** The most recent boots, oldest first. */
   readonly history: readonly Boot[];
-  /** Increases whenever the whole cluster is restored from backups or a ring change is forced. */
+  /**
+   * The cluster's restore count. It increases when the cluster is restored from backups or a node
+   * is force-removed. Rollback detection ignores peer records with a lower count.
+   */
   readonly restores: number;
   /** This node's network address when a peer last accepted it as a member. */
   readonly address?: Contact | undefined;
   /**
-   * Whether the node has ever been a ring owner or a spare. If so, it no longer adds itself to the
-   * ring automatically.
+   * Whether the node has ever owned tokens or run as a spare (a member without tokens). Once this
+   * is true, the node never asks to be added to the ring automatically.
    */
   readonly isMember: boolean;
   readonly peers: readonly Peer[];
-  /** Settings that the stored data depends on. Early versions did not record them. */
+  /**
+   * The settings that cannot change once data is stored, such as the replication factor. Undefined
+   * if the file was written by a release that did not record them.
+   */
   readonly settings?: SharedSettings | undefined;
-  /** Set if this node created a cluster by mistake: the address of a member of the cluster it belongs to. */
+  /**
+   * The address of a member of this node's original cluster. Set only if the node lost its data and
+   * then created a separate cluster by mistake.
+   */
   readonly claimedBy?: Contact | undefined;
 }
 
@@ -99,16 +111,16 @@ export function isSameAddress(a: Contact, b: Contact): boolean {
 }
 
 /**
- * Returns the identity with which a backup starts as a separate cluster. Backups of one cluster
- * that are forked under the same name form one new cluster.
+ * Returns a copy of a backup's identity with a new cluster id, so that the backup can start as a
+ * separate cluster. Backups of several nodes that are forked with the same `name` form one cluster.
  */
 export function forked(identity: Identity, name: string): Identity {
   const [original] = identity.cluster.split('/');
   return {
     ...identity,
     cluster: `${original}/${name}`,
-    // Count the fork as a restore. The backups were taken at different times, so the nodes would
-    // otherwise report each other as rolled back.
+    // Increment the restore count to reset rollback detection. The backups were taken at different
+    // times, so the nodes would otherwise report each other as rolled back.
     restores: identity.restores + 1,
     address: undefined,
     claimedBy: undefined,

@@ -1,12 +1,12 @@
-/** Assigns each node id the number that the protocols use as its address. */
+/** Maps node ids, which are strings, to the node numbers that the protocols use as addresses. */
 
 import type { Address } from '../address';
 import { Digest } from '../fields';
 import type { Peer } from './identity';
 
 /**
- * The lowest node number that hashing a node id can produce. Hashed numbers lie above those taken
- * from an id's trailing digits, and below the addresses of simulated clients.
+ * The lowest node number that hashing a node id can produce. Lower numbers are reserved for ids
+ * such as `node3`, which use their numeric suffix.
  */
 const FIRST_HASHED = 1_000_000;
 const HASHED_COUNT = 7_000_000;
@@ -18,8 +18,9 @@ export function suffixOf(id: string): Address | undefined {
 }
 
 /**
- * An unused number for a new node. `node3` and `n3` get 3. Other ids are hashed, so that `eu-1` and `us-1` can join
- * concurrently without coordination.
+ * Chooses an unused node number for a new node. Ids such as `node3` and `n3` use their numeric
+ * suffix. Other ids are hashed, so that `eu-1` and `us-1` can join concurrently without getting the
+ * same number.
  * @returns undefined if a peer still runs version 0.2 and the id does not end in an unused number
  */
 export function numberFor(id: string, peers: readonly Peer[]): Address | undefined {

@@ -1,16 +1,19 @@
-/** Asks peers to add a new node to the ring. A node does so only once: after a removal it stays off the ring. */
+/**
+ * Asks peers to add this node to the ring when it first joins the cluster. A node that is later
+ * removed from the ring does not ask again.
+ */
 
 import type { Host } from '../host';
 import type { RingCommand } from '../ring/ring-messages';
 import type { IdentityStore } from './identity-store';
 
-/** Interval between requests to be added to the ring, in greeting rounds. */
+/** Interval between requests to be added to the ring, in units of `ROUND_TICKS`. */
 const REQUEST_ROUNDS = 4;
 
 export class Ownership {
   private rounds = 0;
 
-  /** @param isSettled whether the node is an owner or a spare */
+  /** @param isSettled returns true if the node owns tokens or is configured to run without any */
   constructor(
     private readonly host: Host,
     private readonly identityStore: IdentityStore,
@@ -18,8 +21,9 @@ export class Ownership {
   ) {}
 
   /**
-   * Saves that this node has become a ring owner or a spare. This happens at once, so that a node
-   * that is removed while it is down does not add itself again.
+   * Persists the `isMember` flag as soon as this node owns tokens or runs as a spare. Without the
+   * flag, a node that was removed from the ring while it was down would add itself again on
+   * restart.
    */
   update(): void {
     if (!this.identityStore.identity.isMember && this.isSettled())

@@ -43,8 +43,8 @@ export class PeerTable {
   }
 
   /**
-   * Returns the address and session id to which messages for a peer are sent, or undefined if the
-   * peer has not been admitted.
+   * Returns the address and session id to use for messages to a peer, or undefined if the peer has
+   * not completed a valid handshake.
    */
   admitted(number: Address): Endpoint | undefined {
     return this.links.get(number);
@@ -61,7 +61,10 @@ export class PeerTable {
     this.put(peer);
   }
 
-  /** Merges a record from another node's table. */
+  /**
+   * Stores a peer record received from another node, unless the local record of that peer is at
+   * least as recent.
+   */
   learn(peer: Peer): void {
     const known = this.records.get(peer.number);
     if (known !== undefined) {
@@ -72,7 +75,10 @@ export class PeerTable {
     this.put(peer);
   }
 
-  /** Updates the connection state of the peers at an address. `session` is undefined after a disconnect. */
+  /**
+   * Records that the node at an address has replied or, if `session` is undefined, disconnected.
+   * Returns the peers whose connection was lost as a result.
+   */
   observe(contact: Contact, session: number | undefined): Address[] {
     const lost: Address[] = [];
     for (const [number, link] of this.links) {
@@ -83,7 +89,9 @@ export class PeerTable {
     return lost;
   }
 
-  /** Stops dialing a peer until it greets this node again. */
+  /**
+   * Marks a peer as having left the cluster. This node stops dialing it until the peer reconnects.
+   */
   markLeft(number: Address): void {
     const peer = this.records.get(number);
     if (peer !== undefined) this.put({ ...peer, hasLeft: true });

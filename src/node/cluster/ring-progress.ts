@@ -7,7 +7,10 @@ import { address, counter, listOf } from '../fields';
 import { Catalog } from '../message';
 import type { RingStatus } from '../ring/ring-status';
 
-/** Lists the nodes that have finished streaming for the ring change that is active in `epoch`. */
+/**
+ * Lists the nodes that have finished streaming data for the ring change in progress. `epoch`
+ * identifies that change.
+ */
 export interface ProgressMessage {
   readonly kind: 'ringProgress';
   readonly epoch: number;

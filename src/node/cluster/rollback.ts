@@ -1,4 +1,7 @@
-/** Detects a data directory that is older than its peers remember, and decides how to recover. */
+/**
+ * Detects that a node's data directory was replaced with an older copy, and decides how the node
+ * recovers.
+ */
 
 import type { MemberProfile } from './greeting';
 import type { Peer } from './identity';

@@ -1,4 +1,7 @@
-/** State shared by bootstrap and admission during one start of a node. */
+/**
+ * State and helpers that the startup phases (`Bootstrap` and `Admission`) share. A new session
+ * begins each time the node starts.
+ */
 
 import type { Random } from '../host';
 import type { PeerFailedEvent, StartupEvent } from './cluster-events';
@@ -8,8 +11,8 @@ import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 
 /**
- * Returns a random 40-bit id. Storage ids must not be larger, or they could collide with the writer
- * ids of simulated clients.
+ * Returns a random 40-bit id. The size is limited because nodes use these ids as writer ids in
+ * versions, and larger writer ids are reserved for clients.
  */
 export function randomId(random: Random): number {
   return random.below(0x100) * 0x1_0000_0000 + random.below(0x1_0000_0000);
@@ -18,7 +21,10 @@ export function randomId(random: Random): number {
 export class NodeSession {
   readonly id: number;
   readonly settings: SharedSettings;
-  /** The last failure reported for each address, so that retries do not repeat it. */
+  /**
+   * The last connection error logged for each address, kept to avoid logging the same error on
+   * every retry.
+   */
   private readonly failures = new Map<string, string>();
   private lastReport = '';
 
@@ -43,7 +49,10 @@ export class NodeSession {
     return this.options.join.some((listed) => isSameAddress(listed, contact));
   }
 
-  /** Sends one greeting to each distinct address, skipping contacts whose address is unknown. */
+  /**
+   * Sends one handshake request to each distinct address, skipping contacts whose address is
+   * unknown.
+   */
   greet(contacts: readonly Contact[], sender: Profile, wantsPeers = true): void {
     for (const contact of new Map(contacts.map((each) => [addressOf(each), each])).values()) {
       if (contact.port === 0) continue;

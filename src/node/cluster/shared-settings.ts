@@ -13,7 +13,8 @@ export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
 export type SharedSettings = Readonly<Record<string, string>>;
 
 /**
- * Stored data depends on these settings. Changing them could make reads miss acknowledged writes.
+ * The settings that cannot change once data is stored, because reads could then miss acknowledged
+ * writes.
  */
 const PERMANENT = [
   'replication.n',

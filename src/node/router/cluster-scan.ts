@@ -1,7 +1,7 @@
 /**
- * Cluster-wide SCAN and DBSIZE. Every owner lists its keys in token order, starting at the cursor.
- * The merged page ends where the shortest list ends. As in a read, the newest version of each key
- * decides whether it exists.
+ * Implements SCAN and DBSIZE across the cluster. For SCAN, every ring owner returns a page of its
+ * keys in token order, starting at the cursor. The pages are merged up to the lowest token at which
+ * one of them ends. If replicas disagree about a key, the newest version decides whether it exists.
  */
 
 import type { Address } from '../address';
@@ -27,8 +27,8 @@ interface ScanResponse extends LocalKeyPage {
 }
 
 /**
- * The response of a node that is recovering or rebuilding, whose keys must not count toward a
- * quorum.
+ * Sent instead of a key list by a node that is recovering or rebuilding. Its data is incomplete, so
+ * it does not count toward the quorum.
  */
 interface ScanDeclined {
   readonly kind: 'scanDeclined';
@@ -39,7 +39,7 @@ export type ScanMessage = ScanRequest | ScanResponse | ScanDeclined;
 
 export interface KeyPage {
   readonly keys: readonly string[];
-  /** Cursor of the next page; 0 after the last. */
+  /** The cursor of the next page, or 0 if this is the last page. */
   readonly next: number;
 }
 
@@ -138,7 +138,7 @@ export class ClusterScan {
       this.onMessage(peer, { kind: 'scanDeclined', request });
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, request: number): boolean {
     if (kind === TIMEOUT) this.finish(request);
     return kind === TIMEOUT;
@@ -173,8 +173,8 @@ export class ClusterScan {
 
   private sizeOf(totals: readonly number[]): number {
     const owners = this.source.owners().length;
-    // Every owner stores every key, so use the highest count. A lower one only means that repair is
-    // pending.
+    // If there are at most N owners, each one stores every key, so use the highest count. An owner
+    // with a lower count has not been repaired yet.
     if (owners <= this.options.replicas) return Math.max(...totals);
     const mean = totals.reduce((sum, total) => sum + total, 0) / totals.length;
     return Math.round((mean * owners) / this.options.replicas);

@@ -21,11 +21,11 @@ export interface ClientRequest {
   readonly value: string;
   /** When the written value expires, on the wall clock. */
   readonly expiresAt?: number | undefined;
-  /** The client's own request id. By default the router assigns one. */
+  /** A request id chosen by the client. If it is undefined, the router assigns one. */
   readonly id?: RequestId | undefined;
   /**
-   * The options of a write whose version the client has assigned. The router never replaces that
-   * version.
+   * Write options that contain a version assigned by the client. If set, the router uses them
+   * unchanged, including on retries.
    */
   readonly stamped?: OperationOptions | undefined;
 }
@@ -53,15 +53,18 @@ interface Pending {
   mayBeApplied: boolean;
 }
 
-/** If a remote coordinator does not respond within this time, this node coordinates the request. */
+/**
+ * How long to wait for a remote coordinator before this node takes over and coordinates the request
+ * itself.
+ */
 const FAILOVER_TICKS = 1_000;
 const HOLD_TICKS = 50;
 const RETRIES_MAX = 8;
 /** The delay before the first retry. It doubles with each retry. */
 const BACKOFF_TICKS = 5;
 /**
- * The lowest client id that a router uses. It keeps router ids from colliding with those of clients
- * that assign their own request ids.
+ * A router's client id is its node number plus this offset. Lower client ids are left for clients
+ * that choose their own request ids.
  */
 const FIRST_ROUTER_ID = 0x100_0000;
 const BACKOFF: TimerKind = { name: 'routerBackoff', layer: 'store' };
@@ -122,7 +125,7 @@ export class RequestRouter {
     }
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, delay: number): boolean {
     if (kind !== BACKOFF) return false;
     const action = this.delayed.get(delay)!;
@@ -132,8 +135,8 @@ export class RequestRouter {
   }
 
   /**
-   * Submits a request. Just after startup, first waits up to `ticksLeft` for this node's clock to
-   * be compared with its peers'.
+   * Submits a request. If the node has just started and is still checking its clock against its
+   * peers, delays the request by up to `ticksLeft` ticks.
    */
   private submitWhenReady(request: ClientRequest, done: Done, ticksLeft: number): void {
     if (ticksLeft > 0 && this.node.isCheckingClock()) {
@@ -157,7 +160,8 @@ export class RequestRouter {
 
   /**
    * Builds the operation for a request and sends it to a coordinator.
-   * @param above the version that made the previous attempt stale, which this write must supersede
+   * @param above if the previous attempt was rejected as stale, the conflicting version; the new
+   * write gets a higher one
    */
   private begin(request: ClientRequest, done: Done, retries: number, above?: Version): void {
     const { operation, key, value, id } = request;
@@ -185,8 +189,8 @@ export class RequestRouter {
   private coordinatorFor(request: ClientRequest): Address {
     if (!isWrite(request)) return this.host.self;
     const writer = this.node.writerOf(request.key);
-    // Check the connection too, because the failure detector takes several seconds to notice a
-    // crash.
+    // Coordinate the write locally if the preferred coordinator is disconnected. A lost connection
+    // reveals a crash several seconds before the failure detector does.
     return this.isConnected(writer) ? writer : this.host.self;
   }
 

@@ -20,8 +20,8 @@ import type { LogOptions } from './storage-options';
  */
 const SNAPSHOT_CHUNK_BYTES = 65_536;
 /**
- * A snapshot is synced after this many bytes. The disk performs one operation at a time, so a
- * single large fsync at the end would stall WAL writes.
+ * While a snapshot is being written, it is synced each time this many bytes have been added. The
+ * disk performs one operation at a time, so a single large fsync at the end would stall WAL writes.
  */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
 const REMOVE_OLD_WAL: FileOperation = { kind: 'unlink', file: OLD_WAL };

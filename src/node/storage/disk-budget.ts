@@ -1,10 +1,12 @@
 /**
- * Keeps the files within three times the live data (L) plus 64 MiB. Leaving constants aside:
+ * Schedules compactions and throttles writes, so that disk usage stays below three times the size
+ * of the live data (L) plus 64 MiB. The bound follows from these rules, ignoring constant terms:
  *
- * - Compaction starts when the snapshot and the WAL reach 1.5 L.
- * - While it runs, the new WAL (W) may grow by one byte for every eight snapshot bytes. The new snapshot holds at
- *   most L + W, so W stays below L / 7.
- * - A restart copies the WAL. The peak is 1.5 L + (L + W) + 2 W during a compaction, and 2 * 1.5 L outside one.
+ * - Compaction starts when the snapshot and the WAL together reach 1.5 L.
+ * - During compaction, the new WAL (of size W) may grow by one byte for every eight snapshot bytes
+ *   written. The new snapshot is at most L + W, so W stays below L / 7.
+ * - Recovery makes a temporary copy of the WAL. Peak usage is therefore 1.5 L + (L + W) + 2 W if
+ *   the node restarts during a compaction, and 2 * 1.5 L otherwise.
  */
 
 const MIB = 1024 * 1024;
@@ -14,20 +16,21 @@ const GARBAGE_BYTES_MIN = 16 * MIB;
 const UNTHROTTLED_BYTES = 8 * MIB;
 const SNAPSHOT_BYTES_PER_LOG_BYTE = 8;
 /**
- * The target size of a group commit. It bounds how far one commit can exceed the disk usage limits.
+ * The target size of a group commit, in bytes. Disk usage is checked only between commits, so large
+ * commits would overshoot the limit.
  */
 export const COMMIT_BYTES = 2 * MIB;
 
 export class DiskBudget {
-  /** The encoded size of the current records. */
+  /** The total encoded size of the latest record of every key, in bytes. */
   liveBytes = 0;
-  /** The size of the snapshot and the old WAL. */
+  /** The combined size of the snapshot file and the previous WAL file (`log.old`), in bytes. */
   sealedBytes = 0;
   /** Bytes that the running compaction has written; undefined if none is running. */
   snapshotProgress: number | undefined;
   /**
-   * After a compaction has failed on a full disk, the number of obsolete bytes at which to try
-   * again.
+   * After a compaction fails because the disk is full, the next one waits until the files contain
+   * this many bytes of obsolete data.
    */
   private retryAtGarbage = 0;
 

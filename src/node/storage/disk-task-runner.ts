@@ -1,7 +1,8 @@
 /**
- * Runs disk tasks on a node. After any error but a full disk, the content of the files is unknown, so the node stops
- * and its next boot reads them again. Continuing could lose acknowledged writes: after a failed fsync, the next one
- * may report success.
+ * Executes a node's disk operations. A full disk is reported to the caller. Any other error stops
+ * the node, because the state of its files is then unknown. Continuing could lose acknowledged
+ * writes: after a failed fsync, the next fsync may report success although the data was never
+ * written.
  */
 
 import type { DiskOperation, DiskResult, DiskToken, FileOperation, Host, TimerKind } from '../host';
@@ -33,7 +34,10 @@ export class DiskTaskRunner {
     resume(RESUME);
   }
 
-  /** Performs operations in order. Stops and passes false to `then` if the disk is full. */
+  /**
+   * Performs disk operations in order, then calls `then(true)`. If the disk is full, skips the
+   * remaining operations and calls `then(false)`.
+   */
   run(operations: readonly FileOperation[], then: (ok: boolean) => void): void {
     this.start(inOrder(operations), then);
   }
@@ -46,7 +50,7 @@ export class DiskTaskRunner {
     step.resume(result);
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== PAUSE) return false;
     this.paused.shift()!(RESUME);

@@ -1,11 +1,14 @@
-/** Multi-step disk work as a generator, so that a node and an offline command can run the same code. */
+/**
+ * Expresses a sequence of disk operations as a generator, so that a running node and offline tools
+ * can share the same storage code.
+ */
 
 import type { DiskResult, FileOperation } from '../host';
 
 /**
- * A generator that yields file operations and receives their results. The only error that it
- * receives is a full disk; any other error stops the task. Yielding `pause` lets other events run
- * first.
+ * A generator that yields file operations and is resumed with their results. A full disk is passed
+ * to the generator as a failed result; any other error aborts the task. The generator can yield
+ * `pause` to let the node handle other events.
  */
 export type DiskTask<T> = Generator<FileOperation | 'pause', T, DiskResult>;
 

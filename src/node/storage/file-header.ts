@@ -1,6 +1,6 @@
 /**
- * The header of WAL and snapshot files: magic bytes and a format version. A program never modifies
- * a file whose version is newer than it supports.
+ * The header of WAL and snapshot files: magic bytes and a format version. A node never modifies a
+ * file whose format version is newer than it supports.
  */
 
 import { crc32 } from './crc32';

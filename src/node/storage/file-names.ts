@@ -12,8 +12,9 @@ export const NEW_SNAPSHOT = 'snapshot.new';
 export const NEW_WAL = 'log.new';
 
 /**
- * Every file that recovery reads records from, oldest data first. Move or delete them in this order: after a
- * crash midway, recovery then rejects the remaining WAL instead of serving a stale snapshot.
+ * The files that recovery reads, ordered from oldest to newest data. Always move or delete them in
+ * this order. If a crash interrupts that, recovery finds a WAL without its snapshot and reports
+ * damage, instead of silently serving an outdated snapshot.
  */
 export const RECORD_FILES = ['snapshot', OLD_WAL, 'log'] as const;
 

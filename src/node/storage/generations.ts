@@ -1,6 +1,7 @@
 /**
- * A generation is a snapshot with its WAL files: either the current ones, or those set aside
- * together as damaged.
+ * Groups the files in a data directory into generations for salvage. A generation is one snapshot
+ * and the WAL files that follow it. The current files form one generation, and each set of files
+ * that was renamed as damaged forms another.
  */
 
 import { ChunkedFile } from './chunked-file';
@@ -9,14 +10,14 @@ import { DAMAGED, RECORD_FILES } from './file-names';
 import { WalReader } from './wal-reader';
 
 /**
- * Matches the suffix of files that were set aside as damaged. Recovery appends its boot number, and
- * the salvage tool also appends a sequence number, so neither overwrites the other's files.
+ * Matches the suffix of a file that was renamed as damaged. Recovery uses `.damaged-BOOT` and the
+ * salvage tool uses `.damaged-BOOT-SEQUENCE`, so their file names never collide.
  */
 const INCIDENT = /^\.damaged-(\d+)(?:-(\d+))?$/;
 
 /**
- * Groups file names into generations, each a snapshot with its WAL files. Returns the newest
- * generation first, and the oldest data first within each.
+ * Groups file names into generations, each consisting of a snapshot and its WAL files. The newest
+ * generation comes first. Within a generation, files are in replay order.
  */
 export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
   const generations: string[][] = [];
@@ -32,8 +33,8 @@ export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
 }
 
 /**
- * Returns an unused suffix for damaged files. It sorts after all existing suffixes, and before any
- * that a later boot creates.
+ * Returns the suffix with which the salvage tool renames damaged files. It sorts after all existing
+ * suffixes, and before the suffixes that later boots will use.
  */
 export function nextSuffix(names: readonly string[]): string {
   const [{ boot, sequence } = { boot: 0, sequence: 0 }] = incidentsOf(names);
@@ -58,9 +59,9 @@ function incidentsOf(
 }
 
 /**
- * Whether a WAL continues an earlier snapshot or WAL. Suffixes alone do not show this, because a
- * crash while damaged files are being renamed can give them different ones. A WAL that starts at
- * entry 1 continues nothing.
+ * Whether the WAL file `log` belongs to the same generation as the file `earlier`, although their
+ * suffixes differ. That can happen if the node crashed while renaming damaged files. A WAL whose
+ * first entry has sequence number 1 always starts a new generation.
  */
 function* continuesGeneration(log: string, earlier: string): DiskTask<boolean> {
   if (positionOf(log) <= positionOf(earlier)) return false;

@@ -17,7 +17,7 @@ export const ENTRIES_PER_BATCH = 1_000;
 
 export interface StoredFiles {
   readonly snapshot: ChunkedFile;
-  /** The WAL from before an unfinished compaction. */
+  /** The previous WAL file. It exists only if a compaction was interrupted. */
   readonly oldLog: ChunkedFile;
   readonly log: ChunkedFile;
 }
@@ -32,7 +32,10 @@ export interface RecoveredState {
   /** The offset just after the last valid WAL entry. */
   readonly end: number;
   readonly tornBytes: number;
-  /** The length of the WAL to keep. */
+  /**
+   * The number of bytes at the start of the WAL file to keep. Recovery discards the rest of the
+   * file.
+   */
   readonly logBytes: number;
   /** The number of changes in the WAL that the snapshot does not include. */
   readonly changes: number;
@@ -90,7 +93,8 @@ export class Recovery {
     const reader = new WalReader(log, this.isChecked);
     const damage =
       (yield* this.readSnapshot()) ??
-      // The old WAL was synced before the current one began, so it cannot be torn.
+      // Treat a torn write in the old WAL as corruption, because that file was synced before the
+      // current WAL was created.
       (yield* this.replay(new WalReader(oldLog, this.isChecked), false)) ??
       (yield* this.replay(reader, true));
     if (damage !== undefined) return damage;

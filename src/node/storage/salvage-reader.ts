@@ -23,9 +23,15 @@ export interface FileReport {
 
 export class SalvageReader {
   readonly records = new HashTrie<StoredRecord>();
-  /** The sequence number of the last change read; undefined after a snapshot without a trailer. */
+  /**
+   * The sequence number of the last change read. Undefined if it is unknown because the snapshot's
+   * trailer is damaged.
+   */
   private last: number | undefined = 0;
-  /** If the snapshot is intact, it includes every change up to this sequence number. */
+  /**
+   * WAL entries up to this sequence number are skipped, because the snapshot includes them. It is 0
+   * if the snapshot is missing or damaged.
+   */
   private base = 0;
 
   /**

@@ -1,4 +1,7 @@
-/** Turns the readable records of a damaged, stopped node into a snapshot that the node will serve. */
+/**
+ * Offline repair of a damaged data directory. Collects the records that are still readable and
+ * writes them to a new snapshot.
+ */
 
 import { HashTrie } from '../hash-trie';
 import type { FileOperation } from '../host';
@@ -21,7 +24,10 @@ export interface SalvagePlan {
   readonly records: Records;
   /** The number of client keys that have a value. */
   readonly keys: number;
-  /** The suffix appended to the current files' names to preserve them. */
+  /**
+   * The suffix with which the current snapshot and WAL files are renamed, so that salvage does not
+   * overwrite them.
+   */
   readonly suffix: string;
 }
 
@@ -29,8 +35,8 @@ export type SalvageDiagnosis =
   SalvagePlan | { readonly kind: 'intact' } | { readonly kind: 'newer'; readonly file: string };
 
 /**
- * Finds out what can be salvaged. Changes nothing.
- * @param names all files in the data directory
+ * Reads the data directory and reports which records can be salvaged. Does not modify any file.
+ * @param names the names of all files in the data directory
  */
 export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> {
   if (yield* isIntact()) return { kind: 'intact' };
@@ -43,12 +49,12 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
       if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }
-    // Skip an incomplete set of files that has no client data, such as the one that a node creates
-    // after moving damaged files aside.
+    // Skip these files if they contain no client keys and were written while the node was missing
+    // its data. A node creates such files when it starts empty after detecting damage.
     if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
     for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
-    // Stop at the first complete set of files. Older sets come from incidents that were already
-    // resolved, and would resurrect deleted keys.
+    // Read older files only if the node was still rebuilding when it wrote these ones. Otherwise
+    // the older files are obsolete, and merging them could resurrect deleted keys.
     if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;
   }
   records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });

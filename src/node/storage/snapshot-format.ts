@@ -1,7 +1,7 @@
 /**
  * The snapshot format: a file header, the records encoded as WAL entries, and a trailer with the
- * last sequence number and the record count. Putting these last lets the snapshot be written
- * incrementally while writes continue.
+ * last sequence number and the record count. The count is stored at the end because writes continue
+ * while the snapshot is written, so it is not known in advance.
  */
 
 import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
@@ -37,14 +37,18 @@ export function encodeTrailer({ number, count }: SnapshotTrailer, isChecked: boo
   return bytes;
 }
 
-/** Returns a reader for the records, and the trailer unless that is damaged. */
+/**
+ * Opens a snapshot. Returns a reader for its records, and its trailer, which is undefined if it is
+ * missing or corrupt.
+ */
 export function* openSnapshot(
   file: ChunkedFile,
   isChecked: boolean,
 ): DiskTask<{ reader: WalReader; trailer: SnapshotTrailer | undefined }> {
   const start = Math.max(0, file.size - TRAILER_BYTES);
   const trailer = decodeTrailer(yield* file.read(start, TRAILER_BYTES), isChecked);
-  // Without a trailer the file may be truncated, so records may extend to its end.
+  // If there is no valid trailer, read records up to the end of the file, because the file may have
+  // been truncated.
   return { reader: new WalReader(file, isChecked, 1, trailer ? start : file.size), trailer };
 }
 

@@ -8,19 +8,19 @@ import { FILES, type LogFile } from './file-names';
 
 export type StorageEvent =
   /**
-   * Recovery read `records` records from disk. A previously stored key with no `recalled` event
-   * after this one has been lost.
+   * Recovery finished reading the disk and found `records` client keys. A `recalled` event follows
+   * for each of them.
    */
   | { readonly kind: 'recovered'; readonly records: number }
-  /** Recovery loaded this version of a key. One such event per key follows `recovered`. */
+  /** Recovery found this version of a key on disk. */
   | { readonly kind: 'recalled'; readonly key: string; readonly version: Version }
   /** A key's removal was submitted to the WAL, so the key may be absent after a restart. */
   | { readonly kind: 'removing'; readonly key: string }
   /** Recovery truncated `bytes` bytes of an incomplete write at this offset of the WAL. */
   | { readonly kind: 'tornTail'; readonly offset: number; readonly bytes: number }
   /**
-   * A file is corrupt at this offset, and a torn write cannot explain it. All storage files are set
-   * aside, and the node starts empty.
+   * Recovery found corruption at this offset, other than an incomplete last write. The node renames
+   * all storage files as damaged and starts empty.
    */
   | { readonly kind: 'storageDamaged'; readonly file: LogFile; readonly offset: number }
   /** A file's format version is too new for this program. The node stops. */
@@ -40,7 +40,7 @@ export type StorageEvent =
       readonly file: string;
       readonly code: string;
     }
-  /** Compaction started with this number of records. */
+  /** Compaction started. `records` is the number of records stored at that time. */
   | { readonly kind: 'snapshotBegun'; readonly records: number }
   /** Compaction finished: a snapshot has replaced the old WAL. */
   | { readonly kind: 'snapshotTaken'; readonly records: number };

@@ -24,8 +24,8 @@ export interface LogOptions {
   /** Whether entries are written with checksums, which recovery verifies. */
   readonly checksum: boolean;
   /**
-   * The number of changes between snapshots (at least 1), or half the record count if that is
-   * larger.
+   * The minimum number of changes between snapshots; at least 1. If half the number of stored
+   * records is larger, that is used instead.
    */
   readonly snapshotEvery: number;
   /**

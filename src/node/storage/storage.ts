@@ -29,6 +29,6 @@ export interface Storage {
   remove(key: string): StorageToken;
   /** Handles the result of a disk operation that this engine submitted. */
   onDisk(token: DiskToken, result: DiskResult): void;
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean;
 }

@@ -31,8 +31,7 @@ const FRAME_BYTES = 8;
 /** The smallest payload: a sequence number, a change type and an empty key. */
 const CONTENT_BYTES_MIN = 11;
 /**
- * An upper bound on the size of a WAL entry. Everything except the key and value takes less than
- * 128 bytes.
+ * The maximum size of a WAL entry: the largest key and value, plus 128 bytes for all other fields.
  */
 export const ENTRY_BYTES_MAX = KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES + VALUE_BYTES_MAX + 128;
 
@@ -87,7 +86,8 @@ function addChecksums(bytes: Uint8Array, sizes: readonly number[]): void {
   let start = FRAME_BYTES;
   for (const size of sizes) {
     const sum = crc32(bytes, start, start + size);
-    // Avoid a DataView: it makes V8 move a small array off the heap, which costs more than the CRC.
+    // Write the checksum byte by byte. Creating a DataView would make V8 move a small array off the
+    // heap, which costs more than computing the CRC.
     for (let i = 0; i < 4; i++) bytes[start - 4 + i] = sum >>> (8 * i);
     start += size + FRAME_BYTES;
   }

@@ -1,4 +1,4 @@
-/** Reads the entries of a WAL or a snapshot, and tolerates arbitrary bytes. */
+/** Reads the entries of a WAL or snapshot file, which may be truncated or corrupt. */
 
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
@@ -6,14 +6,15 @@ import { HEADER_BYTES } from './file-header';
 import { ENTRY_BYTES_MAX, EntryDecoder, type WalEntry } from './wal-format';
 
 /**
- * What follows the readable entries: `nothing`, a `torn` write that a crash interrupted, or a
- * `damaged` range, which has a valid entry after it.
+ * Describes the bytes after the last readable entry. `nothing` means that there are none, `torn`
+ * that a crash interrupted the last write, and `damaged` that corrupt bytes are followed by a valid
+ * entry.
  */
 export type WalTail = 'nothing' | 'torn' | 'damaged';
 
 /**
- * Reads a file's entries in order. If checksums are disabled, corruption goes undetected when the
- * entry still decodes, and is otherwise treated as a torn write.
+ * Reads a file's entries in order. With checksums disabled, a corrupt entry is accepted if it can
+ * still be decoded, and treated as a torn write if it cannot.
  */
 export class WalReader {
   /** The offset after the last entry read; 0 if the header is invalid. */
@@ -29,8 +30,8 @@ export class WalReader {
 
   /**
    * @param isChecked whether to verify checksums
-   * @param next the number that the first entry must have; any by default
-   * @param limit the offset at which entries end
+   * @param next the sequence number that the first entry must have; by default, any is accepted
+   * @param limit the file offset at which to stop reading
    */
   constructor(
     private readonly file: ChunkedFile,
@@ -42,7 +43,7 @@ export class WalReader {
     this.searchBudget = 16 * limit;
   }
 
-  /** The next entry; undefined at the end, or at the first invalid one. */
+  /** Returns the next entry, or undefined at the end of the file or at an invalid entry. */
   *read(): DiskTask<WalEntry | undefined> {
     const { file, end } = this;
     if (end === 0) return undefined;
@@ -66,8 +67,8 @@ export class WalReader {
   *classifyTail(highest: number): DiskTask<WalTail> {
     if (this.end === this.limit) return 'nothing';
     if (!this.isChecked) return 'torn';
-    // Bound the sequence number to search for: the file cannot hold more entries than bytes. There
-    // is no bound if no number is known, because the snapshot may be missing too.
+    // Ignore candidate entries with an impossibly high sequence number: a file cannot hold more
+    // entries than bytes. If no entry has been read yet, accept any sequence number.
     const numberMax = highest === 0 ? undefined : highest + 1 + this.limit;
     const found = yield* this.search(this.end, this.limit, numberMax);
     return found !== undefined || this.searchBudget <= 0 ? 'damaged' : 'torn';
@@ -79,7 +80,8 @@ export class WalReader {
    */
   *skipDamage(): DiskTask<boolean> {
     const { end, limit } = this;
-    // Try the damaged entry's own length first: its value may contain bytes that look like entries.
+    // Before scanning byte by byte, try the offset that the damaged entry's length field points to.
+    // A scan could mistake bytes inside that entry's value for a real entry.
     const after = end + (this.sizeAt(end) ?? 0);
     const found =
       (yield* this.search(end, end + 1)) ??

@@ -1,6 +1,7 @@
 /**
- * Makes a recovered WAL durable. After a failed fsync, the page cache still returns bytes that may never reach the
- * disk, whatever later fsyncs report. Only writing them again makes them safe.
+ * Rewrites the WAL during recovery to make sure that it is on disk. If an fsync failed before the
+ * restart, the page cache may return data that was never written, and another fsync would not write
+ * it.
  */
 
 import type { FileOperation } from '../host';

@@ -43,10 +43,13 @@ interface Change {
 const BATCH: TimerKind = { name: 'batch', layer: 'store' };
 /** Retries removals that failed because the disk was full. */
 const RETRY_REMOVALS: TimerKind = { name: 'freed', layer: 'store' };
-/** Continues passing recovered records to the listener. */
+/** Timer that passes the next batch of recovered records to the listener. */
 const LOAD_NEXT_BATCH: TimerKind = { name: 'recall', layer: 'store' };
 const BACKOFF_MAX_TICKS = 0x4000_0000;
-/** Limits a group commit, because all of its acknowledgments are processed in one event. */
+/**
+ * The maximum number of changes in a group commit. All of them are acknowledged in one event, so a
+ * larger commit would block the node for too long.
+ */
 const CHANGES_PER_COMMIT = 250;
 
 const SYNC_WAL: FileOperation = { kind: 'fsync', file: 'log' };
@@ -54,7 +57,7 @@ const SYNC_WAL: FileOperation = { kind: 'fsync', file: 'log' };
 export class WalStorage implements Storage {
   private readonly disk: DiskTaskRunner;
   private readonly budget = new DiskBudget();
-  /** The result of replaying the snapshot and the WAL. Excludes uncommitted changes. */
+  /** The latest committed record of each key. Compaction writes these records to the snapshot. */
   private records = new HashTrie<StoredRecord>();
   /**
    * The sequence number of the last committed change. The next WAL entry has this number plus 1.
@@ -63,12 +66,13 @@ export class WalStorage implements Storage {
   /** The number of changes committed since the last compaction started. */
   private changes = 0;
   /**
-   * The committed length of the current WAL: 0, or the header plus complete entries. A failed
-   * append is truncated back to this offset.
+   * The size of the committed part of the current WAL, in bytes. After a failed append, the file is
+   * truncated to this size.
    */
   private logBytes = 0;
   /**
-   * Whether the current WAL's directory entry exists. If not, the next commit syncs the directory.
+   * Whether the current WAL file has been created. If not, the next commit creates it and also
+   * syncs the directory.
    */
   private hasDirectoryEntry = false;
   /**
@@ -197,7 +201,8 @@ export class WalStorage implements Storage {
   }
 
   /**
-   * Passes recovered records to the listener in batches. Changes are queued until the last batch.
+   * Passes the next batch of recovered records to the listener. New writes stay queued until all
+   * batches have been delivered.
    */
   private loadNextBatch(): void {
     const part: (readonly [string, StoredRecord])[] = [];

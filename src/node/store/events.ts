@@ -35,7 +35,7 @@ export interface StoreAnsweredEvent extends OperationFields {
   readonly kind: 'answered';
   readonly options?: OperationOptions | undefined;
   readonly outcome: Outcome;
-  /** Why the operation did not succeed, if a response said so. */
+  /** Why the operation did not succeed. Empty if it succeeded or the client timed out. */
   readonly reason: Reason;
 }
 
@@ -45,7 +45,10 @@ export interface StoreInvokedEvent extends OperationFields {
   readonly options?: OperationOptions | undefined;
 }
 
-/** A replica executed or rejected a request. Not recorded for replies from the reply cache. */
+/**
+ * A replica executed or rejected a request. Duplicate requests that are answered from the reply
+ * cache do not produce this event.
+ */
 export interface StoreServedEvent extends OperationFields {
   readonly kind: 'served';
   readonly outcome: Outcome;
@@ -63,13 +66,13 @@ export interface StoreCompletedEvent extends OperationFields {
   readonly outcome: Outcome;
   readonly reason: Reason;
   /**
-   * The version read or written. Every replica that acknowledged has this version or a newer one.
-   * If replicas had already applied an earlier attempt, it is that attempt's version.
+   * The version read or written. For a write, every replica that acknowledged it has this version
+   * or a newer one. For a retried write, this may be the version of an earlier attempt.
    */
   readonly version: Version;
   /**
-   * For a successful put, the previous value, or an empty list if there was none. Undefined if an
-   * earlier attempt was applied and too few replicas still know what it replaced.
+   * The value that a successful put overwrote as a one-element list, or an empty list if the key
+   * had no value. Undefined if too few replicas reported it, which can happen after a retry.
    */
   readonly replaced?: readonly string[] | undefined;
 }

@@ -1,10 +1,10 @@
 /**
- * Assigns versions to writes. With wall-clock versions and last write wins, a coordinator whose
- * clock is behind loses its writes to older data. A hybrid logical clock (Kulkarni et al., 2014)
- * always stamps above every version it has seen. It uses a separate logical counter, so it runs
- * ahead of the wall clock by at most the clock skew, regardless of the write rate. Timestamps
- * beyond the maximum clock offset are ignored, so that one faulty clock cannot advance all the
- * others.
+ * Assigns versions to writes. With wall-clock timestamps and last write wins, a write from a
+ * coordinator with a slow clock can lose to older data. A hybrid logical clock (Kulkarni et al.,
+ * 2014) avoids this by issuing timestamps higher than any it has seen. Its logical counter is
+ * separate from the timestamp, so a high write rate does not push it ahead of the wall clock. It
+ * ignores timestamps that exceed the maximum clock offset, so that one faulty clock cannot advance
+ * all the others.
  */
 
 import type { Host } from '../host';
@@ -23,8 +23,8 @@ export interface ClockOptions {
 }
 
 /**
- * The number of version counter values reserved for each boot, so that none is reused after a
- * restart.
+ * Each boot gets its own block of this many version counter values, so that a node never reuses a
+ * counter after a restart.
  */
 const COUNTERS_PER_BOOT = 0x1_0000_0000;
 const LOGICAL_MAX = 0xffff_ffff;
@@ -49,13 +49,14 @@ export class VersionClock {
 
   /**
    * Returns a new, unique version for a write.
-   * @param above a version of the same key to supersede. It does not advance this clock, so a
-   * timestamp from the future stays confined to its key.
+   * @param above an existing version that the new one must exceed. The clock itself is not advanced
+   * to it, so a far-future timestamp on one key does not affect other keys.
    */
   stamp(above: HybridTime = NO_VERSION): Version {
     // Clamp to 0, because a wall clock that was set back can be negative.
     const wall = Math.max(0, this.wall.now());
-    // The local wall clock was too far ahead and has been corrected, so discard its old timestamps.
+    // If the latest timestamp is too far in the future, the wall clock has been set back. Reset the
+    // hybrid clock to the wall clock.
     if (isTooFarAhead(this.latest, this.options, wall)) this.latest = wallTime(wall);
     const time = this.options.clock !== 'hybrid' ? wallTime(wall) : timeAfter(this.latest, wall);
     this.latest = time;
@@ -66,8 +67,8 @@ export class VersionClock {
 }
 
 /**
- * Whether a timestamp is ahead of `now` by more than the maximum offset, so that one of the two
- * clocks is wrong.
+ * Whether a timestamp is ahead of `now` by more than the maximum clock offset. If so, either the
+ * writer's clock or the local clock is wrong.
  */
 export function isTooFarAhead(
   { timestamp }: HybridTime,

@@ -1,12 +1,13 @@
 /**
- * A marker that a node persists on its first boot, before it serves requests. A later boot that
- * does not find the marker has lost its storage, which distinguishes data loss from an empty store.
- * After a loss, the marker first records that data is missing, and then the ring version for which
- * the rebuild finished, so that rebuilding survives restarts.
+ * The data loss marker, which lets a node tell lost storage from an empty store. The node writes
+ * the marker on its first boot, before it serves requests. If a later boot finds no marker, the
+ * storage was lost. The node then sets the marker to "data missing" and, after the rebuild, to the
+ * name of the ring version that it rebuilt. An interrupted rebuild therefore runs again after a
+ * restart.
  *
- * No copies may be stored until the loss is recorded: a full disk could reject the marker but
- * accept a later copy, which would hide that other data is missing. Failed marker writes are
- * retried.
+ * The node must not store records from other replicas until the loss is recorded. Otherwise a full
+ * disk could reject the marker but accept a record, which would hide that data is missing. Failed
+ * writes of the marker are retried.
  */
 
 import type { Host, TimerKind } from '../host';
@@ -14,12 +15,9 @@ import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
 import type { SystemRecords } from './system-records';
 
 export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
-/**
- * Values of the data loss marker. MARKER_INTACT means that the node has never lost data, and
- * MARKER_DATA_MISSING that it needs a rebuild. Any other value names the ring version for which a
- * rebuild finished.
- */
+/** The value of the data loss marker on a node that has never lost its storage. */
 export const MARKER_INTACT = 'whole';
+/** The value of the data loss marker while the node needs a rebuild. */
 export const MARKER_DATA_MISSING = 'lacking';
 
 /** Timer to retry writing the data loss marker after the disk was full. */
@@ -59,7 +57,10 @@ export class IdentityRecord {
     return this.isStored && this.state === MARKER_DATA_MISSING;
   }
 
-  /** The name of the ring version for which a rebuild finished, once that is durable. */
+  /**
+   * The name of the ring version whose token ranges this node last finished rebuilding. Undefined
+   * unless a completed rebuild is recorded on disk.
+   */
   get rebuiltVersion(): string | undefined {
     const isName = this.state !== MARKER_INTACT && this.state !== MARKER_DATA_MISSING;
     return this.isStored && isName ? this.state : undefined;
@@ -90,7 +91,7 @@ export class IdentityRecord {
     return true;
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== RETRY_WRITE) return false;
     if (!this.isStored && this.storing === undefined) this.store();

@@ -19,9 +19,8 @@ import {
 export const OPERATIONS = ['create', 'read', 'update', 'delete', 'put'] as const;
 /**
  * An operation type. `put` writes whether or not the key exists. `create` is rejected by each
- * replica that has a value, but is not a lock: a replica that missed the first of two creates
- * accepts the second. The second is newer and eventually wins on all replicas, although its client
- * received the outcome `unknown`.
+ * replica that already has a value. It cannot serve as a lock: a replica that missed one `create`
+ * accepts a second one. The second value is newer, so repair eventually spreads it to all replicas.
  */
 export type OperationName = (typeof OPERATIONS)[number];
 
@@ -60,8 +59,9 @@ export interface OperationOptions {
    */
   readonly version: Version;
   /**
-   * The absolute expiry time. Used instead of `ttlTicks` if the write's timestamp is too far in the
-   * future. `seenLogical` must then be set too.
+   * The absolute expiry time. It overrides `ttlTicks` when the write's timestamp is too far in the
+   * future to compute the expiry from it. The wire format requires `seenLogical` to be present
+   * whenever this field is.
    */
   readonly expiresAt?: number | undefined;
 }
@@ -147,15 +147,15 @@ export interface OperationResponse extends RequestId {
   /** The value written or read. */
   readonly value: string;
   /**
-   * The value's version. If a write was rejected as `stale` and the clock guard is enabled, it is
-   * the version that a retry must supersede.
+   * The version of the value read or written. For a write rejected as `stale` while clock checks
+   * (`clockGuard`) are enabled, it is the conflicting version, which a retry must exceed.
    */
   readonly version: Version;
   /** For a read, the value's expiry time on the wall clock; undefined if it has no TTL. */
   readonly expiresAt?: number | undefined;
 }
 
-/** Whether a response is final. Clients retry otherwise. */
+/** Whether a response is definitive, so that the client does not need to retry. */
 export function isFinal({
   outcome,
   reason,
@@ -171,13 +171,14 @@ export interface ReplicaReply extends RequestId {
   /** Why the request did not succeed; empty if `ok` is true. */
   readonly reason: Reason;
   /**
-   * At most one record. For a read, the stored record, which may be a tombstone. For a successful
-   * write, the written record without its value; the replica has that version or a newer one.
+   * The result, as a list of zero or one records. A read returns the stored record, which may be a
+   * tombstone. A successful write returns the written record with its value omitted.
    */
   readonly found: readonly StoredRecord[];
   /**
-   * At most one record. For a successful put, the previous record, which may be a tombstone. For a
-   * read that found nothing, the key's purged tombstone, if its version is still known.
+   * The key's previous record, as a list of zero or one records. A successful put returns the
+   * record that it overwrote. A read that found nothing returns the key's purged tombstone, if the
+   * replica remembers it.
    */
   readonly replaced?: readonly StoredRecord[] | undefined;
 }
@@ -209,7 +210,10 @@ export type TombstoneMessage =
 
 /** Messages with which two replicas compare the token ranges that they share. */
 export type AntiEntropyMessage =
-  /** The sender's digests of subranges. The recipient descends into those that differ. */
+  /**
+   * The sender's Merkle digests of token ranges. The recipient compares them with its own, and
+   * examines the ranges that differ in more detail.
+   */
   | { readonly kind: 'syncDigests'; readonly ranges: readonly SubrangeDigests[] }
   /** All of the sender's keys and versions in some ranges, for a key-by-key comparison. */
   | { readonly kind: 'syncKeys'; readonly lists: readonly KeyList[] };
@@ -243,7 +247,7 @@ export interface StreamKeys {
   readonly epoch: number;
   readonly stream: number;
   /**
-   * Whether the sender has complete data for the requested ranges. It does not while it is
+   * Whether the sender has complete data for the requested ranges, meaning that it is not
    * rebuilding any of them.
    */
   readonly whole: boolean;
@@ -325,15 +329,15 @@ const keyVersions = listOf(struct<KeyVersion>({ key: keyField, version: versionF
 
 /** The header size of a message that carries a list of keys. */
 export const LIST_HEADER_BYTES = 3;
-/**
- * Encoded sizes in streaming messages: the message header, one token range, and a key list's
- * header.
- */
+/** The encoded size of a streaming message's header. */
 export const STREAM_HEADER_BYTES = 16;
+/** The encoded size of one token range in a stream request. */
 export const STREAM_RANGE_BYTES = 8;
+/** The encoded size of a key list's header in a stream response. */
 export const STREAM_LIST_BYTES = 14;
-/** Encoded sizes in anti-entropy messages: a token range's header, and one digest. */
+/** The encoded size of a token range's header in an anti-entropy message. */
 export const RANGE_HEADER_BYTES = 10;
+/** The encoded size of one Merkle digest. */
 export const DIGEST_BYTES = 12;
 
 const word = unsigned(0xffff_ffff);

@@ -11,8 +11,8 @@ export interface HybridTime {
   /** Wall-clock time in ticks. For a hybrid clock, the newest wall-clock time that it has seen. */
   readonly timestamp: number;
   /**
-   * A hybrid clock's logical counter, which orders equal timestamps. Starts at 1; undefined counts
-   * as 0.
+   * A hybrid clock's logical counter, which orders events with the same timestamp. A counter of 0
+   * is represented as undefined.
    */
   readonly logical?: number | undefined;
 }
@@ -44,9 +44,9 @@ export interface StoredRecord {
   /** The stored value; empty for a tombstone. */
   readonly value: string;
   /**
-   * The wall-clock tick from which the value counts as deleted; undefined for tombstones and values
-   * without a TTL. The tombstone of an expired value keeps the write's version. Using the expiry
-   * time instead would let a replica that missed later writes delete them.
+   * The wall-clock time at which the value expires; undefined for tombstones and values without a
+   * TTL. On expiry, the value becomes a tombstone with the same version. A tombstone dated at the
+   * expiry time would wrongly supersede writes made in between.
    */
   readonly expiresAt?: number | undefined;
 }
@@ -97,8 +97,8 @@ export function isExpired({ expiresAt }: StoredRecord, now: number): boolean {
 
 const WORD = 0x1_0000_0000;
 /**
- * The top bit of the 8-byte timestamp, unused by safe integers, signals that a logical counter
- * follows.
+ * A flag in the top bit of the encoded 8-byte timestamp. It is set if a logical counter follows the
+ * timestamp. Timestamps are safe integers, so they never use this bit.
  */
 const LOGICAL_FOLLOWS = 0x8000_0000;
 const logicalField = unsigned(WORD - 1);
@@ -167,7 +167,10 @@ export const recordField: Field<StoredRecord> = {
 
 /** The prefix of the keys of system records, such as hints. No client key starts with it. */
 export const INTERNAL_KEY_PREFIX = '\u0000';
-/** The most bytes by which a system record's key can exceed the client key that it contains. */
+/**
+ * The maximum number of bytes that a system record, such as a hint, adds to a client key to form
+ * its own storage key.
+ */
 export const SYSTEM_KEY_EXTRA_BYTES = 32;
 
 export const keyField: Field<string> = text(KEY_BYTES_MAX);

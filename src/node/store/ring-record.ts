@@ -19,7 +19,9 @@ export class RingRecord {
 
   constructor(private readonly systemRecords: SystemRecords) {}
 
-  /** Writes the ring state to storage, and passes whether that succeeded to `then`. */
+  /**
+   * Writes the ring state to storage, then calls `then` with true on success or false on failure.
+   */
   persist(ring: PersistedRing, then: StoredCallback): void {
     this.systemRecords.put(
       RING,

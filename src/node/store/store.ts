@@ -105,8 +105,8 @@ export interface LocalKeyPage {
 }
 
 /**
- * The store's dependencies. The defaults match the course: in-memory storage, all nodes up, and no
- * epoch checks.
+ * The store's dependencies on the rest of the node. If the optional ones are omitted, the store
+ * uses in-memory storage, assumes that all nodes are up, and does not check ring versions.
  */
 export interface StoreDependencies {
   /** The ring version that this node currently uses. */
@@ -131,11 +131,14 @@ export interface StoreDependencies {
   /** Called once recovery has finished. */
   serving?(): void;
   /**
-   * Whether this node is able to vote on ring changes. An owner that has lost its storage
-   * temporarily is not. Checked at each ring change.
+   * Whether this node may vote on ring changes. A ring owner that has lost its storage is
+   * temporarily barred from voting.
    */
   hasVotes?(): boolean;
-  /** Called with the ring version's name once this node has streamed all ranges it gains in it. */
+  /**
+   * Called when this node has finished streaming all token ranges that it gains in a ring change.
+   * The argument is the name of the ring version.
+   */
   streamed?(version: string): void;
 }
 
@@ -155,9 +158,9 @@ export class Store {
   private readonly tombstones: TombstoneGc;
   private readonly antiEntropy: AntiEntropy | undefined;
   /**
-   * Whether a restarted node catches up through anti-entropy instead of having all its keys
-   * re-replicated to it. On an operator-managed ring it lacks only the writes it missed, because it
-   * rebuilds lost data itself.
+   * Whether a restarted node catches up through anti-entropy, so that peers need not re-replicate
+   * all of its keys to it. This requires an operator-managed ring, where a node that has lost its
+   * storage rebuilds it on its own.
    */
   private readonly syncsOnReturn: boolean;
   private readonly streams: StreamSessions;
@@ -166,13 +169,13 @@ export class Store {
   private readonly hints: HintedHandoff | undefined;
   /** Token ranges that are being rebuilt, sorted and disjoint. Requests for them are ignored. */
   private missingRanges: readonly TokenRange[] = [];
-  /** Whether this node has lost its storage and has not yet fully recovered from that. */
+  /** Whether this node has lost its storage and has not yet recorded the `rebuilt` event. */
   private isLost = false;
   /** Whether the rebuild has finished streaming data. */
   private isRebuilt = false;
   /**
-   * The lowest ring epoch at which this node may serve requests. It has already dropped data that
-   * it owned in older epochs.
+   * Requests are rejected while this node's ring epoch is below this value, because the node has
+   * already deleted keys in preparation for that epoch.
    */
   private oldestEpoch = 0;
 
@@ -254,7 +257,9 @@ export class Store {
     this.recordRebuiltIfDone();
   }
 
-  /** Persists the ring state, and passes whether that succeeded to `then`. */
+  /**
+   * Writes the ring state to storage, then calls `then` with true on success or false on failure.
+   */
   persistRing(ring: PersistedRing, then: (isKept: boolean) => void): void {
     this.dropLeftoversFor(ring.state);
     this.ringRecord.persist(ring, then);
@@ -281,7 +286,7 @@ export class Store {
     this.coordinator.onOperation(operation);
   }
 
-  /** Returns false for another component's message. */
+  /** Handles a store message. Returns false if the message belongs to another component. */
   onMessage(from: Address, received: Message): boolean {
     const message = received as StoreMessage;
     switch (message.kind) {
@@ -400,10 +405,10 @@ export class Store {
   }
 
   /**
-   * Returns the version and TTL for a client's write. With the clock guard, the version is newer
-   * than the key's local version, even if that one is in the future.
+   * Assigns the version and TTL of a client's write. If clock checks are enabled, the version
+   * exceeds the key's locally stored version, even if that one has a timestamp in the future.
    * @param expiresAt when the value expires, on the wall clock
-   * @param above the version that made an earlier attempt stale
+   * @param above if an earlier attempt was rejected as stale, the conflicting version
    */
   writeOptions(key: string, expiresAt: number | undefined, above = NO_VERSION): OperationOptions {
     const stored = this.options.clockGuard === true ? this.replica.get(key)?.version : undefined;
@@ -412,8 +417,8 @@ export class Store {
     if (expiresAt === undefined) return operationOptions({ version })!;
     const ttlTicks = Math.max(1, expiresAt - version.timestamp);
     const options = operationOptions({ version, ttlTicks })!;
-    // Send an absolute expiry time only if the version is too far in the future for a TTL, because
-    // older releases cannot decode it.
+    // Older releases cannot decode an absolute expiry time, so send one only when necessary: when
+    // the timestamp is too far in the future to compute the expiry from a TTL.
     const isAhead = isTooFarAhead(version, this.options, this.clock.wall.now());
     return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
   }
@@ -439,9 +444,9 @@ export class Store {
   }
 
   /**
-   * Drops keys left over from earlier ownership of the ranges that this node is about to gain. This
-   * happens before the ring change is persisted, because recovery could not distinguish them from
-   * newly streamed keys.
+   * Deletes old local keys in the token ranges that this node is about to gain. It must run before
+   * the ring change is persisted, because after a restart the old keys would be indistinguishable
+   * from newly streamed ones.
    */
   private dropLeftoversFor(state: RingState): void {
     const isNewMovement = state.moving.length > 0 && state.since > this.dependencies.ring().epoch;
@@ -452,7 +457,8 @@ export class Store {
   }
 
   /**
-   * Whether a replica gives up a range only after the new replicas have streamed all of its data.
+   * Whether ring changes use streaming, so that new replicas copy a token range before the old
+   * replicas give it up.
    */
   private get isStreamed(): boolean {
     const { policy, pending = 'none', epochCheck = false } = this.dependencies.rules ?? {};
@@ -460,8 +466,8 @@ export class Store {
   }
 
   /**
-   * Whether to accept anti-entropy messages from a node. A node that has been removed from the
-   * ring, but does not know it yet, has stale data.
+   * Whether to accept anti-entropy messages from a node. Messages from a node that is no longer on
+   * the ring are refused, because its data may be stale.
    */
   private acceptsSyncFrom(from: Address): boolean {
     if (!this.isStreamed || this.dependencies.ring().current.ownerOf(from) !== undefined)
@@ -471,7 +477,7 @@ export class Store {
   }
 
   /**
-   * Keeps only the keys that the sender is a replica of. A node that sends other keys has an
+   * Returns only the entries whose keys the sender replicates. A node that sends other keys has an
    * outdated ring, and its records could resurrect keys whose tombstones were purged.
    */
   private filterOwnedBy(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
@@ -575,9 +581,9 @@ export class Store {
   }
 
   /**
-   * Starts the rebuild after a loss of storage. Streaming is delayed until earlier writes have
-   * timed out, because this node may have acknowledged a write that other replicas have yet to
-   * store. The delay is doubled to allow for clock drift.
+   * Starts the rebuild after a loss of storage. Streaming begins after twice the operation timeout,
+   * so that writes which this node acknowledged before the loss have time to reach the other
+   * replicas. The factor of two allows for clock drift.
    */
   private beginRebuild(): void {
     const version = this.dependencies.ring();
@@ -607,8 +613,8 @@ export class Store {
    * again. The cluster can then tolerate the loss of another replica.
    */
   private recordRebuiltIfDone(): void {
-    // Record the event only once. Ranges that this node gains in later ring changes were never
-    // lost.
+    // Record the event once per loss of storage, and not again when a later ring change gives this
+    // node more ranges to stream.
     if (!this.isLost || !this.isRebuilt || this.dependencies.hasVotes?.() === false) return;
     this.host.record({ kind: 'rebuilt' });
     this.isLost = false;
@@ -664,7 +670,8 @@ export class Store {
     isUp: (node: Address) => boolean,
   ): HintedHandoff {
     const { host, dependencies, systemRecords } = this;
-    // If the ring follows membership, a removed node may return at any time, so its hints are kept.
+    // Keep the hints for a removed node unless the ring is operator-managed. On a ring that follows
+    // the membership list, the node may return at any time.
     const isOperatorManaged = dependencies.rules?.policy === 'operator';
     const isOwner = (node: Address) => !isOperatorManaged || dependencies.ring().hasOwner(node);
     return new HintedHandoff(

@@ -1,6 +1,6 @@
 /**
- * The store's interface to the wall clock. It is implemented by the host's clock, or by the clock
- * guard, which checks that clock against peers.
+ * The store's interface to the wall clock. One implementation reads the host's clock directly. The
+ * other, `ClockGuard`, also checks that clock against peers.
  */
 
 import type { Host } from '../host';

@@ -42,9 +42,9 @@ import type { ClockOptions, VersionClock } from '../hybrid-clock';
 export interface CoordinatorOptions extends QuorumOptions, ClockOptions, MemoryLimitOptions {
   /**
    * How a read repairs replicas that returned stale data. `none` (the default) does not repair
-   * them. `async` sends them the newest record after the read completes. `blocking` sends it first,
-   * so that a later read cannot return older data if read quorums intersect (2R > N), like
-   * Cassandra's monotonic quorum reads.
+   * them. `async` sends them the newest record after responding to the client. `blocking` repairs
+   * them before responding, like Cassandra's monotonic quorum reads: if 2R > N, a later read cannot
+   * return older data.
    */
   readonly readRepair?: 'none' | 'async' | 'blocking';
   /**
@@ -105,7 +105,10 @@ interface OperationInProgress {
    * there are at least `quorum.required` if the outcome is `ok`.
    */
   readonly acknowledged: Address[];
-  /** Blocking read repair: the newest record, and the replicas that have not acknowledged it. */
+  /**
+   * The state of a blocking read repair: the newest record, and the stale replicas that have not
+   * acknowledged it yet.
+   */
   repair: { readonly record: StoredRecord; readonly lacking: Set<Address> } | undefined;
   /**
    * The operation's outcome, set once when the response is sent to the client. The operation may
@@ -153,8 +156,8 @@ export class Coordinator {
     private readonly clock: VersionClock,
     private readonly view: CoordinatorView,
   ) {
-    // Under a sloppy quorum, a fallback node holds the writes that the replica it substitutes for
-    // has missed, so its reply always counts for reads.
+    // Always count fallback nodes toward a read quorum. Under a sloppy quorum, they hold the writes
+    // that the unavailable replicas missed.
     this.readRules = { ...rules, countHints: true };
     this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
@@ -182,8 +185,8 @@ export class Coordinator {
     }
     const quorum = this.quorumFor(operation);
     if (quorum.targets.length < quorum.required) {
-      // No quorum is possible. A write has definitely failed, but a read is `unknown` because the
-      // key may exist.
+      // There are too few replicas for a quorum. A write fails, because it was never sent. A read
+      // ends as `unknown`, because `fail` would mean that the key does not exist.
       const outcome = isRead(operation) ? 'unknown' : 'fail';
       const end: Completion = { value, outcome, reason: 'no quorum', version: NO_VERSION };
       this.complete(operation, requester, end);
@@ -224,8 +227,8 @@ export class Coordinator {
     if (progress === undefined || progress.replies.some((known) => known.from === from)) return;
     const { operation, quorum, acknowledged } = progress;
     if (!quorum.targets.some(({ address }) => address === from)) return;
-    // After a process pause, replies can be delivered before the deadline timer. Ignore them,
-    // because the sender may have lost its disk in the meantime.
+    // Ignore a reply that arrives after the deadline, which can happen if this process was paused.
+    // The replica may have lost its disk since it sent the reply.
     if (this.host.monotonicNow() > progress.endsAt) return;
     progress.replies.push({ from, reply });
     invariant(progress.replies.length <= quorum.targets.length, 'each target counts at most once');
@@ -243,7 +246,8 @@ export class Coordinator {
   }
 
   /**
-   * Handles a replica's acknowledgment of stored versions, which blocking read repair waits for.
+   * Handles a replica's acknowledgment that it has stored records. Completes the blocking read
+   * repairs that now have a quorum.
    */
   onHeld(from: Address, entries: readonly KeyVersion[]): void {
     for (const progress of this.repairs) {
@@ -256,7 +260,7 @@ export class Coordinator {
     }
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, number: number): boolean {
     if (kind !== DEADLINE && kind !== SPECULATIVE_RETRY) return false;
     const progress = this.byNumber.get(number);
@@ -291,8 +295,8 @@ export class Coordinator {
     if (storesValue(operation)) return this.fullReplicas.initialTargets(quorum);
     const { targets, required } = quorum;
     const { readFrom = 'all' } = this.options;
-    // While a node is joining or leaving, an arbitrary set of R nodes may not be a quorum of both
-    // the current and the next ring.
+    // While a node is joining or leaving, read from all replicas. An arbitrary set of R nodes may
+    // not be a quorum of both the current and the next ring.
     const isMoving = this.view.ring().next !== undefined;
     if (!isRead(operation) || readFrom === 'all' || isMoving) return targets;
     if (targets.length <= required) return targets;
@@ -418,8 +422,9 @@ export class Coordinator {
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
       conflict: hasConflict ? newestFound(replies)?.version : undefined,
     });
-    // Stop waiting for further replies if memory is short. While a replica is down, every operation
-    // would otherwise keep its value in memory until its deadline.
+    // If operations in progress exceed their memory budget, release this one without waiting for
+    // late replies. While a replica is down, every operation would otherwise hold its value until
+    // the deadline.
     const isOverBudget = this.bytes > allowance(this.options, 'operations');
     if (haveAllReplied(progress) || !this.isRepairEnabled(progress) || isOverBudget)
       this.release(progress);
@@ -450,9 +455,10 @@ export class Coordinator {
   }
 
   /**
-   * Stores hints for replicas that missed a write. A hint bypasses the replica's checks, so none is
-   * stored if no replica applied the write. A replica that rejected the write gets a hint only if
-   * the write reached its quorum and the replica is not out of memory.
+   * Stores hints for the replicas that did not acknowledge a write. Stores none if no replica
+   * applied the write, because delivering a hint would apply it unconditionally. A replica that
+   * explicitly rejected the write gets a hint only if the write succeeded overall and that replica
+   * is not out of memory.
    */
   private storeHints({
     request,
@@ -565,8 +571,9 @@ function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequ
 }
 
 /**
- * Returns the oldest record that any replica reports having written, since every replica that
- * acknowledged has at least that version. The versions can differ if the write was retried.
+ * Returns the record with the lowest version among the write acknowledgments. Every acknowledging
+ * replica is guaranteed to have at least that version. The acknowledged versions can differ if the
+ * write was retried.
  */
 function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefined {
   let oldest: StoredRecord | undefined;
@@ -579,9 +586,8 @@ function oldestWritten(answers: readonly ReceivedReply[]): StoredRecord | undefi
 }
 
 /**
- * Returns the value that a put replaced, or an empty list if there was none. Returns undefined if
- * fewer than a quorum of replicas know it, because the others already had a newer record or an
- * earlier attempt of the same put.
+ * Returns the value that a put overwrote as a one-element list, or an empty list if the key had no
+ * value. Returns undefined if fewer than a quorum of replicas reported their previous record.
  */
 function replacedBy({ quorum, replies }: OperationInProgress): string[] | undefined {
   const made = oldestWritten(replies)?.version ?? NO_VERSION;
@@ -600,8 +606,8 @@ function replacedBy({ quorum, replies }: OperationInProgress): string[] | undefi
 }
 
 /**
- * The reason for an unsuccessful outcome. For a failed write, it is based on the majority of
- * replies.
+ * Derives the reason to report to the client from the replicas' replies. Returns an empty string if
+ * the operation succeeded.
  */
 function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: Outcome): Reason {
   if (outcome === 'ok') return '';
@@ -611,12 +617,12 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
   if (transient !== undefined) return transient.reason;
   if (replyMessages.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
-    // If most replicas report that the key exists, report that too. The outcome stays unknown,
-    // because a replica that missed the original create may have accepted this one.
+    // Report `exists` if most replicas rejected the create for that reason. The outcome is still
+    // unknown, because a replica that lacked the key may have accepted the create.
     const refusals = replyMessages.filter(({ reason }) => reason === 'exists');
     return 2 * refusals.length > quorum.targets.length ? 'exists' : 'no quorum';
   }
-  // Any value that a replica returned has expired or is superseded by a tombstone.
+  // A read fails only if the key is missing, deleted or expired.
   if (isRead(operation)) return 'no such key';
   const full = replyMessages.filter(({ reason }) => reason === 'full');
   const byState = replyMessages.find(({ reason }) => reason !== 'full');
@@ -624,9 +630,9 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
 }
 
 /**
- * Whether a write was applied on some replica or may still be. A request that was rejected for its
- * ring version or timestamp can be delivered again, and succeed, after the replica's ring or clock
- * has caught up.
+ * Whether a write may have taken effect, or may do so later. This includes writes rejected with
+ * `wrong epoch` or `clock ahead`, because a duplicate of the request can succeed once the replica's
+ * ring or clock has caught up.
  */
 function mayBeApplied({ acknowledged, replies }: OperationInProgress): boolean {
   const mayBeAcceptedLater = (reason: Reason) =>

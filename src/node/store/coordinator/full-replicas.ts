@@ -1,7 +1,8 @@
 /**
- * The replicas that recently rejected a write for lack of memory. If a write cannot reach its quorum
- * without them, a coordinator asks them first, and the others only once one of them has room.
- * Otherwise the others would store each failed write, and its outcome would be unknown.
+ * Tracks the replicas that recently rejected a write for lack of memory. If a write needs such
+ * replicas for its quorum, the coordinator sends it to them first. It contacts the remaining
+ * replicas only if one of the full replicas turns out to have room. This way a rejected write fails
+ * cleanly instead of being stored on a minority of replicas.
  */
 
 import type { Address } from '../../address';
@@ -9,8 +10,8 @@ import type { Host } from '../../host';
 import type { Quorum, QuorumTarget } from './quorum';
 
 /**
- * How long a replica is assumed to be out of memory, as a multiple of the operation timeout. A
- * wrong assumption costs only one extra round trip per write.
+ * How long a replica is assumed to be out of memory after it rejects a write, as a multiple of the
+ * operation timeout. If it frees memory sooner, the only cost is one extra round trip per write.
  */
 const FULL_FOR_TIMEOUTS = 60;
 

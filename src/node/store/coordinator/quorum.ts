@@ -43,7 +43,9 @@ export interface QuorumTarget extends Owner {
 export interface Quorum {
   /** The nodes that may be sent the request. No address appears twice. */
   readonly targets: readonly QuorumTarget[];
-  /** The minimum number of responses: `isMetBy` is false for any fewer. */
+  /**
+   * The minimum number of responses in a quorum. During a ring change, `isMetBy` may require more.
+   */
   readonly required: number;
   /** Whether the nodes that have responded form a quorum. */
   isMetBy(answered: readonly Address[]): boolean;
@@ -74,7 +76,10 @@ export function quorumOf(
   return new ThresholdQuorum(asked, countedOf(asked, rules), required);
 }
 
-/** A quorum of both the current and the next ring. */
+/**
+ * Builds the quorum to use during a ring change. It is met only when the responses form a quorum in
+ * both the current and the next ring.
+ */
 function jointQuorum(
   replacements: readonly Replacement[],
   asked: readonly QuorumTarget[],
@@ -82,7 +87,7 @@ function jointQuorum(
   rules: QuorumRules,
 ): Quorum {
   const pending: QuorumTarget[] = replacements.map((each) => each.pending);
-  // A pending replica receives the write anyway, so it cannot also be a fallback node.
+  // Exclude fallback nodes that are also pending replicas, so that no node is counted twice.
   const present = asked.filter(({ address, home }) => {
     return home === undefined || !pending.some((each) => each.address === address);
   });

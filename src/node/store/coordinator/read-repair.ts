@@ -17,8 +17,8 @@ export function newestFound(replies: readonly ReceivedReply[]): StoredRecord | u
 }
 
 /**
- * The nodes that returned an older record, or none. A node that has purged a tombstone at least as
- * new as `record` is not stale.
+ * Returns the nodes whose reply contained no record, or one older than `record`. Excludes nodes
+ * that have no record because they purged a tombstone at least as new as `record`.
  */
 export function findStaleNodes(replies: readonly ReceivedReply[], record: StoredRecord): Address[] {
   const stale = replies.filter(({ reply: { reason, found, replaced } }) => {

@@ -1,8 +1,8 @@
 /**
- * Indexes a replica's keys by token, so that a range can be listed without scanning all keys. A
- * small ring, such as the course's, has many keys at each position. The index therefore extends a
- * key's ring position to a 32-bit token by appending bits of a second hash. Tokens sort in the same
- * order as positions, so a range of positions maps to one range of tokens.
+ * Indexes a replica's keys by token, so that a range can be listed without scanning all keys. If
+ * the ring has few positions, many keys share each one. The index therefore extends a key's ring
+ * position to a 32-bit token by appending bits of a second hash. Tokens sort in the same order as
+ * positions, so a range of positions maps to one range of tokens.
  */
 
 import { Digest } from '../../fields';
@@ -71,9 +71,10 @@ export class KeyIndex {
   }
 
   /**
-   * Splits token ranges into one batch of work and the rest. The batch, `first`, contains `keys`
-   * keys, rounded up to the end of a Merkle tree leaf, or all keys if there are fewer.
-   * @param keys at least 1
+   * Splits token ranges in two for batch processing. `first` covers about `keys` keys, and `rest`
+   * covers the remaining tokens. `first` ends on a Merkle tree leaf boundary, so it may hold more
+   * keys than requested.
+   * @param keys the batch size; at least 1
    */
   splitRanges(
     ranges: readonly TokenRange[],
@@ -125,7 +126,8 @@ export class KeyIndex {
     if (tokensPerPosition === 1) return position;
     digest.reset();
     digest.addText(key);
-    // Use the high bits, because they depend on every character of the key.
+    // Take the token's low bits from the high bits of the hash, because those depend on every
+    // character of the key.
     const rest = Math.floor((digest.low >>> 0) / space.size);
     return position * tokensPerPosition + rest;
   }

@@ -26,7 +26,10 @@ export interface HashSums {
 
 /** A leaf with more items is split, unless it covers a single token. */
 const ITEMS_MAX = 64;
-/** A subtree this small collapses into a leaf. The gap to `ITEMS_MAX` prevents thrashing. */
+/**
+ * A subtree with at most this many items is merged into one leaf. The threshold is well below
+ * `ITEMS_MAX`, to avoid repeated splitting and merging.
+ */
 const COLLAPSE_THRESHOLD = ITEMS_MAX / 4;
 /** The token bits consumed at each level of the tree. */
 const BITS = 4;
@@ -156,7 +159,7 @@ function itemsOf<T extends MerkleItem>({ children, items }: TreeNode<T>): T[] {
   return children === undefined ? items : children.flatMap((node) => itemsOf(node));
 }
 
-/** Adds an item to the sums, or subtracts it. */
+/** Adds an item's hash and count to `sums` if `sign` is 1, or subtracts them if it is -1. */
 function addItem(sums: HashSums, sign: 1 | -1, item: MerkleItem): void {
   addTo(sums, sign, 1, item);
 }

@@ -18,13 +18,19 @@ import type { KeyIndex } from './key-index';
 import type { HashSums } from './merkle-tree';
 import { type Version, versionField } from '../record';
 
-/** The number of records in a range, and two sums of their hashes modulo 2^32. */
+/**
+ * The digest of a token range: its record count, and the sums of the low and high 32-bit words of
+ * the record hashes.
+ */
 export type RangeDigest = Readonly<HashSums>;
 
 export class RangeDigests {
   private readonly digest = new Digest();
 
-  /** @param index must contain exactly the keys passed to `set` and not removed since */
+  /**
+   * @param index the key index that stores the hashes. The caller must call `set` for every key in
+   * it.
+   */
   constructor(private readonly index: KeyIndex) {}
 
   /** Updates the hash of an indexed key to reflect its current version. */

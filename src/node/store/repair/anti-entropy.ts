@@ -36,7 +36,7 @@ export interface AntiEntropyOptions {
    * ranges that differ.
    */
   readonly kind: 'full' | 'merkle';
-  /** Ticks between the rounds that a node starts. At least 1. */
+  /** The interval at which each node starts an anti-entropy round, in ticks. At least 1. */
   readonly everyTicks: number;
 }
 
@@ -53,21 +53,27 @@ export interface AntiEntropyDependencies extends KeyListDependencies {
 export interface ComparisonOptions extends AntiEntropyOptions {
   /** The replication factor, N. */
   readonly replicas: number;
-  /** Ticks of inactivity after which an exchange counts as finished. Should exceed a round trip. */
+  /**
+   * An anti-entropy exchange is considered finished after this many ticks without a message to the
+   * peer. Should exceed the round-trip time.
+   */
   readonly offerRetryTicks: number;
 }
 
 const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
-/** A differing range with at most this many local keys is listed instead of subdivided. */
+/**
+ * A mismatched range with at most this many local keys is compared key by key instead of being
+ * split into subranges.
+ */
 const LIST_THRESHOLD_KEYS = 16;
 /**
- * A differing range is subdivided if the peer has more keys than this in it. Otherwise the peer
- * would advertise all of them at once.
+ * A mismatched range is split further if the peer has more than this many keys in it, even if this
+ * node has few. This keeps the peer from sending a very long key list.
  */
 const OFFERED_MAX = 1_000;
 /**
- * The maximum number of digests per message. Each mismatch may make the peer list all keys in a
- * range.
+ * The maximum number of digests per message. It limits the size of the response, because the peer
+ * may send a key list for every digest that differs.
  */
 const DIGESTS_PER_MESSAGE = 64;
 
@@ -97,7 +103,7 @@ export class AntiEntropy {
     this.host.setTimer(1 + random.below(this.options.everyTicks), SYNC);
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== SYNC) return false;
     this.host.setTimer(this.options.everyTicks, SYNC);
@@ -108,8 +114,8 @@ export class AntiEntropy {
   }
 
   /**
-   * Syncs with all peers that share a token range after recovery, to fetch the writes missed while
-   * this node was down.
+   * Starts anti-entropy with every peer that shares a token range with this node. Called after
+   * recovery, to fetch the writes that the node missed while it was down.
    */
   onRecovered(): void {
     for (const { address } of this.currentPartners()) this.syncIfIdle(address);
@@ -245,9 +251,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Splits a range's keys into lists that each fit in a message. If the keys of a single token need
-   * several lists, each list is incomplete. The peer then advertises keys that this node already
-   * has, which is harmless.
+   * Splits a range's keys into lists that each fit in a message. If one token has too many keys for
+   * a message, the peer sees each list as incomplete and advertises the keys that it omits. That is
+   * harmless, because this node already has them.
    */
   private listsOf(range: TokenRange): KeyList[] {
     const listed = listRange(this.state, range, LIST_HEADER_BYTES + RANGE_HEADER_BYTES);

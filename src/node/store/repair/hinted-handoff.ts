@@ -55,15 +55,15 @@ export interface HintsView {
   isOwner(node: Address): boolean;
 }
 
-/** Resends unacknowledged hints. */
+/** Timer that resends unacknowledged hints. */
 const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
-/** Starts a scan for expired hints. */
+/** Timer that starts a scan for expired hints. */
 const EXPIRE: TimerKind = { name: 'giveUp', layer: 'store' };
-/** Continues the scan for expired hints with the next batch. */
+/** Timer that checks the next batch of hints for expiry. */
 const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
 /**
- * Hints are delivered and scanned in batches, because there may be millions. The next batch is
- * delivered when the previous one is acknowledged or the retry timer fires.
+ * The maximum number of hints to deliver, or to check for expiry, in one batch. Batching is needed
+ * because a node may store millions of hints.
  */
 const HINTS_PER_BATCH = 1_000;
 /** The prefix of the storage keys of hints. */
@@ -189,7 +189,8 @@ export class HintedHandoff {
   }
 
   onDown(home: Address): void {
-    // Called on suspicion and again on removal; the hint window starts at the first call.
+    // Keep the earliest down time. This method is called twice: when the node is suspected, and
+    // when it is removed from the membership list.
     if (!this.downSince.has(home)) this.downSince.set(home, this.host.monotonicNow());
   }
 
@@ -210,7 +211,7 @@ export class HintedHandoff {
     return true;
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind === EXPIRE) {
       this.expiryTimer = undefined;
@@ -241,8 +242,8 @@ export class HintedHandoff {
    * unacknowledged ones.
    */
   private handOff(home: Address, replicaHints: ReplicaHints): void {
-    // Wait until the clock is confirmed. Until then a hint's age is unknown, and an old hint could
-    // resurrect a deleted key.
+    // Do not deliver hints until peers have confirmed this node's clock. Without a reliable clock,
+    // an expired hint could be sent and resurrect a deleted key.
     if (!this.clock.isKnown()) return;
     replicaHints.unsent ??= replicaHints.records[Symbol.iterator]();
     replicaHints.inFlight = 0;
@@ -296,8 +297,8 @@ export class HintedHandoff {
   }
 
   /**
-   * Whether a node has been down longer than the hint window. If it was never seen up, the window
-   * starts at this node's boot.
+   * Whether a node has been down longer than the hint window. A node that has never been seen up
+   * counts as down since the local node started.
    */
   private isPastHintWindow(node: Address): boolean {
     if (this.view.isUp(node)) return false;

@@ -19,7 +19,10 @@ interface TokenEntry {
   readonly entry: KeyVersion;
 }
 
-/** A token range and its keys. There are several lists only if the keys exceed one message. */
+/**
+ * A token range and its keys. The keys are split into several lists if they do not fit in one
+ * message.
+ */
 export interface RangeListing extends TokenRange {
   readonly lists: readonly (readonly KeyVersion[])[];
 }
@@ -71,7 +74,7 @@ export function bytesOfEntries(entries: readonly KeyVersion[]): number {
 }
 
 /**
- * An order-independent 32-bit checksum of a set of keys. A proper subset has the same checksum with
+ * Returns an order-independent 32-bit checksum of a set of keys. A missing key goes undetected with
  * probability 2^-32.
  */
 export function checksumKeys(keys: Iterable<string>): number {

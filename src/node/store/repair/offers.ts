@@ -23,11 +23,14 @@ const KEYS_PER_BATCH = 1_000;
 const UNANSWERED_MAX = 4_000;
 
 export class Offers {
-  /** For each key, the owners that have not acknowledged the local version. */
+  /**
+   * For each key being re-replicated, the replicas that have not yet confirmed that they store this
+   * node's version.
+   */
   private readonly unacknowledged = new HashTrie<readonly Address[]>();
   /**
-   * Iterates over the keys that remain to be advertised in the current round; undefined between
-   * rounds.
+   * Iterates over the keys that have yet to be advertised to other replicas; undefined when no
+   * iteration is in progress.
    */
   private offering: Iterator<string, void> | undefined;
   private unanswered = 0;
@@ -46,7 +49,10 @@ export class Offers {
     private readonly isUp: (node: Address) => boolean,
   ) {}
 
-  /** The owners that have not acknowledged a key; undefined if the key is not tracked. */
+  /**
+   * Returns the replicas that have not yet confirmed that they store a key, or undefined if the key
+   * is not being re-replicated.
+   */
   awaitedOwners(key: string): readonly Address[] | undefined {
     return this.unacknowledged.get(key);
   }
@@ -102,7 +108,7 @@ export class Offers {
     if (this.unacknowledged.size > 0) this.retryLater();
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind === OFFER_NEXT_BATCH) {
       this.next = undefined;

@@ -22,15 +22,15 @@ export interface ExchangeOptions {
 }
 
 /**
- * The maximum size of the records sent to a peer in one burst, since all of them are buffered at
- * once.
+ * The maximum number of bytes of records to send to a peer at once. It bounds the memory used by
+ * the send buffer.
  */
 export const BURST_BYTES = 48 * 1024 * 1024;
 
 export class RecordExchange {
   /**
-   * When each key was requested, on the monotonic clock. It is not requested again until the
-   * timeout.
+   * The monotonic time at which each key's record was requested from a peer. The key is not
+   * requested again until `offerRetryTicks` have passed.
    */
   private readonly requestedAt = new Map<string, number>();
 
@@ -57,8 +57,8 @@ export class RecordExchange {
    * flight.
    */
   sendWant(to: Address, keys: readonly string[]): void {
-    // A replica that is out of memory requests only keys that it already stores, because their
-    // newer version may be a delete.
+    // When memory is full, request only keys that are already stored here. New keys would be
+    // rejected, but a newer version of a stored key may be a tombstone that frees memory.
     const { isExhausted } = this.replica.memory;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
     const wanted = keys.filter((key) => mayFit(key) && this.markRequested(key));

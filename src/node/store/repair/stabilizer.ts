@@ -35,7 +35,7 @@ export interface StabilizerDependencies extends KeyListDependencies {
   readonly offers: Offers;
 }
 
-/** Guarantees of the ring configuration that let the stabilizer skip work. */
+/** Properties of the cluster's configuration that make some re-replication unnecessary. */
 export interface StabilizerRules {
   /**
    * Whether a restarted owner keeps its data and catches up through anti-entropy, so that its keys
@@ -43,7 +43,8 @@ export interface StabilizerRules {
    */
   readonly syncsOnReturn: boolean;
   /**
-   * Whether a replica gives up a range only after the new replicas have streamed all of its data.
+   * Whether new replicas stream a token range before its old replicas give it up. If so, the old
+   * replicas can drop their keys without re-replicating them.
    */
   readonly isStreamed: boolean;
 }
@@ -61,12 +62,15 @@ export class Stabilizer {
    */
   private changed: readonly TokenRange[] = [];
   /**
-   * The previous ring versions whose changes are still being processed. A key may have had
-   * different owners in each.
+   * The earlier ring versions that keys are compared against to find their new replicas. There are
+   * several if the ring changed again before all keys were checked.
    */
   private before: readonly RingVersion[] = [];
   private next: TimerId | undefined;
-  /** Keys that all owners have acknowledged, and that `dropAcknowledged` has yet to process. */
+  /**
+   * Keys that all of their replicas have confirmed. `dropAcknowledged` removes them from this node
+   * unless it is a replica too.
+   */
   private readonly acknowledged = new Set<string>();
 
   constructor(
@@ -77,8 +81,8 @@ export class Stabilizer {
   ) {}
 
   /**
-   * Handles a ring change: re-replicates the keys whose owners changed, and retries unacknowledged
-   * ones.
+   * Handles a ring change. Re-replicates the keys whose replicas changed, and the keys whose
+   * earlier re-replication has not been acknowledged.
    */
   onRing(ring: RingVersion): void {
     const before = this.ring;
@@ -99,13 +103,14 @@ export class Stabilizer {
   }
 
   /**
-   * Replicates a newly written key to owners that the coordinator did not contact, since its ring
-   * may be out of date. If this node does not own the key, replicates it to all owners.
+   * Forwards a newly written key to the replicas that the coordinator did not contact, which
+   * happens if the coordinator's ring is outdated. If this node is not a replica of the key,
+   * forwards it to all replicas.
    */
   onWritten(key: string, asked: readonly ReplicaIdentity[]): void {
     const owners = this.owners(key);
     const isOwned = this.isOwnedHere(key, owners);
-    // Fast path: nodes that use the same ring object share its preference lists.
+    // Fast path: the coordinator used the identical preference list, so it contacted every replica.
     if (isOwned && asked === owners) return;
     const isAsked = (owner: Owner) => asked.some((one) => sameOwner(one, owner));
     const known = isOwned ? owners.filter(isAsked) : [];
@@ -116,8 +121,8 @@ export class Stabilizer {
   }
 
   /**
-   * Called when any write succeeds or fails. Drops handed-off keys that could not be dropped while
-   * a write to them was in flight.
+   * Retries dropping keys that this node no longer owns. Called whenever a write completes, because
+   * a key cannot be dropped while a write to it is in flight.
    */
   onWriteEnded(): void {
     this.dropAcknowledged();
@@ -158,8 +163,8 @@ export class Stabilizer {
       const stored = replica.get(key);
       if (stored === undefined) continue;
       const order = compareVersions(version, stored.version);
-      // The peer has a newer version, so fetch it. The key counts as unacknowledged until the
-      // record arrives.
+      // If the peer has a newer version, request it, and keep the key pending until that record
+      // arrives.
       if (order > 0 && this.isOwnedHere(key)) wanted.push(key);
       else if (order >= 0) this.onAcknowledged(key, from);
     }
@@ -174,7 +179,7 @@ export class Stabilizer {
     this.acknowledged.delete(key);
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== REVIEW) return false;
     this.next = undefined;
@@ -183,13 +188,13 @@ export class Stabilizer {
   }
 
   /**
-   * Drops local keys in the token ranges that this node gains in a new ring change. They are left
-   * over from earlier ownership and may have been deleted since, so they must not be mistaken for
-   * streamed data. Returns whether there were any.
+   * Deletes old local keys in the token ranges that this node is about to gain, and returns true if
+   * it found any. Such keys date from an earlier time when the node owned the range. Keeping them
+   * could resurrect keys that clients have deleted since.
    */
   dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
-    // After a forced removal, keep the keys: data streamed here by an interrupted ring change may
-    // be the last copy.
+    // Keep the keys if the ring change is a forced removal. An interrupted ring change may have
+    // streamed them here, and they may be the only remaining copies.
     if (isForcedMovement) return false;
     const { self } = this.host;
     const { replicas } = this.options;
@@ -217,11 +222,13 @@ export class Stabilizer {
   /** Returns the token ranges whose keys may need to be re-replicated to new owners. */
   private changedRanges(before: RingVersion): readonly TokenRange[] {
     const { ring, options } = this;
-    // Ownership is unchanged, so an owner has only restarted, and anti-entropy will repair it.
+    // If the token assignment is unchanged, a node has merely restarted. Nothing needs
+    // re-replication, because anti-entropy repairs that node.
     if (this.rules.syncsOnReturn && ring.checksum === before.checksum) return [];
     const ranges = ring.changedRanges(before, options.replicas);
     if (!this.rules.syncsOnReturn) return ranges;
-    // After this node restarts, anti-entropy covers the ranges that it owns.
+    // On the first ring after a restart, skip the ranges that this node owns, because anti-entropy
+    // repairs them.
     return before === NO_RING ? this.ownedRanges().reduce(subtractRange, ranges) : ranges;
   }
 
@@ -242,7 +249,10 @@ export class Stabilizer {
     else this.next ??= this.host.setTimer(0, REVIEW);
   }
 
-  /** The nodes that owned the key in every ring version in `before`. */
+  /**
+   * Returns the nodes that were replicas of the key in all of the earlier ring versions
+   * (`this.before`).
+   */
   private ownersBefore(key: string): readonly Owner[] {
     const lists = this.before.map((ring) => ring.preferenceList(key, this.options.replicas));
     return lists.reduce((owners, list) => {
@@ -250,14 +260,18 @@ export class Stabilizer {
     });
   }
 
-  /** Records which owners may lack the key: new owners, and those that have not acknowledged it. */
+  /**
+   * Records which replicas may lack a key: those that are not in `before`, and those whose
+   * acknowledgment is still outstanding.
+   */
   private reviewKey(key: string, before: readonly ReplicaIdentity[]): void {
     const { offers } = this.state;
     const owners = this.owners(key);
     const owned = this.isOwnedHere(key, owners);
     const waiting = offers.awaitedOwners(key);
     const lacking = owners.filter((owner) => {
-      // If this node no longer owns the key, the new owners have already streamed it.
+      // Skip this node. Also skip all replicas if the key has moved away from this node by
+      // streaming, because they already have it.
       if (owner.address === this.host.self || (this.rules.isStreamed && !owned)) return false;
       const known = owned && before.some((old) => this.hasKeptData(old, owner));
       return !known || waiting?.includes(owner.address) === true;
@@ -283,7 +297,10 @@ export class Stabilizer {
     if (others.length === 0) this.acknowledged.add(key);
   }
 
-  /** Stops tracking keys that all owners have acknowledged, and drops those not owned here. */
+  /**
+   * Finishes re-replication of the keys that all replicas have acknowledged. Deletes the local copy
+   * of each key that this node no longer owns.
+   */
   private dropAcknowledged(): void {
     if (this.acknowledged.size === 0) return;
     if (this.ring.mayHoldLastCopies(this.host.self)) return;

@@ -1,8 +1,8 @@
 /**
  * Schedules TTL expiry and the end of the tombstone grace period (Cassandra's gc_grace_seconds).
- * The grace period starts at the write's timestamp, not at its arrival, so it ends at about the
- * same time on all replicas. This also applies to expired values, because replicas have had since
- * the write to receive the value and its TTL.
+ * The grace period is measured from the write's timestamp, so it ends at about the same time on all
+ * replicas. For an expired value, too, it is measured from the write and not from the expiry,
+ * because every replica that has the value expires it independently.
  */
 
 import { HashTrie } from '../../hash-trie';
@@ -21,7 +21,7 @@ export interface TombstoneGraceOptions {
 /** The scheduler's interface to the replica. */
 export interface ExpiryListener {
   get(key: string): StoredRecord | undefined;
-  /** Returns the number of expirations whose writes storage has not acknowledged yet. */
+  /** Returns the number of expired keys whose tombstones are still being written to storage. */
   backlog(): number;
   /** Called when a value's TTL has elapsed. */
   expire(key: string, record: StoredRecord): void;
@@ -34,15 +34,16 @@ const SLOT_DUE: TimerKind = { name: 'lifetime', layer: 'store' };
 const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
 
 /**
- * Up to this many keys get their own expiry timer. Further keys share one timer per `SLOT_TICKS`.
- * That delays only the cleanup, because reads check a value's expiry time themselves.
+ * The maximum number of keys that get their own expiry timer. Additional keys are grouped under
+ * shared timers, which may fire up to `SLOT_TICKS` late. Clients do not see that delay, because
+ * reads check the expiry time themselves.
  */
 const EXACT_KEYS_MAX = 1_000;
 const SLOT_TICKS = 1_000;
 const SLOTS_PER_WIDTH = 256;
 /**
- * The maximum number of keys expired in one batch. It also bounds the disk writes that a client's
- * write may have to wait for.
+ * The maximum number of keys expired in one batch. Each one causes a disk write, so the limit keeps
+ * expiry from delaying client writes for long.
  */
 const SWEEP_KEYS = 250;
 
@@ -60,9 +61,7 @@ export class ExpiryScheduler {
   private readonly slotOfKey = new HashTrie<Slot>();
   /** The groups of keys whose timer has not fired yet, keyed by the number passed to the timer. */
   private readonly pending = new Map<number, Slot>();
-  /**
-   * The groups of keys that further keys may join, keyed by the time at which their timer is due.
-   */
+  /** The shared expiry timers and their keys, indexed by the time at which each timer fires. */
   private readonly shared = new Map<number, Slot>();
   private readonly due = new Set<Slot>();
   private sweepTimer: TimerId | undefined;
@@ -121,7 +120,7 @@ export class ExpiryScheduler {
     return isPastGrace(version, this.options, this.clock.now());
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, number: number): boolean {
     if (kind === SWEEP) this.sweepTimer = undefined;
     else if (kind === SLOT_DUE) {

@@ -16,13 +16,13 @@ export interface MemoryLimitOptions {
 export interface MemoryStatus {
   /** Estimated size of this replica's records, including tombstones and writes in flight. */
   readonly usedBytes: number;
-  /** Undefined if there is no limit. */
+  /** The memory limit in bytes; undefined if there is no limit. */
   readonly maxBytes: number | undefined;
 }
 
 /**
- * Estimated fixed memory cost of a record, including its version and all index entries. It also
- * covers a tombstone's entries, so that a delete never increases memory use.
+ * The estimated fixed memory cost of a record, including its version and index entries. It is high
+ * enough to cover a tombstone too, so a delete never increases the estimated memory use.
  */
 const RECORD_OVERHEAD_BYTES = 600;
 /**
@@ -31,9 +31,15 @@ const RECORD_OVERHEAD_BYTES = 600;
  */
 const BYTES_PER_KEY_CHARACTER = 3;
 
-/** Extra memory that each use may take on top of the memory limit, as a fraction of that limit. */
+/**
+ * The memory that repairs, hints, reply caches and operations in progress may each use in addition
+ * to the memory limit, as a fraction of that limit.
+ */
 const SHARES = { repair: 0.1, hints: 0.1, replyCache: 0.05, operations: 0.1 };
-/** `memoryFull` is recorded again only after usage has fallen below this fraction of the limit. */
+/**
+ * After a `memoryFull` event, usage must fall below this fraction of the limit before the event is
+ * recorded again.
+ */
 const LOW_WATERMARK = 0.9;
 
 export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | undefined): number {
@@ -41,7 +47,10 @@ export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | u
   return RECORD_OVERHEAD_BYTES + BYTES_PER_KEY_CHARACTER * key.length + record.value.length;
 }
 
-/** Returns the extra memory allowed for one use, in bytes, or Infinity if there is no limit. */
+/**
+ * Returns how many bytes a component, such as hints, may use in addition to the memory limit.
+ * Returns Infinity if there is no limit.
+ */
 export function allowance(options: MemoryLimitOptions, use: keyof typeof SHARES): number {
   return (options.maxMemoryBytes ?? Infinity) * SHARES[use];
 }

@@ -1,15 +1,14 @@
 /**
- * Remembers the versions of recently purged tombstones, because messages with older writes can be
- * delayed indefinitely. This is kept only in memory, since a restarted node receives no messages
- * sent before its boot. Entries are evicted a generation at a time, which is cheaper than tracking
- * the oldest.
+ * Remembers the versions of recently purged tombstones, so that a delayed message with an older
+ * write cannot resurrect the key. The versions are not persisted, because a restarted node never
+ * receives messages that were sent before the restart.
  */
 
 import { compareVersions, type Version } from '../record';
 
 /**
- * Purged keys are remembered in two generations of this size, so at least this many recent ones are
- * known.
+ * The number of purged keys per map. When the current map is full, it replaces the previous one, so
+ * at least this many recent keys are always remembered.
  */
 const KEYS_PER_GENERATION = 16_384;
 

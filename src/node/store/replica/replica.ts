@@ -73,13 +73,16 @@ type WriteOrigin =
   | { readonly kind: 'copy'; readonly from: Address }
   | { readonly kind: 'expiry' };
 
-/** The minimal data needed to send a reply again. */
+/** A cached reply, which is resent if a duplicate of the request arrives. */
 interface CachedReply extends RequestId {
   readonly operation: OperationName;
   readonly reason: Reason;
   /** The record that was read or written. */
   readonly record: StoredRecord | undefined;
-  /** The replaced record (empty if there was none); undefined if it is not reported. */
+  /**
+   * The record that the write overwrote as a one-element list, or an empty list if there was none.
+   * Undefined if the reply omits this field.
+   */
   readonly replaced: readonly StoredRecord[] | undefined;
 }
 
@@ -91,7 +94,10 @@ interface WriteInProgress {
   readonly then: ((stored: boolean) => void)[];
 }
 
-/** The removal of a key: a handoff, or a tombstone purge if `purged` is set. */
+/**
+ * A key that is being removed from storage. `purged` is set if a tombstone is being purged, and
+ * undefined if this node no longer owns the key.
+ */
 interface Removal {
   readonly key: string;
   readonly purged: Version | undefined;
@@ -103,7 +109,10 @@ export interface ReplicaListener {
   written(key: string, replicas: readonly ReplicaIdentity[]): void;
   /** A record from another replica was stored, or the local record was already at least as new. */
   copyStored(key: string, from: Address): void;
-  /** A write succeeded or failed. Its key can now be dropped, unless another write is in flight. */
+  /**
+   * Called when a write has succeeded or failed. A key cannot be dropped while a write to it is in
+   * flight, so the listener may now retry.
+   */
   writeEnded(): void;
   /** Recovery from storage has finished. */
   recovered(): void;
@@ -125,7 +134,7 @@ export class Replica {
    */
   private readonly removing = new Map<string, Removal>();
   private readonly removals = new Map<StorageToken, Removal>();
-  /** The coordinators awaiting the reply to each request in flight. No list is empty. */
+  /** For each request in flight, the coordinators that are waiting for its reply (at least one). */
   private readonly waiting = new RequestMap<Address[]>();
   private readonly replies: ReplyCache<CachedReply>;
   private readonly purged = new PurgedVersions();
@@ -136,8 +145,8 @@ export class Replica {
   private expiriesInFlight = 0;
 
   /**
-   * @param storage the storage engine. Other components share it, so `onDone` may also receive
-   * their results.
+   * @param storage the storage engine, which the replica shares with other components such as
+   * hinted handoff
    */
   constructor(
     private readonly host: Host,
@@ -212,20 +221,21 @@ export class Replica {
    */
   onCopy(from: Address, key: string, record: StoredRecord): void {
     if (this.isRecovering) return;
-    // Without the clock guard, ignore a version from the future; the sender retries until the
-    // clocks catch up. With the guard, accept it, because it was assigned while most clocks were
-    // ahead and the write may have been acknowledged.
+    // Ignore a record whose timestamp is too far in the future; the sender will retry later. If
+    // clock checks are enabled, accept it anyway: the timestamp was issued while most clocks were
+    // ahead, and the write may have been acknowledged.
     const isGuarded = this.options.clockGuard === true;
     if (!isGuarded && isTooFarAhead(record.version, this.options, this.clock.now())) return;
     const stored = this.get(key);
     const isSuperseded = stored === undefined && this.purged.supersedes(key, record.version);
-    // Ignore a value that a purged tombstone supersedes. A tombstone is stored again instead,
-    // because its sender waits for an acknowledgment.
+    // Ignore a value that is older than a purged tombstone of the key. Still store an incoming
+    // tombstone, because its sender waits for an acknowledgment.
     if (isSuperseded && !record.deleted) return;
     if (stored === undefined || this.wins(record, stored)) {
       if (!this.hasRoomForCopy(key, record)) return;
-      // Give the tombstone the newer, purged version. With its own older version, it would not
-      // block delayed writes that lie between the two.
+      // If a newer tombstone of this key was already purged, store that version instead of the
+      // incoming one. Otherwise a delayed write with a version between the two could resurrect the
+      // key.
       const taken = isSuperseded ? tombstone(this.purged.get(key)!) : record;
       this.write(key, taken, { kind: 'copy', from });
     } else this.listener.copyStored(key, from);
@@ -256,7 +266,8 @@ export class Replica {
       if (--left === 0) then();
     };
     for (const write of this.writes.values()) this.afterWrite(write, onEnd);
-    // The count starts one too high, so this calls `then` immediately if no write is in flight.
+    // `left` includes one extra count for this call, so that `then` also runs when no write is in
+    // flight.
     onEnd();
   }
 
@@ -286,7 +297,7 @@ export class Replica {
     return write !== undefined || removed !== undefined;
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, data: number): boolean {
     return this.expiryScheduler.onTimer(kind, data);
   }
@@ -317,8 +328,8 @@ export class Replica {
     // must not be rejected as a conflict with itself.
     const isDone = order === 0;
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
-    // If the key's version is already in the future, measure clock skew from that version.
-    // Otherwise the key could not be overwritten.
+    // If the stored version is in the future, check the write's timestamp against that version
+    // instead of the local clock. Otherwise every write new enough to replace it would be rejected.
     const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
     if (isTooFarAhead(version, this.options, Math.max(now, floor)))
       this.reply(coordinators, request, 'clock ahead');
@@ -352,8 +363,8 @@ export class Replica {
   }
 
   /**
-   * Whether a cached reply can be sent again. An acknowledgment is valid only if this replica still
-   * has the write. It may have dropped the key by leaving the ring and joining again.
+   * Whether a cached reply can be resent. A cached acknowledgment is valid only if this replica
+   * still has the write, which it may have dropped if it left the ring and rejoined.
    */
   private isReplyStillValid({ reason, record }: CachedReply, { key }: ReplicaRequest): boolean {
     if (reason !== '') return true;
@@ -368,8 +379,8 @@ export class Replica {
     request: ReplicaRequest,
     { record, replaced }: CachedReply,
   ): void {
-    // Do not store an old write again. The key may have been deleted and its tombstone purged
-    // since, so this could resurrect it.
+    // Ignore the request if the write is older than the tombstone grace period. The key may have
+    // been deleted and its tombstone purged, so storing the write again could resurrect it.
     if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
@@ -377,8 +388,9 @@ export class Replica {
   }
 
   /**
-   * Rejects a request because the key exists or is missing. If a write to the key is in flight,
-   * waits for it first: it is not yet readable, and may fail on a full disk.
+   * Rejects a request whose precondition fails, such as a create of an existing key. If a write to
+   * the key is in flight, waits for that write first, and executes the request again if the write
+   * fails.
    */
   private rejectPrecondition(
     coordinators: Address[],
@@ -397,8 +409,9 @@ export class Replica {
   }
 
   /**
-   * Submits the newer of the stored record and `record`. If a newer write is in flight, waits for
-   * its result instead. Resubmitting that write could store it after its failure has been reported.
+   * Writes `record` to storage, or rewrites the current record if that is newer. If a newer write
+   * to the key is already in flight, waits for it instead, and tries again only if that write
+   * fails.
    */
   private write(key: string, record: StoredRecord, purpose: WriteOrigin): void {
     const coming = this.accepted.get(key);
@@ -419,7 +432,8 @@ export class Replica {
 
   private afterWrite({ key, then }: WriteInProgress, onEnd: () => void): void {
     then.push((stored) => {
-      // If the write failed, an older write that was waiting for it has now been submitted.
+      // If the write failed, an older write to the same key may have been submitted in its place.
+      // Wait for that one too.
       const next = stored ? undefined : this.accepted.get(key);
       if (next === undefined) onEnd();
       else this.afterWrite(next, onEnd);

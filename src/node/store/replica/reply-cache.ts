@@ -1,7 +1,8 @@
 /**
  * Caches the replies of a replica or coordinator, so that a duplicate request gets the same reply
- * and is not executed again. The cache does not survive a restart. Entries are evicted a generation
- * at a time, which is cheaper than tracking the oldest.
+ * and is not executed again. The cache is not persisted. It consists of two maps, called
+ * generations. When the newer one is full, the older one is discarded, which is cheaper than
+ * evicting entries one by one.
  */
 
 import { RequestMap } from '../request-map';
@@ -10,8 +11,8 @@ import type { RequestId } from '../messages';
 /** The cache keeps two generations of replies, each with at most this many entries. */
 const REPLIES_PER_GENERATION = 16_384;
 /**
- * The cache starts a new generation early once the values in the current one total this many
- * characters.
+ * The maximum total length of the values in one generation of the cache. Reaching it starts a new
+ * generation.
  */
 const CHARACTERS_MAX = 32 * 1024 * 1024;
 const REPLY_OVERHEAD_BYTES = 400;

@@ -28,19 +28,24 @@ interface GcPhase {
 
 /** The maximum number of keys sent to a replica in one batch. */
 const KEYS_PER_BATCH = 1000;
-/** The pause between full batches, which paces a large purge. */
+/**
+ * The delay between batches when many tombstones are being purged. It limits the load on replicas.
+ */
 const BATCH_TICKS = 100;
 
 const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
-/** Sends the tombstones whose grace period ended in this tick. */
+/** Timer that sends the other replicas the tombstones whose grace period has just ended. */
 const SEND_ELIGIBLE: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
 
 export class TombstoneGc {
   /** The keys of all local tombstones. */
   private readonly all = new Set<string>();
-  /** The keys whose grace period has ended. */
+  /** The keys of the tombstones whose grace period has ended. */
   private readonly eligible = new Set<string>();
-  /** Keys that became eligible in this tick and will be sent in one batch. */
+  /**
+   * The keys of tombstones whose grace period has just ended. They are collected here and sent to
+   * the other replicas in one batch.
+   */
   private readonly unsent = new Set<string>();
   /**
    * The current GC phase of each tombstone that this node is collecting as the key's primary
@@ -48,17 +53,23 @@ export class TombstoneGc {
    */
   private readonly steps = new Map<string, GcPhase>();
   /**
-   * For tombstones that all replicas have acknowledged but that are not being purged yet, the
-   * monotonic time of the last acknowledgment. Oldest first; these keys are not in `steps`.
+   * Tombstones that all replicas have stored and that are waiting to be purged. Maps each key to
+   * the monotonic time at which the wait began, oldest first.
    */
   private readonly replicatedAt = new Map<string, number>();
   /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
   private readonly outstanding = new Map<Address, Set<string>>();
   private timer: TimerId | undefined;
-  /** Acknowledgments received and purges started since the timer was last set. */
+  /**
+   * The number of acknowledgments received and purges started since the last batch was scheduled. A
+   * high count makes the next batch run sooner.
+   */
   private progress = 0;
 
-  /** @param retryTicks the retry interval, which should exceed the duration of an exchange */
+  /**
+   * @param retryTicks the delay before unacknowledged messages are resent; should exceed the time
+   * that a replica needs to respond
+   */
   constructor(
     private readonly host: Host,
     private readonly retryTicks: number,
@@ -80,14 +91,20 @@ export class TombstoneGc {
     return this.all.size;
   }
 
-  /** Cancels GC for a key that was overwritten or removed. */
+  /**
+   * Updates the set of tombstones after a key's record has changed, and cancels any garbage
+   * collection in progress for that key.
+   */
   onChanged(key: string, record: StoredRecord | undefined): void {
     if (record?.deleted === true) this.all.add(key);
     else this.all.delete(key);
     if (this.eligible.delete(key)) this.cancelPhase(key);
   }
 
-  /** Restarts GC for all eligible keys, because their replicas may have changed. */
+  /**
+   * Restarts garbage collection of all tombstones past their grace period, because a ring change
+   * may have given them different replicas.
+   */
   onRing(): void {
     if (this.eligible.size === 0) return;
     for (const key of this.eligible) {
@@ -103,7 +120,8 @@ export class TombstoneGc {
     for (const { key, version } of entries) {
       const record = tombstone(version);
       const stored = this.replica.get(key);
-      // A tombstone passed to `onCopy` is acknowledged once it is stored.
+      // Acknowledge at once if the tombstone or a newer record is already stored. Otherwise store
+      // the tombstone; it is acknowledged when the write completes.
       if (stored !== undefined && compareRecords(stored, record) >= 0) {
         held.push({ key, version: stored.version });
       } else this.replica.onCopy(from, key, record);
@@ -135,7 +153,7 @@ export class TombstoneGc {
     for (const { key } of entries) this.onAcknowledged(from, key, 'forget');
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind === SEND_ELIGIBLE) {
       this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));

@@ -38,7 +38,10 @@ export interface StreamingView {
   readonly self: Address;
   /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
-  /** Called with the ring version's name once this node has streamed all ranges it gains in it. */
+  /**
+   * Called when this node has finished streaming all token ranges that it gains in a ring change.
+   * The argument is the name of the ring version.
+   */
   streamed(version: string): void;
 }
 
@@ -84,7 +87,8 @@ export class RangeStreamer {
     for (const group of groups) {
       this.sessions.push(...startStreamGroup(this.streams, group, epoch, onDone));
     }
-    // The count starts one too high, so a node that gains no ranges reports completion immediately.
+    // The counter includes one extra count for this call, so that completion is also reported when
+    // there is nothing to stream.
     onDone();
   }
 
@@ -147,13 +151,12 @@ export class RangeStreamer {
   }
 
   /**
-   * The number of replicas to stream from if the replaced replica is down. Each source has adopted
-   * the new ring version, so the count must be high enough that:
+   * Returns how many other replicas to stream from when the replica being replaced is down. The
+   * number is high enough to guarantee that:
    *
-   * - the sources include every write that the replaced replica acknowledged;
-   * - the other replicas, including the replaced one if it is in fact alive, cannot form a read
-   *   quorum under an older ring version;
-   * - a source that loses its disk, and so its ring state, cannot rebuild from those others alone.
+   * - every write that the replaced replica acknowledged is on at least one source;
+   * - the replicas that are not sources, and may still use the old ring, cannot form a read quorum;
+   * - a source that later loses its disk cannot rebuild only from replicas that use the old ring.
    *
    * If R + W <= N there is no consistency guarantee, so one source is enough.
    */

@@ -5,10 +5,10 @@
  * that has it. If fewer than that have intact data, the node streams from all of them as a best
  * effort.
  *
- * The node may start with an outdated ring, so on each new ring version it also rebuilds any ranges
- * that it owns there and lacks. During a range movement it streams from enough replicas of both
- * rings. Otherwise, having forgotten that the version was superseded, it could complete a joint
- * quorum for that version.
+ * The node may start with an outdated ring, so whenever it learns a new ring version, it also
+ * rebuilds the additional ranges that it owns in that version. During a ring change, it streams
+ * from enough replicas of both the current and the next ring. Otherwise it could miss that the
+ * change has already finished, and help to form a quorum under the outdated ring version.
  */
 
 import type { Address } from '../../address';
@@ -40,7 +40,7 @@ export interface RebuildListener {
 }
 
 export class Rebuild {
-  /** The name of the last ring version processed. */
+  /** The name of the last ring version that was checked for token ranges to rebuild. */
   private version: string | undefined;
   private sessions: StreamSession[] = [];
   /** The owned ranges that are fully rebuilt; undefined if this node has never lost its storage. */
@@ -53,15 +53,16 @@ export class Rebuild {
     private readonly listener: RebuildListener,
   ) {}
 
-  /** Starts rebuilding with no data. */
+  /** Starts a rebuild of all token ranges that this node owns. */
   begin(version: RingVersion): void {
     this.rebuiltRanges = [];
     this.onRing(version);
   }
 
   /**
-   * Continues from a rebuild that finished in an earlier boot.
-   * @param rebuiltFor the ring version for which that rebuild finished
+   * Restores the state of a rebuild that completed before a restart, and rebuilds any token ranges
+   * that this node has gained since.
+   * @param rebuiltFor the ring version that the completed rebuild covered
    */
   resume(rebuiltFor: RingVersion, version: RingVersion): void {
     this.version = rebuiltFor.name;
@@ -79,8 +80,8 @@ export class Rebuild {
       this.rebuiltRanges.length === 0 &&
       ringsOf(version).every((ring) => !this.isOwnershipKnown(version, ring))
     ) {
-      // The node owns nothing or does not yet know what it owns, so treat the whole ring as
-      // missing.
+      // This node is not on the ring, or its ring may be outdated. Mark all token ranges as
+      // missing, so that it serves no requests until it knows which ranges it owns.
       this.listener.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
       return;
     }
@@ -109,13 +110,14 @@ export class Rebuild {
     for (const group of groups) {
       this.sessions.push(...startStreamGroup(this.streams, group, version.epoch, onDone));
     }
-    // The count starts one too high, so the rebuild completes immediately if there are no sources.
+    // `left` includes one extra count for this call, so that the rebuild also completes when there
+    // is nothing to stream.
     onDone();
   }
 
   /**
-   * Groups the missing ranges by the other nodes that replicate them. The node streams from all of
-   * those, and N - W + 1 must finish.
+   * Groups the missing token ranges by the other nodes that replicate them. Each group is streamed
+   * from all of those nodes, and is complete once N - W + 1 of them have finished.
    */
   private groups(
     version: RingVersion,
@@ -142,13 +144,13 @@ export class Rebuild {
   }
 
   /**
-   * Whether a ring reliably shows which ranges this node owns. If a cluster grew from one node,
-   * that node knows only the initial single-owner ring after losing its storage, although other
-   * nodes may now own most ranges.
+   * Whether this node can rely on `ring` to know which token ranges it owns. It cannot if it is not
+   * on the ring, or if the ring may be the initial single-node ring of a cluster that has since
+   * grown.
    */
   private isOwnershipKnown(version: RingVersion, ring: TokenRing): boolean {
-    // A ring with a single owner is not necessarily the initial ring: a forced removal can also
-    // produce one.
+    // A single-node ring may be the outdated initial ring, unless it resulted from a forced
+    // removal.
     const mayBeInitial = this.options.startsSmall === true && version.forceRemoved === undefined;
     if (mayBeInitial && ring.owners.length === 1) return false;
     return ring.ownerOf(this.self) !== undefined;

@@ -1,8 +1,8 @@
 /**
- * Stream sessions copy token ranges from another node. The receiver requests the source's key
- * lists, then copies of the keys that it lacks. Each list names its range, so it is valid
- * regardless of which request it answers, and only ranges whose lists were lost are requested
- * again. Key lists are paged: the next page is requested once the previous page's keys are stored.
+ * A stream session copies token ranges from a source node. The receiver requests a page of the
+ * source's keys and versions, fetches the records that it lacks, and then requests the next page.
+ * Each key list states the token range that it covers, so after a lost message the receiver
+ * requests only the ranges that are still missing.
  */
 
 import type { Address } from '../../address';
@@ -36,11 +36,14 @@ export interface StreamSession {
   readonly onDone: (isSourceIntact: boolean) => void;
   /** The token ranges that the source has not listed yet, sorted and disjoint. */
   remaining: readonly TokenRange[];
-  /** The keys received so far for ranges that span several lists, by range and checksum. */
+  /**
+   * For each token range whose key list is split across messages, the keys received so far. The map
+   * key combines the range and its checksum.
+   */
   readonly partialLists: Map<string, Set<string>>;
   /**
-   * Whether the source's data was complete for the whole session. It becomes false permanently if
-   * the source responds while rebuilding.
+   * Whether the source has had complete data throughout the session. It is set to false if the
+   * source reports that it is rebuilding.
    */
   isSourceIntact: boolean;
   /**
@@ -90,13 +93,13 @@ export class StreamSessions {
   private opened: number;
   private timer: TimerId | undefined;
   /**
-   * Stream requests that must wait until this node reaches their ring epoch or finishes its writes
-   * in flight. At most `DEFERRED_MAX`.
+   * Stream requests that this node cannot serve yet, because its ring is older than the requester's
+   * or earlier writes are still in flight. Holds at most `DEFERRED_MAX` requests.
    */
   private deferred: { readonly from: Address; readonly request: StreamRequest }[] = [];
   /**
-   * The number of ring changes whose preceding writes are still in flight. Never negative; stream
-   * requests are served only while it is 0.
+   * The number of ring changes that are still waiting for earlier writes to reach storage. Stream
+   * requests are deferred until it is 0.
    */
   private drainingChanges = 0;
 
@@ -176,7 +179,8 @@ export class StreamSessions {
     const stream = this.open.get(number);
     if (this.state.replica.recovering || stream?.source !== from) return;
     if (epoch > this.view.epoch()) {
-      // The source has a newer ring, so this node may be requesting the wrong ranges.
+      // The source has a newer ring version, so the requested ranges may be wrong. Discard the
+      // response and fetch that ring version.
       this.view.compareWith(from);
       return;
     }
@@ -203,7 +207,7 @@ export class StreamSessions {
     this.advance();
   }
 
-  /** Returns false for another component's timer. */
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
     if (kind !== STREAM) return false;
     this.timer = undefined;
@@ -236,7 +240,8 @@ export class StreamSessions {
   }
 
   /**
-   * Arranges for the source to list the still missing keys again, since it may no longer have them.
+   * Adds the tokens of keys whose records have not arrived back to the ranges to request. The
+   * source may have dropped those keys, and a fresh key list will show that.
    */
   private relistMissing(stream: StreamSession): void {
     if (stream.missing.size === 0) return;
@@ -249,7 +254,7 @@ export class StreamSessions {
     stream.missing.clear();
   }
 
-  /** The first page of key lists for the token ranges. */
+  /** Lists the local keys in the token ranges, stopping after about `KEYS_PER_PAGE` keys. */
   private listPage(ranges: readonly TokenRange[]): StreamList[] {
     const lists: StreamList[] = [];
     let room = KEYS_PER_PAGE;
@@ -298,8 +303,8 @@ export class StreamSessions {
 }
 
 /**
- * Records a key list from the source. Its token range is fully listed once the keys received match
- * the range's checksum.
+ * Records a key list received from the source. Once the keys received for its token range match the
+ * range's checksum, removes that range from `stream.remaining`.
  */
 function recordList(stream: StreamSession, { first, last, sum, entries }: StreamList): void {
   const name = `${first} ${last} ${sum}`;

@@ -1,6 +1,6 @@
 /**
- * Streams token ranges from several sources, and completes when enough of them have finished that
- * every acknowledged write has been received from at least one.
+ * Streams the same token ranges from several source nodes in parallel. The transfer is complete
+ * once enough sources have finished to cover every acknowledged write.
  */
 
 import type { Address } from '../../address';
@@ -14,7 +14,8 @@ export interface StreamGroup {
   /** The number of sources with intact data that must finish. */
   readonly needed: number;
   /**
-   * Whether to stream from rebuilding sources too. If too few are intact, all sources must finish.
+   * Whether to accept data from sources that are themselves rebuilding. Such sources do not count
+   * toward `needed`; if it cannot be reached, the transfer waits for all sources.
    */
   readonly partial: boolean;
 }
