@@ -3,15 +3,15 @@
  * so that a file reader can map an error back to a line and column.
  */
 
-/** A value nested inside an input. */
+/** The location of a value inside an input, such as one field of a scenario. */
 export interface FieldLocation {
   /** The location as messages print it: `store.readQuorum`, `faults, crash at 5s: at`. */
   readonly text: string;
   /** Keys and list indexes that lead to the value: `['store', 'readQuorum']`, `['faults', 2]`. */
   readonly path: readonly (string | number)[];
   /**
-   * The trailing part of `text` that `path` does not cover, such as the field name `at`. May be
-   * empty.
+   * The end of `text` that has no counterpart in `path`, such as `at` in `faults, crash at 5s: at`.
+   * It is empty if `path` describes the whole location.
    */
   readonly detail: string;
 }
@@ -26,7 +26,10 @@ export function toFieldLocation(location: ErrorLocation): FieldLocation {
   return typeof location === 'string' ? { text: location, path: [location], detail: '' } : location;
 }
 
-/** Locates a nested field or list element: `store.hints`, `expect[0]`. */
+/**
+ * Returns the location of a field or list element inside `parent`, such as `store.hints` or
+ * `expect[0]`.
+ */
 export function fieldAt(parent: ErrorLocation, ...keys: FieldLocation['path']): FieldLocation {
   const { text, path, detail } = toFieldLocation(parent);
   const suffix = keys.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
@@ -35,15 +38,15 @@ export function fieldAt(parent: ErrorLocation, ...keys: FieldLocation['path']): 
     : { text: text + suffix, path, detail: detail + suffix };
 }
 
-/** Appends a label to a location's text without extending its path, as in `later: node`. */
+/** Returns the location with `: label` appended to its text. The structured path is unchanged. */
 export function withDetail(location: ErrorLocation, label: string): FieldLocation {
   const { text, path, detail } = toFieldLocation(location);
   return { text: `${text}: ${label}`, path, detail: detail === '' ? label : `${detail}: ${label}` };
 }
 
 /**
- * Locates a list element that messages refer to by id: `faults, crash at 5s`. Without an index, the
- * path stops at the list and the id becomes the detail.
+ * Returns the location of a list element that error messages identify by its id, such as `faults,
+ * crash at 5s`. If `index` is omitted, the structured path points to the list itself.
  */
 export function itemAt(list: ErrorLocation, id: string, index?: number): FieldLocation {
   const { text, path } = toFieldLocation(list);

@@ -21,7 +21,7 @@ export class InputError extends Error {
   readonly place: string;
   /** The message without its location. */
   readonly problem: string;
-  /** @internal The structured form of `place`. */
+  /** @internal Where the error is, as a path of keys and list indexes in addition to the text. */
   readonly location: FieldLocation;
 
   /** Creates an error with the message `place: problem`. */

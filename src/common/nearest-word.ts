@@ -14,8 +14,8 @@ export function nearestWord(word: string, known: readonly string[]): string | un
 }
 
 /**
- * Detects transpositions such as `rnu` for `run`, whose edit distance of 2 is too high for a short
- * word.
+ * Whether `word` is `found` with its letters swapped, such as `rnu` for `run`. A swap counts as two
+ * edits, which would otherwise exceed the typo limit for short words.
  */
 function isTransposition(word: string, found: string): boolean {
   const letters = (text: string) => Array.from(text).sort().join('');

@@ -28,7 +28,7 @@ export function decodeText(file: string, bytes: Uint8Array): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    // Decode leniently to locate the first invalid character.
+    // Decode again with invalid bytes replaced by U+FFFD, to find the position of the first one.
     const [before = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd', 1);
     const lines = before.split(/\r\n|\n|\r/);
     const place = `${file}:${lines.length}:${lines.at(-1)!.length + 1}`;

@@ -1,8 +1,8 @@
 /** Formats simulated times and durations for display. */
 
-/** Significant digits to print. Later digits are floating-point noise from the division. */
+/** Number of significant digits printed for a time. Rounding hides floating-point error. */
 const DIGITS = 12;
-/** A suggested minimum run length is rounded up to whole seconds if it is at least this long. */
+/** `formatRunLength` rounds up to whole seconds when a duration is at least this many seconds. */
 const ROUND_UP_FROM_SECONDS = 10;
 
 /**
@@ -17,7 +17,10 @@ export function formatDuration(ticks: number, tickMicros: number | undefined): s
   return micros >= 1000 ? `${rounded(micros / 1000)} ms` : `${rounded(micros)} us`;
 }
 
-/** Formats a minimum run length, rounding long ones up to whole seconds. */
+/**
+ * Formats a simulation length for a message that suggests running longer. Lengths of 10 s or more
+ * are rounded up to whole seconds.
+ */
 export function formatRunLength(ticks: number, tickMicros: number | undefined): string {
   const seconds = (ticks * (tickMicros ?? 0)) / 1_000_000;
   return seconds >= ROUND_UP_FROM_SECONDS
@@ -38,8 +41,9 @@ export function formatTime(tick: number, tickMicros: number | undefined): string
 const STRING_OR_TICKS = /"(?:[^"\\]|\\.)*"|\btick (\d+)\b|\b(\d+) ticks\b/g;
 
 /**
- * Rewrites every `tick 150` and `700 ticks` in `text` in the scenario's time unit. JSON strings are
- * left alone, so `text` must quote user data such as keys and values.
+ * Converts every time or duration in `text`, such as `tick 150` or `700 ticks`, to real units such
+ * as ms. Double-quoted strings are skipped, so callers must quote user data such as keys and
+ * values.
  */
 export function convertTicks(text: string, tickMicros: number | undefined): string {
   return text.replace(STRING_OR_TICKS, (match, tick?: string, ticks?: string) => {

@@ -11,7 +11,10 @@ import { formatChoices, InputError } from './input-error';
  * @throws InputError if the value is invalid
  */
 export type Validator = (value: unknown, place: ErrorLocation) => void;
-/** A validator for type `T`. The phantom `of` field lets the compiler tell validators apart. */
+/**
+ * A validator for values of type `T`. The `of` field is never set; it exists so that the compiler
+ * rejects a validator for a different type.
+ */
 export type ValidatorOf<T> = Validator & { readonly of?: (value: T) => T };
 /** A validator for each field of `T`. */
 export type FieldsOf<T> = { readonly [K in keyof Required<T>]: ValidatorOf<T[K]> };
@@ -46,10 +49,10 @@ export function whole(min: number, max = INTEGER_MAX): ValidatorOf<number> {
   };
 }
 
-/** A non-negative 31-bit integer, such as a tick or a node address. */
+/** Validates a non-negative 31-bit integer, such as a tick or a node address. */
 export const natural = whole(0);
 
-/** A non-negative safe integer, such as a number of events or bytes. */
+/** Validates a non-negative safe integer, such as a number of events or bytes. */
 export const count: ValidatorOf<number> = (value, place) => {
   if (!Number.isSafeInteger(value) || Number(value) < 0)
     reject(place, value, 'a non-negative integer');
@@ -106,7 +109,7 @@ export function object<T>(fields: FieldsOf<NoInfer<T>>): ValidatorOf<T> {
   };
 }
 
-/** A validator that is selected by inspecting the value. */
+/** Returns a validator that calls `choose` on each value to pick the validator to apply to it. */
 export function dynamic(choose: (value: unknown, place: ErrorLocation) => Validator): Validator {
   return (value, place) => {
     choose(value, place)(value, place);

@@ -8,7 +8,7 @@ import { RunView } from './run-view';
 import type { ViewerOutcome, ViewerRun } from './worker/protocol';
 import { cloneTemplate, simulate } from './worker/client';
 
-/** Length in ticks of the initial range around the divergence. */
+/** Length in ticks of the time range shown initially around the point where the runs diverge. */
 const LENGTH = 40;
 
 export function mountComparison(container: HTMLElement, runs: readonly ViewerRun[]): void {
@@ -54,7 +54,7 @@ export function mountComparison(container: HTMLElement, runs: readonly ViewerRun
     }
     const goToDivergence = () => {
       player.selectAt(first, LENGTH);
-      // Select the first differing event in each run, even if the two have different times.
+      // Select each run's first differing event separately, because their times may differ.
       for (const [i, moment] of moments.entries()) {
         if (moment !== Infinity) shown[i]!.show(moment, { middle: moment, length: LENGTH }, true);
       }

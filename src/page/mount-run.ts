@@ -1,4 +1,4 @@
-/** Mounts the viewer for a single run, with its own player. */
+/** Mounts the viewer for a single run, with its own playback controls. */
 
 import { findPart } from './ui/dom';
 import { Player } from './player';

@@ -1,4 +1,7 @@
-/** Entry point of the page that `view` writes. It shows one run, or two side by side. */
+/**
+ * Entry point of the HTML page that the `view` command writes. It shows one run, or two side by
+ * side.
+ */
 
 import { mountComparison } from './comparison';
 import { byId } from './ui/dom';

@@ -1,4 +1,7 @@
-/** Playback controls. The player owns the current time and zoom of one run or of a comparison. */
+/**
+ * Playback controls. The player holds the current time and zoom level, for one run or for two runs
+ * shown side by side.
+ */
 
 import { formatTime } from '../common/time-format';
 import { findPart } from './ui/dom';
@@ -7,7 +10,7 @@ import type { TimeRange } from './diagram/fit-range';
 /** A view that follows the player's current time. */
 export interface PlayerListener {
   readonly durationTicks: number;
-  /** The longest range, in ticks, that the view's diagram can show. */
+  /** The longest time range, in ticks, that the view's diagram can show. */
   readonly lengthMax: number;
   /**
    * Displays the run at the given time.
@@ -18,10 +21,10 @@ export interface PlayerListener {
   next(by: 1 | -1): number | undefined;
 }
 
-/** Playback speed: real seconds needed to play through the visible range. */
+/** Playback speed, as the number of real seconds that it takes to play the visible time range. */
 const SECONDS_PER_SCREEN = 4;
 export const MIN_RANGE_TICKS = 4;
-/** Selector for input fields, in which keyboard shortcuts are disabled. */
+/** CSS selector for input fields, in which keyboard shortcuts are disabled. */
 const FIELDS = 'textarea, select, input:not([type=range], [type=checkbox]), [contenteditable=true]';
 
 export class Player {
@@ -130,7 +133,10 @@ export class Player {
     if (moments.length > 0) this.selectAt(by * Math.min(...moments.map((moment) => by * moment)));
   }
 
-  /** Space toggles playback and the arrow keys step, unless the focused element uses these keys. */
+  /**
+   * Handles keyboard shortcuts: Space plays or pauses, and the arrow keys step between events. Keys
+   * that the focused element needs are ignored.
+   */
   private onKey(event: KeyboardEvent): void {
     if (this.listeners.length === 0 || event.altKey || event.ctrlKey || event.metaKey) return;
     const target = event.target as HTMLElement;

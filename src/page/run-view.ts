@@ -31,9 +31,12 @@ import { showExplanation, showEventDetails } from './panels/event-details';
 import { Timeline } from './timeline/timeline';
 import { TimeZoom } from './diagram/pan-zoom';
 
-/** Approximate number of events in the initial diagram, assuming that they are evenly spaced. */
+/** Approximate number of events that the diagram shows at its initial zoom level. */
 const INITIAL_EVENTS = 120;
-/** Number of causes that the diagram zooms to when it jumps to an event. */
+/**
+ * When the diagram jumps to an event, it zooms to include this many preceding events of the causal
+ * chain.
+ */
 const CAUSES_SHOWN = 6;
 const ZOOM = 2;
 const HINT = 'Click an event or a message to see its causes and effects.';
@@ -108,7 +111,8 @@ export class RunView implements PlayerListener {
     });
     this.showChecks();
     this.addListeners();
-    // Run the two slow steps as separate tasks to keep the page responsive.
+    // Replay the cluster state and draw the timeline in separate tasks. Both are slow, and the page
+    // must stay responsive.
     setTimeout(() => {
       this.state.goTo(columns.at.length);
       this.isDrawing = false;
@@ -122,10 +126,11 @@ export class RunView implements PlayerListener {
   /** Jumps to the first failed check, or to the given time if no check failed. */
   open(moment: number): void {
     const { checks, columns } = this.outcome;
-    // The diagram draws at most HOSTS_MAX hosts, so a large cluster needs a longer range.
+    // In a large cluster, the diagram shows the events of only HOSTS_MAX hosts, so lengthen the
+    // time range to show about as many events.
     const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
     this.player.begin([this], (this.durationTicks * events) / columns.at.length);
-    // Unexpected failures are sorted before expected ones.
+    // Find the first failed check. The list has unexpected failures before expected ones.
     const failed = checks.find(({ cause }) => cause !== undefined);
     if (failed === undefined) this.player.goTo(moment);
     else this.jump(failed.event!, failed.cause);
@@ -149,7 +154,10 @@ export class RunView implements PlayerListener {
     return at[event];
   }
 
-  /** Shows the worker's description of an event, unless the selection has changed since. */
+  /**
+   * Shows the web worker's description of an event, unless the user has since selected another
+   * event.
+   */
   showEvent(story: EventDetails): void {
     if (story.event !== this.highlight?.event) return;
     showEventDetails(this.view, story, this.outcome.columns, this.tickMicros, {
@@ -162,7 +170,7 @@ export class RunView implements PlayerListener {
     });
   }
 
-  /** Shows the full explanation of an event, unless the selection has changed since. */
+  /** Shows the full explanation of an event, unless the user has since selected another event. */
   explain(event: number, lines: readonly string[]): void {
     if (event === this.highlight?.event) showExplanation(this.view, lines);
   }
@@ -176,8 +184,8 @@ export class RunView implements PlayerListener {
 
   showState(inspectedNode: NodeStateResponse): void {
     this.states.next();
-    // Ignore the response if a different node is now selected. Keep it if the panel is closed:
-    // reopening the same node would not repeat the request.
+    // Ignore the response if a different node is now selected. If no node is selected, still render
+    // it, because selecting the same node again would not send a new request.
     if (this.inspectedNode !== undefined && inspectedNode.node !== this.inspectedNode) return;
     this.stateView.show(inspectedNode);
   }
@@ -309,8 +317,8 @@ export class RunView implements PlayerListener {
   }
 
   /**
-   * Selects an event and zooms to its nearest causes. For a failed check, the range covers the
-   * whole explanation.
+   * Selects an event and zooms the diagram to include its most recent causes. If the event failed a
+   * check, the diagram also includes the events that explain the failure.
    */
   private jump(event: number, cause: FailureCause | undefined): void {
     const { columns } = this.outcome;
@@ -355,8 +363,8 @@ export class RunView implements PlayerListener {
     const index = indexAfter(columns.at, moment);
     this.state.goTo(index);
     const rows = nodeRows(outcome, this.state, moment);
-    // Draw the canvases first. They read their width, which would force a reflow after a DOM
-    // update.
+    // Draw the canvases before updating the DOM. Drawing reads their width, which would force a
+    // reflow if the DOM had just changed.
     const ring = findPart(this.view, 'ring') as HTMLCanvasElement;
     this.positions = drawRing(
       ring,

@@ -31,11 +31,14 @@ import type {
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
 /**
- * Number of events processed between progress reports. An explanation also checks at this interval
- * whether it has seen enough events.
+ * Number of events processed in one batch. Between batches, the worker reports progress or checks
+ * whether an explanation is complete.
  */
 const SLICE_EVENTS = 20_000;
-/** Maximum length of a causal chain. A periodic timer adds one cause per round. */
+/**
+ * Maximum number of causes traced back from an event. Chains can be very long, because each firing
+ * of a periodic timer is caused by the previous one.
+ */
 const CAUSES_MAX = 10_000;
 
 const history = new History('messages', HISTORY_EVENTS_MAX);
@@ -158,7 +161,10 @@ function findCause(index: number): FailureCause {
   return { from, messages };
 }
 
-/** Explains an event as the `explain` command does, but reads the history instead of rerunning. */
+/**
+ * Explains an event as the `explain` command does, but replays the stored events instead of
+ * rerunning the simulation.
+ */
 function explainFromHistory(index: number): RenderedExplanation | undefined {
   const passes = explainEvent(run!.scenario, index + 1);
   let pass = passes.next();

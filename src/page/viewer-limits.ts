@@ -12,8 +12,8 @@ const NODES_MAX = 1000;
 const MEMORY_MAX = 2e9;
 
 /**
- * Returns the reason why the viewer cannot run a scenario, or undefined if it can. The text
- * continues a sentence that starts with the scenario's name.
+ * Returns the reason why the viewer cannot run a scenario, or undefined if it can. The caller puts
+ * the scenario's name before the reason, as in "NAME uses a custom protocol".
  */
 export function findViewerLimit(scenario: Scenario): string | undefined {
   const { cluster } = scenario;

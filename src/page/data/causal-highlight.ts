@@ -12,8 +12,8 @@ export interface CausalHighlight {
 const EFFECTS_MAX = 200;
 
 /**
- * Finds the causes and effects of an event. Effects are not followed through timers, because a
- * periodic timer would extend them to the end of the run.
+ * Finds the events that led to an event and the events that it caused. The search for effects stops
+ * at timer events, because a periodic timer would extend the chain to the end of the run.
  * @param messages indexes of additional `sent` events to highlight as causes
  */
 export function findHighlight(

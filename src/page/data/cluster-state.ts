@@ -34,7 +34,10 @@ const VIEWS: Readonly<Record<string, number>> = {
   left: NOT_KNOWN,
 };
 
-/** Number of snapshots kept, so that seeking backward does not replay from the start. */
+/**
+ * Maximum number of cluster state snapshots. They let a backward seek replay from a snapshot
+ * instead of from the start of the run.
+ */
 const SNAPSHOTS_MAX = 16;
 
 interface ClusterSnapshot {
@@ -48,13 +51,16 @@ interface ClusterSnapshot {
 
 export class ClusterState {
   private states: NodeState[] = [];
-  /** The status of each member in each observer's view, indexed by member and then observer. */
+  /**
+   * A matrix of membership views: the status that each node (the observer) assigns to each member.
+   * It is indexed by member and then by observer.
+   */
   private readonly views: Uint8Array;
-  /** For each member and status, the number of live observers that assign it that status. */
+  /** For each member, how many live nodes consider it alive, suspected or unknown. */
   private readonly counts: Int32Array;
-  /** Nodes that started in a converged cluster, already in each other's views. */
+  /** Nodes that started with a complete membership view instead of joining (`start: converged`). */
   private knewAll: number[] = [];
-  /** Indexes of the events that change a node's state or a view. */
+  /** Indexes of the events that change a node's state or its membership view. */
   private readonly changes: number[] = [];
   /** Number of events in `changes` that have been applied so far. */
   private done = 0;
@@ -74,7 +80,7 @@ export class ClusterState {
     this.snapshots.push(this.takeSnapshot());
   }
 
-  /** Seeks to just before the event at the given index. */
+  /** Moves the reconstructed cluster state to just before the event at the given index. */
   goTo(index: number): void {
     const { changes, snapshots } = this;
     const isBefore = ({ done }: ClusterSnapshot) => done === 0 || changes[done - 1]! < index;
@@ -128,7 +134,7 @@ export class ClusterState {
       this.knewAll.push(node);
     } else if (name in VIEWS) this.setView(node, columns.peer[index]!, VIEWS[name]!);
     else {
-      // A restarted node begins with an empty view.
+      // A restarted node begins with an empty membership view.
       if (name === 'started' && this.states[node] !== 'not started') {
         for (let member = 1; member <= nodes; member++) this.setView(node, member, NOT_KNOWN);
       }
@@ -145,7 +151,10 @@ export class ClusterState {
     this.views[index] = view;
   }
 
-  /** Sets a node's state and updates the counts, which include only live observers. */
+  /**
+   * Sets a node's state. Also updates `counts`, because a node's view is counted only while the
+   * node is up.
+   */
   private setState(node: number, state: NodeState): void {
     const by = Number(state === 'up') - Number(this.states[node] === 'up');
     this.states[node] = state;

@@ -13,7 +13,8 @@ import { classifyOutcome, OUTCOMES } from './outcomes';
  */
 export interface EventColumns {
   /**
-   * Event time, strictly increasing: the tick, plus a fraction that orders events within the tick.
+   * The time of each event: its tick, plus a fraction that orders events within the tick. Times are
+   * strictly increasing.
    */
   readonly at: Float64Array<ArrayBuffer>;
   /** Address of the event's node or client, or 0 if it has none. */
@@ -22,19 +23,25 @@ export interface EventColumns {
   readonly kind: Uint8Array<ArrayBuffer>;
   /** Index of the event that caused this one, or -1. */
   readonly cause: Int32Array<ArrayBuffer>;
-  /** The other endpoint of a message, or the member in a membership event; otherwise 0. */
+  /**
+   * For a message event, the address at the other end of the message. For a membership event, the
+   * address of the affected member. Otherwise 0.
+   */
   readonly peer: Int32Array<ArrayBuffer>;
   /**
-   * For a message, an index into `types`. For a finished operation, 1 plus an index into
-   * `OUTCOMES`.
+   * For a message event, the message type as an index into `types`. For the end of an operation,
+   * its outcome as an index into `OUTCOMES`, plus 1. Otherwise 0.
    */
   readonly subtype: Uint8Array<ArrayBuffer>;
   /**
-   * For a sent message, the index of its delivery, loss or drop. For the start of an operation, the
-   * index of its end. Otherwise -1.
+   * For a sent message, the index of the event that delivers, loses or drops it. For the start of
+   * an operation, the index of the event that ends it. Otherwise -1.
    */
   readonly end: Int32Array<ArrayBuffer>;
-  /** The maximum of `end` in each block of events, which lets `findInFlight` skip most blocks. */
+  /**
+   * The largest `end` value in each block of `BLOCK` events. `findInFlight` uses it to skip blocks
+   * whose messages and operations have all ended.
+   */
   readonly lastEnds: Int32Array<ArrayBuffer>;
   /**
    * The store key that each event concerns, as an index into `keys`. An event without a key
@@ -42,7 +49,7 @@ export interface EventColumns {
    */
   readonly key: Int32Array<ArrayBuffer>;
   readonly kinds: readonly string[];
-  /** Keys in order of first appearance, starting at index 1. */
+  /** The store keys that events refer to, in order of first appearance. Index 0 is unused. */
   readonly keys: readonly string[];
   readonly types: readonly string[];
   /** Addresses of all nodes and clients that have events, in ascending order. */
@@ -51,7 +58,7 @@ export interface EventColumns {
 
 const BLOCK = 1024;
 
-/** The event payload fields that the columns use. */
+/** The fields of an event's payload that are needed to fill the columns. */
 interface EventPayload {
   readonly key?: string;
   readonly member?: number;
@@ -76,12 +83,13 @@ export function buildColumns(history: History): EventColumns {
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];
-  /** Start index of each in-flight operation, by client and request number. */
+  /** The index of the event that started each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
   const keys = new Map([['', 0]]);
   const keyOf = ({ kind, data, cause: before }: EventView) => {
     const { key: own } = typeof data === 'object' ? (data as EventPayload) : {};
-    // A timer does not inherit the key of the event that set it, because it may work on any key.
+    // An event without a key inherits the key of its cause. Timer events do not, because a timer
+    // may work on any key.
     if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
     if (!keys.has(own)) keys.set(own, keys.size);
     return keys.get(own)!;
@@ -128,8 +136,9 @@ export function buildColumns(history: History): EventColumns {
 }
 
 /**
- * Whether this event is the one by which its operation is counted: the client's event if the
- * operation has a client, otherwise the coordinator's.
+ * Whether an event marks the start or end of an operation for the viewer. The client and the
+ * coordinator both log an operation, so only the client's event counts, or the coordinator's if
+ * there is no client.
  */
 function isCountedEvent(
   clientKind: string,
@@ -163,7 +172,8 @@ export function indexAfter(at: Float64Array, moment: number): number {
 }
 
 /**
- * Returns the start indexes of the messages and operations in flight just before the given event.
+ * Finds the messages and operations that are in flight just before the event at `index`, and
+ * returns the indexes of the events that started them.
  */
 export function findInFlight({ end, lastEnds }: EventColumns, index: number): number[] {
   const found = [];

@@ -1,4 +1,4 @@
-/** Converts the fault steps of a run into labeled time intervals. */
+/** Converts the faults injected during a run into labeled time intervals for the timeline. */
 
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
@@ -17,7 +17,7 @@ export interface FaultBand {
   readonly sides?: readonly (readonly number[])[];
 }
 
-/** The action that ends each kind of node fault. */
+/** Maps each node fault to the action that ends it; for example, `start` ends a `crash`. */
 const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
 const STATE_LABELS = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
 
@@ -64,7 +64,10 @@ function targetOf(step: ResolvedFault, action: string): readonly number[] {
   return target === undefined ? [] : nodesIn(target);
 }
 
-/** Whether `id` is the step that a `heal` step names, or a repetition of it (suffix ` #N`). */
+/**
+ * Whether healing the fault named `healed` also ends the fault `id`. It does if the ids are equal
+ * or if `id` is a repetition, such as `cut #2` for `cut`.
+ */
 function isStepOrRepeat(healed: string, id: string): boolean {
   return id === healed || id.startsWith(`${healed} #`);
 }

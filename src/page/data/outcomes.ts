@@ -10,7 +10,7 @@ export const OUTCOMES = ['ok', 'notFound', 'exists', 'fail', 'unknown'] as const
 
 export type OutcomeClass = (typeof OUTCOMES)[number];
 
-/** The CSS color variable of each class. */
+/** The CSS color variable for each operation outcome. */
 export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
   ok: 'good',
   notFound: 'message',

@@ -1,4 +1,7 @@
-/** Counts operations by outcome, suspicions and removals in equal time buckets. */
+/**
+ * Divides a run into equal time intervals and counts the operation outcomes, node suspicions and
+ * node removals in each.
+ */
 
 import type { EventColumns } from './event-columns';
 import { OUTCOMES } from './outcomes';
@@ -8,8 +11,8 @@ export type CountedKind = (typeof COUNTED)[number];
 export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
 
 /**
- * Counts operations, suspicions and removals in consecutive time buckets of equal length.
- * @param length length of a bucket in ticks
+ * Builds histograms over time of operation outcomes, node suspicions and node removals.
+ * @param length length of a histogram bucket in ticks
  * @param bucketCount number of buckets; the last one also counts all later events
  */
 export function countByBucket(
@@ -22,7 +25,7 @@ export function countByBucket(
   ) as TimelineCounts;
   const { at, kind, kinds, subtype } = columns;
   const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
-  /** The counter to increment, indexed by event kind and then by the `subtype` column. */
+  /** The histogram that each event is counted in, indexed by event kind and then by `subtype`. */
   const countsFor = kinds.map((name) => {
     if (name === 'answered' || name === 'completed') return ends;
     return name === 'suspected' || name === 'removed' ? [counts[name]] : [];

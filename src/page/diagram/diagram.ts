@@ -16,13 +16,15 @@ import { axisTicks, type TimeScale } from '../ui/time-scale';
 /** The user's selection of hosts and events to draw. */
 export interface DiagramFilter {
   readonly hosts: readonly number[];
-  /** Whether to draw an event, and the message or operation that it starts. */
+  /**
+   * Whether to draw an event. This also applies to the message or operation that the event starts.
+   */
   readonly isShown: (event: number) => boolean;
 }
 
-/** Maximum number of host lines. */
+/** Maximum number of nodes and clients that the diagram draws, one horizontal line each. */
 export const HOSTS_MAX = 40;
-/** Maximum number of events drawn. A time range with more events is narrowed. */
+/** Maximum number of events drawn. If the time range contains more, the diagram shortens it. */
 export const EVENTS_MAX = 6000;
 const LABEL_WIDTH = 34;
 const AXIS_HEIGHT = 24;
@@ -114,7 +116,8 @@ export class Diagram {
     const begun = all.filter(isShown);
     const { node, kind, kinds } = this.columns;
     const sent = kinds.indexOf('sent');
-    // Concurrent operations on a host overlap, so their bars share a fixed total opacity.
+    // Count the operations on each host. Their bars may overlap, so the more there are, the more
+    // transparent each bar is drawn.
     const concurrencyByHost = new Map<number, number>();
     for (const i of begun) {
       if (kind[i] !== sent)
@@ -239,7 +242,8 @@ export class Diagram {
     const [from, to] = [x(at[i]!), x(at[end]!)];
     context.globalAlpha = highlight || isHighlighted(i) === undefined ? 1 : 0.35;
     const arrives = kinds[kind[end]!] === 'delivered';
-    // A message that is lost immediately is drawn partway, to show its direction.
+    // If a message is lost right after it is sent, draw part of the way to the receiver to show its
+    // direction.
     const tip =
       arrives || to - from > 8
         ? ([to, bottom] as const)

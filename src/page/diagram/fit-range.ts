@@ -8,15 +8,18 @@ export interface TimeRange {
   readonly length: number;
 }
 
-/** Margin on each side, as a fraction of the time between the cause and the failure. */
+/** Margin added on each side of the time range, as a fraction of its length. */
 const MARGIN = 0.1;
-/** Factor by which a range that exceeds a limit is shortened in each step. */
+/**
+ * A time range that is too large for the diagram is repeatedly multiplied by this factor until it
+ * fits.
+ */
 const SHRINK = 0.8;
 const MIN_SPAN_TICKS = 1;
 
 /**
- * Returns a range that covers `from` to `to`. If that exceeds a limit of the diagram, the start is
- * cut off, so that `to` stays visible.
+ * Returns a time range that covers `from` to `to`. If the range has more ticks or events than
+ * `limits` allows, its start is moved later, so that `to` stays visible.
  * @param at the time of every event
  */
 export function fitRange(

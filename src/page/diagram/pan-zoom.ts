@@ -14,7 +14,10 @@ type Gesture = D3ZoomEvent<HTMLCanvasElement, undefined>;
 export class TimeZoom {
   private readonly canvas;
   private readonly zoom = zoom<HTMLCanvasElement, undefined>();
-  /** The scale of the whole run, to which the zoom transform is applied. */
+  /**
+   * Maps time to pixels when the whole run is visible. The zoom transform is relative to this
+   * scale.
+   */
   private whole: TimeScale = scaleLinear();
   private isGestureActive = false;
 
@@ -49,7 +52,8 @@ export class TimeZoom {
   }
 
   /**
-   * Syncs the zoom transform with the visible range, which the buttons and the player also change.
+   * Updates the zoom transform to match the visible time range, which the zoom buttons and playback
+   * can change without a gesture.
    */
   sync(x: TimeScale): void {
     if (this.isGestureActive) return;
@@ -66,7 +70,10 @@ export class TimeZoom {
   }
 }
 
-/** Ignores one-finger touches and the plain wheel, which scroll the page. */
+/**
+ * Whether an input event should pan or zoom the diagram. One-finger touches and the wheel without
+ * Ctrl scroll the page instead.
+ */
 function isZoomGesture(event: MouseEvent | TouchEvent | WheelEvent): boolean {
   if ('touches' in event) return event.touches.length > 1;
   return event.type === 'wheel' ? event.ctrlKey : event.button === 0;

@@ -5,12 +5,12 @@ import { element, link, findPart } from '../ui/dom';
 import type { EventColumns } from '../data/event-columns';
 import type { EventDetails, DescribedEvent } from '../worker/protocol';
 
-/** Number of list entries shown before the "more" link. */
+/** Number of causes or effects listed before the remaining ones are hidden behind a "more" link. */
 const LINES = 8;
 
 export interface EventPanelActions {
   readonly choose: (event: number) => void;
-  /** Requests the full explanation, which arrives asynchronously. */
+  /** Asks the web worker to explain why an event happened. The response arrives asynchronously. */
   readonly explain: (event: number) => void;
 }
 

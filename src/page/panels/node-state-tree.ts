@@ -11,10 +11,15 @@ const LINE_MAX = 160;
 const ENTRIES_MAX = 100;
 
 export class StateView {
-  /** The previous text at each tree path, used to highlight changes. */
+  /**
+   * The text that each tree entry had in the previous redraw, by path. It is used to highlight
+   * changed values.
+   */
   private before = new Map<string, string>();
   private now = new Map<string, string>();
-  /** Whether each branch is expanded, by path, so that this survives a redraw. */
+  /**
+   * Whether each branch of the tree is expanded, by path. It keeps branches open across redraws.
+   */
   private readonly isOpen = new Map<string, boolean>();
   private node = 0;
 
@@ -65,7 +70,10 @@ function entriesOf(value: unknown): [name: string, value: unknown][] {
   return isCompound ? Object.entries(value).filter(([, each]) => each !== undefined) : [];
 }
 
-/** Formats a value as `member 3, state alive`. Stops once the line exceeds `LINE_MAX`. */
+/**
+ * Formats a value on one line, such as `member 3, state alive`. Stops adding entries once the line
+ * is longer than `LINE_MAX`.
+ */
 function formatInline(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);

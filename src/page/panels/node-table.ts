@@ -71,8 +71,9 @@ export function showNodes(
 }
 
 /**
- * Returns a note on the nodes that the table omits, or an empty string if it lists them all.
- * @param notable number of nodes that qualify for the table; equal to `all` in a small cluster
+ * Returns a note that says how many nodes the table omits, or an empty string if it lists them all.
+ * @param notable number of unhealthy nodes, or `all` if the cluster is small enough to list every
+ * node
  */
 function formatRowCount(all: number, notable: number): string {
   if (all === notable) return '';

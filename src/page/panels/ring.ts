@@ -12,7 +12,7 @@ import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 export interface RingNode {
   readonly node: number;
   readonly state: NodeState | 'cut off';
-  /** True if some live node suspects this node or does not have it in its view. */
+  /** Whether some live node suspects this node or lacks it in its membership view. */
   readonly isDoubted: boolean;
 }
 
@@ -24,7 +24,10 @@ export const STATE_COLORS: Readonly<Record<RingNode['state'], string>> = {
   'not started': 'muted',
 };
 
-/** The ring fills the available width up to this radius, leaving margins for the labels. */
+/**
+ * Maximum radius of the ring in pixels. The ring shrinks if it and its labels would not fit the
+ * available width.
+ */
 const RADIUS_MAX = 150;
 const SIDE_MARGIN = 62;
 const TOP_MARGIN = 38;
@@ -35,8 +38,8 @@ const CLIENT_LABELS_MAX = 8;
 const MESSAGES_MAX = 500;
 
 /**
- * Minimum node radius, in pixels, for drawing an outer circle. Smaller nodes are too close
- * together.
+ * Minimum node radius in pixels at which a suspected node gets a dashed circle around it. Smaller
+ * nodes are too close together for the circle.
  */
 const SMALL = 5;
 
@@ -70,7 +73,8 @@ export function drawRing(
   moment: number,
   index: number,
 ): HostPositions {
-  // The window can be one pixel wide while the browser takes a screenshot.
+  // Keep the radius from going negative: the window can be one pixel wide while the browser takes a
+  // screenshot.
   const available = Math.max(0, canvas.parentElement!.clientWidth / 2 - SIDE_MARGIN);
   const radius = Math.min(RADIUS_MAX, available);
   const pen = prepareCanvas(canvas, 2 * (radius + TOP_MARGIN));
@@ -140,7 +144,8 @@ function drawNode(
   context.fill();
   const isMarked = isDoubted && state !== 'not started';
   const isSmall = size < SMALL;
-  // In a large cluster, color the outline instead: a dashed circle would cover the neighbors.
+  // Mark a small suspected node by coloring its outline, because a dashed circle around it would
+  // cover its neighbors.
   context.strokeStyle = color(isMarked && isSmall && state === 'up' ? 'open' : STATE_COLORS[state]);
   context.lineWidth = isSmall ? 1 : 2;
   context.stroke();
@@ -156,7 +161,7 @@ function drawNode(
   context.lineWidth = 1;
 }
 
-/** Draws a node's label outside the ring, clear of the messages. */
+/** Draws a node's label outside the ring, so that it does not overlap the messages drawn inside. */
 function drawNodeLabel(
   { context, color }: DrawingContext,
   { node, state }: RingNode,
@@ -164,7 +169,8 @@ function drawNodeLabel(
   center: Point,
 ): void {
   const name = nodeName(node);
-  // The gray color is enough to mark a node that has not started.
+  // Show the state in the label unless the node is up or has not started; its color already shows
+  // that.
   const words = state === 'up' || state === 'not started' ? '' : state;
   const own = color(STATE_COLORS[state]);
   const ink = state === 'not started' ? own : color('ink');

@@ -1,4 +1,4 @@
-/** Editor completions for the course's `.conf` files. */
+/** Editor completions for `.conf` files, the test case format of the course assignment. */
 
 import { type Completion, completeFromList } from '@codemirror/autocomplete';
 import type { ConfKey } from '../../scenario/formats/conf/read';

@@ -88,7 +88,8 @@ export class Editor {
 }
 
 async function completions(context: CompletionContext): Promise<CompletionResult | null> {
-  // Complete automatically only inside a word, so that Enter after `5s` still starts a new line.
+  // Open the completion list automatically only while a word is being typed. Otherwise, Enter after
+  // a value such as `5s` would accept a completion instead of starting a new line.
   if (!context.explicit && context.matchBefore(/(?<!\w)[a-z]\w*/i) === null) return null;
   const { state, pos } = context;
   const { from, suggestions } = await callParser('completionAt', state.doc.toString(), pos);

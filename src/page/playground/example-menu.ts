@@ -10,7 +10,10 @@ const GROUPS: Readonly<Record<string, string>> = {
   anomalies: 'Anomalies and their fixes',
   twins: 'Misconfigured variants',
 };
-/** The default example. It runs quickly and fails, and changing it to `r: 3` makes it pass. */
+/**
+ * The example that opens by default. It quickly shows a stale read, which the user can fix by
+ * setting the read quorum to `r: 3`.
+ */
 const FIRST = 'anomalies/S01-stale-read.fault.yaml';
 
 /** Scenario texts by path relative to `testcases`. */

@@ -4,7 +4,9 @@
 export interface FaultLines {
   readonly first: number;
   readonly last: number;
-  /** Column of the step's dash, or of the `#` if the step is commented out. */
+  /**
+   * Column of the YAML list dash that starts the step, or of the `#` if the step is commented out.
+   */
   readonly column: number;
   readonly isDisabled: boolean;
 }
@@ -12,7 +14,8 @@ export interface FaultLines {
 const COMMENT_PREFIX = '# ';
 
 /**
- * Returns the steps of the `faults` list. A flow-style list on one line counts as a single step.
+ * Returns the line range of each step in the scenario's `faults` list. A one-line list such as
+ * `faults: [a, b]` is treated as a single step.
  */
 export function findFaultLines(lines: readonly string[]): readonly FaultLines[] {
   const faults: FaultLines[] = [];
@@ -48,7 +51,7 @@ function isInside(line: string, { column, isDisabled: isDisabled }: FaultLines):
   return line.startsWith(`${' '.repeat(column)}${isDisabled ? COMMENT_PREFIX : ''}  `);
 }
 
-/** Replaces columns `from` to `to` of a line with `insert`. */
+/** A text edit that replaces columns `from` to `to` of a line with `insert`. */
 export interface LineChange {
   readonly line: number;
   readonly from: number;

@@ -22,7 +22,8 @@ export class LatestRun {
 
   show(run: ViewerRun): void {
     const key = JSON.stringify(run);
-    // The edit did not change the scenario, for example because it only touched a comment.
+    // Skip the rerun if the edit did not change the scenario, for example if it only changed a
+    // comment.
     if (key === this.key) return;
     this.key = key;
     unmount(this.next);
@@ -38,7 +39,10 @@ export class LatestRun {
     this.next = { box, end };
   }
 
-  /** Keeps the current time across edits of one scenario, so that the user can see their effect. */
+  /**
+   * Returns the playback time at which to open the new run. After an edit to the same scenario, the
+   * time is kept, so that the user sees the effect of the edit.
+   */
   private momentFor({ scenario }: ViewerRun): Pick<ViewerRun, 'moment'> {
     const isDifferentScenario = scenario.name !== this.name;
     this.name = scenario.name;

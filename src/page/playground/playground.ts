@@ -16,8 +16,8 @@ const seed = byId('seed') as HTMLInputElement;
 const examples = new ExampleMenu(byId('shipped') as HTMLSelectElement, (file) => {
   // Navigate by URL, so that the browser's Back button restores the previous text.
   const link = `#${String(new URLSearchParams({ file, seed: draft().seed }))}`;
-  // Setting an identical hash fires no event. The hash can be stale if the text is too long for a
-  // link.
+  // Assigning the same URL fragment fires no event, so open the example directly. This happens when
+  // the user's edits were too long to be stored in the fragment.
   if (location.hash === link) void openLink();
   else location.hash = link;
 });

@@ -7,7 +7,7 @@ const handlers = { readDraft, completionAt, meaningAt: descriptionAt };
 
 export type ParserApi = typeof handlers;
 
-/** A call to the function `name` with the given arguments. */
+/** A request for the parser worker to call the function `name` with the given arguments. */
 export interface ParserRequest<Name extends keyof ParserApi = keyof ParserApi> {
   readonly id: number;
   readonly name: Name;

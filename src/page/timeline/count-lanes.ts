@@ -1,4 +1,7 @@
-/** The timeline charts for operations (stacked bars by outcome) and for suspicions and removals. */
+/**
+ * The timeline's bar charts: operations by outcome, and nodes suspected or removed by the failure
+ * detector.
+ */
 
 import { max, range, sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -46,7 +49,7 @@ export function operationsLane(counts: TimelineCounts): Lane {
     .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
       const count = counts[name][bar]!;
-      // A minimum height keeps a single operation visible next to hundreds.
+      // Draw at least 3 pixels, so that one operation stays visible in a bar of hundreds.
       return count === 0 ? 0 : Math.max(3, height(count));
     })(bars);
   // Always list `ok`, `fail` and `unknown` in the legend; list other outcomes only if they

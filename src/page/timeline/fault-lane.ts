@@ -11,7 +11,7 @@ import type { TimeScale } from '../ui/time-scale';
 
 const ROW = 20;
 const ROWS_MAX = 6;
-/** Minimum band width in pixels, so that an instantaneous fault is visible. */
+/** Minimum width of a fault's bar in pixels, so that an instantaneous fault is visible. */
 const MIN_WIDTH = 3;
 
 export function faultLane(faults: readonly FaultBand[]): Lane {
@@ -64,8 +64,8 @@ function drawBand(
   context.fillStyle = color('bad');
   context.fillRect(left, top, 2, ROW - 3);
   context.fillStyle = color('ink');
-  // Put the label inside, after or before the bar: in the first place where it fits, or else in the
-  // widest.
+  // Try to place the label inside the bar, then after it, then before it. If it fits nowhere, use
+  // the widest of the three spaces.
   const places = [
     [left + 7, right - 5],
     [right + 5, freeRange[1]],

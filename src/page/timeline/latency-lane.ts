@@ -8,7 +8,7 @@ import type { Lane } from './lane';
 import { OUTCOMES } from '../data/outcomes';
 import type { DrawingContext } from '../ui/canvas';
 
-/** Height of one power of ten, in pixels. */
+/** Height in pixels of one power of ten on the logarithmic latency axis. */
 const DECADE_HEIGHT = 16;
 const HEIGHT_MIN = 36;
 /** Space above the top grid line and below the bottom one: half the height of a label. */
@@ -18,8 +18,9 @@ const MARGIN = 6;
 const LARGE_DOTS_MAX = 300;
 
 export interface Latencies {
-  /** Completion times of successful operations. `ticks` holds their latencies, at least 1 each. */
+  /** The completion time of each successful operation. */
   readonly ends: readonly number[];
+  /** The latency of each successful operation in ticks, at least 1. */
   readonly ticks: readonly number[];
 }
 
@@ -28,7 +29,8 @@ export function latenciesOf({ at, end, subtype }: EventColumns): Latencies {
   const [ends, ticks]: [number[], number[]] = [[], []];
   for (let begun = 0; begun < end.length; begun++) {
     const ended = end[begun]!;
-    // Skip messages, which also have an end event; their `subtype` is a type, not an outcome.
+    // Keep only successful operations. Sent messages also have an end event, but their `subtype` is
+    // not 0.
     if (ended < 0 || subtype[begun] !== 0 || subtype[ended] !== ok) continue;
     ends.push(at[ended]!);
     ticks.push(Math.max(1, Math.floor(at[ended]!) - Math.floor(at[begun]!)));

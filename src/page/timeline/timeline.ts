@@ -1,4 +1,7 @@
-/** The timeline of the whole run: faults, operations, latency, suspicions and removals. */
+/**
+ * The timeline of the whole run, with charts of faults, operations, latency, and suspected or
+ * removed nodes.
+ */
 
 import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
@@ -85,7 +88,7 @@ export class Timeline {
     for (const [i, { height, draw }] of lanes.entries()) {
       const legend = legends[i]!;
       legend.draw(pen, top);
-      // Keep the current-time marker from crossing the legend.
+      // Make the vertical line that marks the current time transparent where it crosses the legend.
       marker.push(`#0000 ${top}px ${top + legend.height}px`);
       top += legend.height;
       draw(pen, this.x, top);

@@ -8,7 +8,7 @@ import { element } from '../ui/dom';
  */
 export function attachTooltip(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
   const hint = element('div', 'hint');
-  // Screen readers get this information from the slider and the canvas label.
+  // Hide the tooltip from screen readers, which read the slider and the canvas label instead.
   hint.ariaHidden = 'true';
   hint.hidden = true;
   canvas.after(hint);

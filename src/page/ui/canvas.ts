@@ -13,7 +13,9 @@ const FONT = '12px system-ui, sans-serif';
 const measuringContext = document.createElement('canvas').getContext('2d')!;
 measuringContext.font = FONT;
 
-/** Returns the width of `text` in pixels, for layout that decides the height of a canvas. */
+/**
+ * Returns the width of `text` in pixels. It can be called before the target canvas has been sized.
+ */
 export function measureText(text: string): number {
   return measuringContext.measureText(text).width;
 }

@@ -4,7 +4,10 @@ export function byId(id: string): HTMLElement {
   return document.getElementById(id)!;
 }
 
-/** Finds an element of a view by class name. Ids would not be unique when a page has two views. */
+/**
+ * Finds an element inside `view` by class name. Ids cannot be used, because a page may show two
+ * runs with the same markup.
+ */
 export function findPart(view: HTMLElement, name: string): HTMLElement {
   return view.querySelector<HTMLElement>(`.${name}`)!;
 }

@@ -6,8 +6,9 @@ import type { ScaleLinear } from 'd3-scale';
 export type TimeScale = ScaleLinear<number, number>;
 
 /**
- * Returns round times for axis labels. All are whole ticks.
- * @param spacing target distance between labels in pixels; the actual one can be a third smaller
+ * Returns the times at which to label the axis. They are round numbers of whole simulation ticks.
+ * @param spacing desired distance between labels in pixels; the actual distance can be a third
+ * smaller
  */
 export function axisTicks(x: TimeScale, spacing: number): number[] {
   const [left = 0, right = 0] = x.range();

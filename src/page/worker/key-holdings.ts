@@ -19,15 +19,16 @@ export interface Holding {
   readonly text: string;
   readonly nodes: readonly Address[];
   /**
-   * A CSS class: `good` if at least as new as the last acknowledged write, `unknown` if stale,
-   * `short` if missing, `muted` if the key has expired or has no acknowledged value.
+   * The CSS class that colors this version: `good` if it is at least as new as the last
+   * acknowledged write, `unknown` if it is stale, `short` if the nodes lack the key, and `muted` if
+   * the key has expired or has no acknowledged value.
    */
   readonly state: 'good' | 'unknown' | 'short' | 'muted';
 }
 
 export interface KeyRow {
   readonly key: string;
-  /** Newest version first. */
+  /** The versions of the key that nodes hold, newest first. */
   readonly holdings: readonly Holding[];
 }
 
@@ -43,7 +44,7 @@ const ROWS_MAX = 8;
 export class KeyHoldings {
   private readonly writes = new WriteVersions();
   private copies: ReplicaTracker;
-  /** Number of events that have been replayed into the replica tracker. */
+  /** Number of events replayed so far to reconstruct the contents of the replicas. */
   private place = 0;
 
   constructor(
@@ -58,7 +59,10 @@ export class KeyHoldings {
     history.replayInto({ kinds: ['served', 'completed'], on });
   }
 
-  /** Returns the keys that contain `text`, as of just before the event at the given index. */
+  /**
+   * Returns the keys whose names contain `text`, with the value on each replica just before the
+   * event at index `place`.
+   */
   at(place: number, text: string): KeysResponse {
     if (place < this.place) {
       this.copies = this.emptyCopies();

@@ -6,7 +6,7 @@ import type { ViewerRun } from './protocol';
 
 export class NodeInspector {
   private application: Application;
-  /** The event count of the previous query. */
+  /** The position in the run, as a number of events, that the previous query asked for. */
   private eventCount = 0;
 
   constructor(private readonly run: ViewerRun) {
@@ -14,11 +14,11 @@ export class NodeInspector {
   }
 
   /**
-   * Returns a node's state after the given number of events and their immediate effects, or
-   * undefined if the node is down.
+   * Runs the simulation until it has logged at least `eventCount` events, and returns a node's
+   * internal state. Returns undefined if the node is down.
    */
   at(eventCount: number, node: Address): unknown {
-    // A simulation cannot run backward, so restart it.
+    // A simulation cannot run backward, so restart it to reach an earlier event.
     if (eventCount < this.eventCount) this.application = this.restart();
     this.eventCount = eventCount;
     const { simulation } = this.application;

@@ -12,28 +12,41 @@ export interface ViewerRun {
   readonly seed: string;
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
-  /** For a saved run: its recorded fingerprint, and the warning to show if the rerun differs. */
+  /**
+   * Set when viewing a saved run: its recorded fingerprint (a hash of all events), and the warning
+   * to show if the rerun has a different one.
+   */
   readonly before?: { readonly fingerprint: string; readonly ifOther: string };
-  /** The tick to open at if no check failed. Defaults to the middle of the run. */
+  /** The tick at which the viewer opens if no check failed. Defaults to the middle of the run. */
   readonly moment?: number;
 }
 
-/** The result of a check or of a course test. */
+/**
+ * The result of one correctness check, or of one test of the course assignment, as the viewer lists
+ * it.
+ */
 export interface ViewerCheck {
   readonly name: string;
   readonly result: 'good' | 'short' | 'unknown';
-  /** True for a check under `expectFailure`, whose `result` is `good` when the check fails. */
+  /**
+   * Whether the check is listed under `expectFailure`. If so, `result` is `good` when the check
+   * fails.
+   */
   readonly isExpectedToFail?: boolean;
   readonly text: string;
-  /** Index of the first evidence event, if there is one. */
+  /** Index of the first event that the check cites as evidence for its result, if any. */
   readonly event?: number | undefined;
-  /** Present if the check failed at `event`, whether or not that was expected. */
+  /**
+   * The events that explain the failure. It is set if the check failed at `event`, even if the
+   * failure was expected.
+   */
   readonly cause?: FailureCause | undefined;
 }
 
 /**
- * The time span and messages that explain a failed check. They go beyond the event's causal chain:
- * for example, a stale read is explained by a write that never reached the replica.
+ * The start time and messages of the explanation for a failed check. They can lie outside the
+ * failing event's causal chain: for example, a stale read is explained by a write that never
+ * reached the replica.
  */
 export interface FailureCause {
   /** The earliest tick in the explanation. */
@@ -45,35 +58,44 @@ export interface FailureCause {
 /** The results and events of a finished run. */
 export interface ViewerOutcome {
   readonly fingerprint: string;
-  /** Total number of events. It exceeds the length of `columns` if the history was truncated. */
+  /**
+   * Total number of events in the run. It exceeds the number in `columns` if the run was too long
+   * to store in full.
+   */
   readonly events: number;
   readonly result: ViewerCheck['result'];
   readonly summary: string;
-  /** Sorted by result: failed, undecided, passed. */
+  /** The check results: failed checks first, then undecided ones, then passed ones. */
   readonly checks: readonly ViewerCheck[];
   readonly faults: readonly FaultBand[];
   /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];
   readonly columns: EventColumns;
-  /** 32 bits of the run's cumulative hash after each event, used to find where two runs diverge. */
+  /**
+   * For each event, a 32-bit hash of all events up to it. Comparing these hashes finds where two
+   * runs diverge.
+   */
   readonly fingerprints: Int32Array<ArrayBuffer>;
 }
 
-/** The description of an event. `event` is its index in the columns. */
+/** A text description of an event, with the event's index in `EventColumns`. */
 export interface DescribedEvent {
   readonly event: number;
   readonly text: string;
 }
 
 export interface EventDetails extends DescribedEvent {
-  /** The causal chain, latest first. */
+  /** The chain of events that led to this event, most recent first. */
   readonly causes: readonly DescribedEvent[];
   readonly effects: readonly DescribedEvent[];
 }
 
 export type WorkerRequest =
   | { readonly run: ViewerRun }
-  /** Requests descriptions of an event and of its effects, which the page has already computed. */
+  /**
+   * Requests text descriptions of the event at index `describe` and of the events listed in
+   * `effects`.
+   */
   | { readonly describe: number; readonly effects: readonly number[] }
   | { readonly explain: number }
   | KeysRequest
@@ -87,7 +109,7 @@ export interface NodeStateRequest {
 
 export interface NodeStateResponse {
   readonly node: Address;
-  /** Plain data, or undefined if the node is down. */
+  /** The node's internal state as plain data, or undefined if the node is down. */
   readonly state: unknown;
 }
 

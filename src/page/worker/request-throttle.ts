@@ -1,6 +1,12 @@
-/** Throttles queries to the worker, since the current time can change faster than it responds. */
+/**
+ * Throttles queries to the web worker, because playback can produce them faster than the worker
+ * responds.
+ */
 
-/** Keeps one request in flight. Of the requests made in the meantime, only the latest is sent. */
+/**
+ * Allows only one request in flight at a time. While it waits for a response, each new request
+ * replaces the previously queued one.
+ */
 export class RequestThrottle<Q> {
   private isInFlight = false;
   private waiting: Q | undefined;

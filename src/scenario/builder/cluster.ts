@@ -1,4 +1,7 @@
-/** Builds and validates a `Scenario` from options in ticks. Defaults match the course's runs. */
+/**
+ * Builds and validates a `Scenario` from options whose times are in ticks. The defaults match the
+ * course assignment.
+ */
 
 import type { FaultStep } from '../model/fault-plan';
 import type { Address } from '../../node/address';
@@ -53,21 +56,25 @@ export interface ClusterOptions {
    */
   readonly start?: 'joining' | 'converged';
   /**
-   * Start rate: `nodes` nodes every `ticks` ticks, n1 first. Default: 4 per tick, or faster if
-   * needed to start all nodes by tick 40.
+   * The rate at which nodes start, beginning with n1: `nodes` nodes every `ticks` ticks. Default: 4
+   * per tick, or faster if needed to start all nodes by tick 40.
    */
   readonly starts?: { readonly nodes: number; readonly ticks: number };
-  /** Order of nodes within a tick: by `arrival` (default), or highest node first (`falling`). */
+  /**
+   * The order in which nodes run within a tick: in the order their events were scheduled
+   * (`arrival`, the default), or highest address first (`falling`).
+   */
   readonly nodeOrder?: 'arrival' | 'falling';
   /**
-   * Membership protocol and its parameters. Default: gossiped heartbeats with introducer n1, period
-   * 1, TFAIL 5, TREMOVE 20 and join retry 5. The scenario reference lists the defaults of other
-   * protocols.
+   * The membership protocol and its parameters. By default, nodes join through the seed node n1,
+   * retrying every 5 ticks, and gossip heartbeats every tick. They suspect a member after 5 ticks
+   * without a new heartbeat (TFAIL), and use a removal timeout (TREMOVE) of 20 ticks. The scenario
+   * reference lists the defaults of other protocols.
    */
   readonly membership?: MembershipInput;
   /**
-   * Enables the store. `true` means three replicas with quorums of two. By default, nodes run only
-   * membership.
+   * Enables the key-value store. `true` means three replicas with read and write quorums of two. By
+   * default, nodes run only the membership protocol.
    */
   readonly store?: boolean | Partial<StoreOptions>;
   /**
@@ -79,14 +86,15 @@ export interface ClusterOptions {
   readonly storage?: StorageInput;
   /** Simulated disk settings. Default: no latency and a capacity of 10 million records. */
   readonly disk?: Partial<DiskOptions>;
-  /** Client operations, or one of the course's tests. Default: none. */
+  /** The client operations to run, or one of the tests of the course assignment. Default: none. */
   readonly workload?: Scenario['workload'];
   readonly faults?: readonly FaultStep[];
   /** Length of a tick in microseconds, used to print times. */
   readonly tickMicros?: number;
   /**
-   * Ring settings, or only the ownership policy. With `auto` (default), the members in each node's
-   * view own the ring. With `operator`, the initial nodes own it, up or down.
+   * Ring settings, or just the policy that decides which nodes own token ranges. With `auto`
+   * (default), each node builds the ring from its own membership view. With `operator`, the initial
+   * nodes own the ranges whether they are up or down.
    */
   readonly ring?: RingInput;
   /**
@@ -94,7 +102,10 @@ export interface ClusterOptions {
    * ring policy.
    */
   readonly coordinator?: CoordinatorRole;
-  /** Nodes that stay down until a `start` step. */
+  /**
+   * Nodes that do not start with the cluster. Each stays down until a `start` step in `faults`
+   * starts it.
+   */
   readonly later?: readonly Address[];
   /** Checks that must pass. Default: none. */
   readonly expect?: readonly Expectation[];
@@ -229,7 +240,10 @@ export function validateScenario(scenario: Scenario): void {
   }
 }
 
-/** Rejects checks that track every node's view if the cluster is too large for that. */
+/**
+ * Throws if the cluster is too large for one of the checks. Checks that track every node's
+ * membership view support at most `PAIRS_NODES_MAX` nodes.
+ */
 function requireCheckableSize(
   place: ErrorLocation,
   expected: readonly Expectation[],
@@ -244,7 +258,7 @@ function requireCheckableSize(
 
 function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {
   if (start === 'joining') return;
-  // JavaScript callers can pass any string.
+  // Check the value at run time, because JavaScript callers can pass any string.
   if ((start as string) !== 'converged')
     throw new InputError('start', 'must be joining or converged');
   if (protocolOf(membership).views === undefined) {

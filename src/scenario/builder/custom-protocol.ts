@@ -22,21 +22,25 @@ import { fileKeyOf, requireParameter, parameterDefault } from './membership';
 export interface CustomMessage {
   /** Type number on the wire: 224 to 255, unique within the protocol. */
   readonly number: number;
-  /** Fields other than `kind`, in encoding order. Create them with `fields`. */
+  /**
+   * The message's fields other than `kind`, in encoding order. Declare them with the `fields`
+   * helpers.
+   */
   readonly fields: Readonly<Record<string, Field<never>>>;
 }
 
 /**
- * The options that a custom protocol receives: its parameters (times in ticks) and the introducers.
+ * The options that a custom protocol receives: its parameters, with times in ticks, and the
+ * introducers (seed nodes).
  */
 export type CustomProtocolOptions = Readonly<Record<string, ParameterValue>> & {
   readonly introducers: readonly Address[];
 };
 
 /**
- * A custom membership protocol. ringsim calls the object that `create` returns once per event. That
- * object must interact with the world only through its host, finish its work before each handler
- * returns, and keep no state outside itself.
+ * A custom membership protocol. `create` returns one instance per node, and ringsim calls the
+ * instance's handlers for each event. The instance must do all I/O through the `Host` that it is
+ * given, finish its work before each handler returns, and use no global state.
  */
 export interface CustomProtocol<Options = CustomProtocolOptions> extends Promises<Options> {
   /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
@@ -47,7 +51,10 @@ export interface CustomProtocol<Options = CustomProtocolOptions> extends Promise
    * The protocol's parameters by name. Scenario files write each name without its `Ticks` suffix.
    */
   readonly parameters: Readonly<Record<string, Parameter>>;
-  /** Checks that individually valid options are consistent. Returns undefined if they are. */
+  /**
+   * Checks the options for conflicts between parameters. Returns the conflict, or undefined if
+   * there is none.
+   */
   problem?(options: Options, nodes: number): ParameterProblem | undefined;
   /** Creates a node's membership instance. Called on every boot. */
   create(host: Host, options: Options, listener: MembershipListener): Membership;
@@ -102,7 +109,10 @@ export function adaptProtocol(given: unknown, origin: string): [string, AnyProto
   const messages = requireProtocol(given, origin);
   const protocol = given as CustomProtocol<unknown>;
   const { name, parameters } = protocol;
-  /** Calls user code before the run starts, reporting an exception as an input error. */
+  /**
+   * Calls a function of the custom protocol during setup, and converts any exception to an
+   * `InputError`.
+   */
   const callUserCode = <T>(part: string, ask: () => T): T => {
     try {
       return ask();
@@ -139,7 +149,7 @@ export function adaptProtocol(given: unknown, origin: string): [string, AnyProto
   return [name, known as unknown as AnyProtocol];
 }
 
-/** Validates a protocol and returns its message catalog. */
+/** Validates a custom protocol and returns the catalog of its message types. */
 function requireProtocol(given: unknown, origin: string): Catalog {
   const reject = (part: string, problem: string): never => {
     throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
@@ -192,8 +202,9 @@ function requireDeclared(place: string, declared: Parameter): void {
 }
 
 /**
- * Throws if a parameter has the same name as a built-in protocol's parameter but a different type.
- * All protocols share one schema.
+ * Throws if a custom protocol's parameter has the same name as a built-in protocol's parameter but
+ * a different type. Scenario files use one schema for all protocols, so a name can have only one
+ * type.
  */
 function requireCompatibleKind(place: string, parameter: string, declared: Parameter): void {
   const word = fileKeyOf(parameter);

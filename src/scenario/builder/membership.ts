@@ -24,7 +24,10 @@ import { parseTime } from '../parts/quantities';
 const TICKS_MAX = 0x7fff_ffff;
 const DEFAULT_PROTOCOL = 'heartbeat';
 
-/** Partial protocol options, keyed by their `Scenario` field names. */
+/**
+ * Membership protocol options in which fields may be omitted. The field names are those of
+ * `Scenario`, not of scenario files.
+ */
 export type PartialMembershipOptions = {
   readonly protocol?: string;
   readonly introducers?: readonly Address[];
@@ -53,8 +56,8 @@ export function membershipOptions(
 }
 
 /**
- * Returns a parameter's default. For a duration, this is the course's value if there is one, and
- * otherwise the declared default converted at 1 ms per tick.
+ * Returns the default value of a protocol parameter. Durations are returned in ticks: `inCourse` if
+ * the parameter declares it, and otherwise `default` converted at 1 ms per tick.
  */
 export function parameterDefault(parameter: Parameter): ParameterValue {
   if (parameter.kind !== 'time') return parameter.default;

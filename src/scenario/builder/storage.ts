@@ -31,7 +31,9 @@ export function storageOptions(given: StorageInput | undefined): StorageOptions 
   return { ...LOG_DEFAULTS, ...given };
 }
 
-/** @throws InputError if the storage options are invalid or conflict with the store's */
+/**
+ * @throws InputError if the storage options are invalid or conflict with the replication settings
+ */
 export function requireStorage({
   storage,
   store,

@@ -6,13 +6,14 @@ import type { Duration, TargetWords } from '../parts/value-input-types';
 import type { ActionWords, EveryWords, NamingWords, WhenWords } from '../generated/input-types';
 
 /**
- * Methods that add a fault step, using scenario file syntax. The original scenario is unchanged.
+ * Methods that return a copy of the scenario with one more fault step. Their arguments use the same
+ * syntax as scenario files.
  */
 export interface Steps {
   /**
-   * Adds a step that runs once: `.at('10s').crash('n3')`.
-   * @throws InputError if the scenario was built from tick-based options, unless it uses only
-   * `name`, `nodes` and `ring`
+   * Adds a fault step that runs once: `.at('10s').crash('n3')`.
+   * @throws InputError if the scenario was built from options in ticks instead of scenario file
+   * syntax. A scenario that sets only `name`, `nodes` and `ring` is accepted.
    */
   at(time: Duration, naming?: NamingWords): HealableStep;
   /**
@@ -28,7 +29,8 @@ export interface Steps {
 }
 
 /**
- * A scenario with methods that add steps. The methods are non-enumerable, so it remains plain data.
+ * A scenario with methods that add fault steps. The methods are non-enumerable, so the scenario can
+ * still be serialized and compared as plain data.
  */
 export interface FluentScenario extends Scenario, Steps {}
 
@@ -42,12 +44,15 @@ export interface HealableScenario extends FluentScenario {
   heal(time: Duration): FluentScenario;
 }
 
-/** One method per fault action, taking the same value as that key in a scenario file. */
+/**
+ * One method per fault action, such as `crash`. Each takes the value that the action has in a
+ * scenario file.
+ */
 type FaultMethods = { readonly [K in keyof ActionWords]: (what: ActionWords[K]) => FluentScenario };
 
 /**
- * Selects the action of a step. Each method returns the extended scenario, or throws an InputError
- * with one line per problem.
+ * A fault step that has a trigger and still needs an action. Each method sets the action and
+ * returns the scenario with the step added, or throws an InputError with one line per problem.
  */
 export interface Step extends Omit<FaultMethods, 'partition'> {
   /**

@@ -27,7 +27,10 @@ export type LoseWords = ActionWords['lose'];
 /** Input type of the `addOwner` and `removeOwner` actions. */
 export type MoveWords = ActionWords['addOwner'];
 
-/** An event kind, or a more specific event pattern. */
+/**
+ * The event that triggers a fault step: an event kind such as `removed`, or a pattern that also
+ * names a node, member or key.
+ */
 export type EventWords = string | EventPatternWords;
 
 /** Input type of a fault step's trigger. */
@@ -42,13 +45,18 @@ export type OneOf<T> = { [K in keyof T]: Readonly<Pick<T, K>> }[keyof T];
 /** Input type of a fault step: a trigger, an action and an optional id. */
 export type StepWords = NamingWords & TriggerWords & OneOf<ActionWords>;
 
-/** The deadline after the last fault by which a check must pass. */
+/**
+ * Input type of a check's deadline: the time after the last fault within which the check must pass.
+ */
 export type WithinWords = CheckWords['viewsAgree'];
 
-/** A check: its bare name, or a map from its name to its parameters. */
+/** Input type of a check: either its name alone, or a map from its name to its parameters. */
 export type ExpectationWords = Exclude<keyof CheckWords, CheckWithWords> | OneOf<CheckWords>;
 
-/** The keys of a scenario file, with those of `cluster` moved to the top level. */
+/**
+ * Input type of a whole scenario. It has the keys of a scenario file, except that the keys of the
+ * `cluster` section are at the top level.
+ */
 export interface ScenarioWords extends ClusterWords {
   /** Name shown in messages. Default: `cluster`. */
   readonly name?: string;
@@ -68,7 +76,8 @@ export interface ScenarioWords extends ClusterWords {
 }
 
 /**
- * Keys that exist only in scenario file syntax. They distinguish it from the tick-based options.
+ * Keys that exist only in scenario file syntax. If the options have one of them, `cluster` reads
+ * the options in that syntax instead of in ticks.
  */
 export type TimedMark = 'duration' | 'tick' | 'replication' | 'order' | 'preset';
 export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [

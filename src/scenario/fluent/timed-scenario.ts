@@ -37,7 +37,7 @@ interface BuilderState {
   readonly protocols: Protocols;
 }
 
-/** Options that are top-level keys in a file rather than keys of `cluster`. */
+/** Options that a scenario file has at the top level instead of in its `cluster` section. */
 const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
 
 /**
@@ -116,7 +116,10 @@ function withStep(
 
 const HEAL_TIME = duration('Time when the step is undone.').schema;
 
-/** Returns the scenario with its last step ending at the given time. */
+/**
+ * Implements `heal`: returns the scenario with its last partition or link change ending at the
+ * given time.
+ */
 function withHeal(
   { document, ...said }: BuilderState,
   name: string,
@@ -145,7 +148,8 @@ function withHeal(
 }
 
 /**
- * Formats problems without the `cluster.` prefix, since in code those options are at the top level.
+ * Formats validation errors, one per line. The `cluster.` prefix is removed from paths, because the
+ * fluent API takes those options at the top level.
  */
 function linesOf(problems: readonly Problem[]): string[] {
   return problems.map(({ path, text }) => {

@@ -1,14 +1,19 @@
 import { type CheckOptions, LOOKS_AT } from '../generated/validators';
 
-/** A check and its parameters. Times are in whole ticks. */
+/** A correctness check to apply to a run, and its parameters. Times are in whole ticks. */
 export type Expectation = {
   [K in keyof CheckOptions]: { readonly check: K } & CheckOptions[K];
 }[keyof CheckOptions];
 
-/** Largest cluster for which every node's view is tracked, which takes quadratic memory. */
+/**
+ * Maximum cluster size for checks that track every node's membership view. Their memory use is
+ * quadratic in the number of nodes.
+ */
 export const PAIRS_NODES_MAX = 2000;
 
-/** True if a check needs every node's view, which limits it to `PAIRS_NODES_MAX` nodes. */
+/**
+ * Whether a check tracks every node's membership view, which limits it to `PAIRS_NODES_MAX` nodes.
+ */
 export function needsAllPairs(check: Expectation['check']): boolean {
   return LOOKS_AT[check] === 'views';
 }

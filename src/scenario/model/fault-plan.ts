@@ -1,4 +1,7 @@
-/** The types of a fault plan. All times are in whole ticks. */
+/**
+ * The types of a fault plan, the list of faults to inject during a run. All times are in whole
+ * ticks.
+ */
 
 import type { Address } from '../../node/address';
 import type { EventView } from '../../node/events';
@@ -37,14 +40,17 @@ export function matchesPattern({ node, data }: EventView, pattern: EventPattern)
   );
 }
 
-/** The fault that a step injects. With `for`, it is undone after that many ticks (at least 1). */
+/**
+ * The fault that a step injects. If it has a `for` field, the fault is undone after that many ticks
+ * (at least 1).
+ */
 export type Action = Faults[keyof Faults];
 
 const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
 
 /**
- * An operational fault that needs the production preset: a backup, restore, clone or address
- * change.
+ * A fault that simulates an operator's action: a backup, restore, clone or address change. It
+ * requires the `production` preset.
  */
 export type Incident = Faults[(typeof INCIDENTS)[number]];
 
@@ -55,9 +61,9 @@ export function isIncident(action: Action): action is Incident {
 /** One step of a fault plan: a trigger, an action and an id. */
 export type FaultStep = Trigger & Action & StepName & StepRanges;
 
-/** The id of a fault step, and the lines that it prints. */
+/** The id of a fault step, and the optional log lines that the step prints when it runs. */
 export interface StepName {
-  /** The step's unique id. It also names the random number stream that the step uses. */
+  /** The step's unique id. The step's random choices are seeded from it. */
   readonly id: string;
   /** Lines to print for each node that the step takes down. */
   readonly announce?: readonly string[];
@@ -65,18 +71,25 @@ export interface StepName {
 
 /** The parts of a repeating fault step that vary between repetitions. */
 export interface StepRanges {
-  /** Numeric fields that are sampled again on each repetition, overriding the step's own values. */
+  /**
+   * The `low..high` ranges of the step's numeric fields. On each repetition, these fields are set
+   * to newly sampled values.
+   */
   readonly ranges?: readonly FieldRange[];
 }
 
 /**
- * A step as it ran, with a concrete time and concrete nodes. A plan of resolved steps reproduces
- * the original faults. The effects of `for` and `restartAfter` appear as separate steps.
+ * A fault step as it was executed, with its actual time and target nodes. Replaying these steps
+ * reproduces the run's faults. Undoing a fault (`for`, `restartAfter`) is recorded as a separate
+ * step.
  */
 export type ResolvedFault = Action &
   StepName & {
     readonly at: number;
-    /** The original action, before its target was resolved. */
+    /**
+     * The action as the scenario specified it, before a selector such as `random` was replaced with
+     * actual nodes.
+     */
     readonly rule: Action;
   };
 

@@ -5,29 +5,30 @@ import { expectedOperationCount } from '../parts/clients';
 import { needsStore, PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
 
-/** Approximate sizes in bytes. */
+/** The estimated memory use of a run. Sizes are in bytes. */
 export interface MemoryEstimate {
-  /** JavaScript objects, which count toward the heap limit. */
+  /** Bytes used by JavaScript objects, which count toward the heap limit. */
   readonly objects: number;
-  /** Total, including typed arrays. */
+  /** Total bytes used: JavaScript objects plus typed arrays. */
   readonly total: number;
-  /** The bytes of `objects` that are used for stored keys. */
+  /** The part of `objects`, in bytes, that is used for stored keys. */
   readonly keyBytes: number;
   /** Expected number of distinct keys. */
   readonly keys: number;
 }
 
 const PROGRAM_BYTES = 80e6;
-/** Simulator overhead per node: its host, timers and message queue. */
+/** Bytes of simulator overhead per node, in heap objects and in typed arrays (`columns`). */
 const NODE = { objects: 300, columns: 500 };
-/** Size of a view entry, for protocols that provide no estimate. */
+/** Bytes per entry of a membership view, for protocols that provide no estimate of their own. */
 const MEMBER_BYTES = 64;
-/** Size per pair of nodes, for checks that track every view. */
+/** Bytes per pair of nodes, used by checks that track every node's membership view. */
 const PAIR_BYTES = 50;
-/** Size of one owner in one node's copy of the ring. */
+/** Bytes that each node uses for each member of its token ring. */
 const OWNER_BYTES = 40;
-/** Size of one replica of a key, and of the state that checks keep per key. */
+/** Bytes per key on each replica that stores it. */
 const RECORD_BYTES = 330;
+/** Bytes per key that the correctness checks use to track it. */
 const CHECKED_KEY_BYTES = 1200;
 
 export function estimatedMemory(scenario: Scenario): MemoryEstimate {
@@ -57,8 +58,8 @@ function expectedDistinctKeys({ workload }: Scenario): number {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (clients === undefined) return 0;
   const { count } = clients.keys;
-  // A key is never chosen with probability exp(-operations / count). Repeated squaring approximates
-  // this, because Math.exp differs between engines.
+  // The probability that no operation uses a given key is exp(-operations / count). Approximate it
+  // by repeated squaring, because the result of Math.exp differs between JavaScript engines.
   let missed = Math.max(0, 1 - expectedOperationCount(clients) / count / (1 << HALVINGS));
   for (let i = 0; i < HALVINGS; i++) missed *= missed;
   return Math.round(count * (1 - missed));

@@ -12,7 +12,7 @@ import type { CourseTest, Script } from '../parts/workload';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
 
-/** Identifies the course's grading criteria for a run. */
+/** Identifies which grading criteria of the course assignment apply to a run. */
 export type Rubric =
   | { readonly part: 'membership'; readonly failures: 'single' | 'multi'; readonly drops: boolean }
   | { readonly part: 'store'; readonly test: CourseTest };
@@ -20,12 +20,18 @@ export type Rubric =
 /** The complete description of a run except for its seed, as plain data. */
 export interface Scenario {
   readonly name: string;
-  /** Length of a tick in microseconds, or undefined for the course's abstract ticks. */
+  /**
+   * Length of a tick in microseconds. It is undefined if ticks have no real duration, as in the
+   * course assignment.
+   */
   readonly tickMicros: number | undefined;
   /** Length of the run. Ticks are numbered from 0. */
   readonly durationTicks: number;
   readonly cluster: {
-    /** With `production`, nodes also run the bootstrap, peer admission and request routing of `serve`. */
+    /**
+     * If set to `production`, simulated nodes also run the real server's code for bootstrap, peer
+     * admission and request routing.
+     */
     readonly preset?: 'production';
     /** Number of nodes; their addresses start at 1. */
     readonly nodes: number;
@@ -34,9 +40,12 @@ export interface Scenario {
      * membership views instead of joining.
      */
     readonly start: 'joining' | 'converged';
-    /** Start rate: `nodes` nodes every `ticks` ticks, n1 first. */
+    /** The rate at which nodes start, beginning with n1: `nodes` nodes every `ticks` ticks. */
     readonly starts: { readonly nodes: number; readonly ticks: number };
-    /** Nodes that stay down until a `start` step. */
+    /**
+     * Nodes that do not start with the cluster. Each stays down until a `start` step in `faults`
+     * starts it.
+     */
     readonly later: readonly Address[];
     readonly nodeOrder: 'arrival' | 'falling';
     /** The protocol name and all its parameters. */
@@ -45,14 +54,17 @@ export interface Scenario {
     readonly store: StoreOptions | undefined;
     /** Storage engine. Default: memory. */
     readonly storage?: StorageOptions | undefined;
-    /** Ownership policy, hash and other key placement settings. */
+    /** Key placement settings, such as the hash function and which nodes own token ranges. */
     readonly ring: NamedRing;
     /** Where operations are coordinated. Default: `node`, the node that the client contacts. */
     readonly coordinator?: CoordinatorRole;
   };
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
-  /** The workload: a script, or one of the course's tests, whose keys depend on the seed. */
+  /**
+   * The client operations to run: a script, or a test of the course assignment, which generates its
+   * keys from the seed.
+   */
   readonly workload: { readonly course: CourseTest } | Script;
   readonly faults: readonly FaultStep[];
   /** Checks that must pass. */
@@ -73,7 +85,10 @@ export function startTick({ cluster }: Scenario, node: number): number {
   return Math.floor(((node - 1) * cluster.starts.ticks) / cluster.starts.nodes);
 }
 
-/** Returns the ring's token space and, under the `operator` policy, its initial owners. */
+/**
+ * Returns the ring's token settings. If the owners are configured explicitly (the `operator`
+ * policy), also returns the initial owners.
+ */
 export function ringPlan(cluster: Scenario['cluster']): RingPlan {
   const owners = cluster.ring.policy === 'auto' ? undefined : startingNodes(cluster);
   return { space: createTokenSpace(cluster.ring), owners };

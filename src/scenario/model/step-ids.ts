@@ -16,7 +16,10 @@ export function healableIds(id: string): string[] {
 const UNDO_SUFFIX = /( heal| resume| restart)$/;
 const NUMBER = / #[0-9]+$/;
 
-/** Returns the ids of the steps that this id could be derived from. */
+/**
+ * Returns the ids of the fault steps from which `id` could have been derived. For `cut #2 heal`,
+ * these are `cut #2` and `cut`.
+ */
 export function parentStepIds(id: string): string[] {
   const done = id.replace(UNDO_SUFFIX, '');
   return [done, done.replace(NUMBER, '')];

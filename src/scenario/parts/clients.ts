@@ -34,23 +34,26 @@ export interface ClientsOptions {
   /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
   /**
-   * Source of write versions. The `coordinator` (default) assigns a new version to each attempt.
-   * The `client` assigns one version to all attempts, from its node's wall clock, which makes
-   * retries idempotent.
+   * Which side assigns the version of a write. With `coordinator` (default), each attempt gets a
+   * new version. With `client`, the client takes one version from its node's wall clock and reuses
+   * it for every attempt, which makes retries idempotent.
    */
   readonly stamp?: 'coordinator' | 'client';
-  /** Timeout per attempt, at least 1. */
+  /** Timeout of each attempt in ticks, at least 1. */
   readonly timeoutTicks: number;
   /** Maximum number of retries. Each goes to another node, with the same request number. */
   readonly retries: number;
   /** Delay before the first retry. It doubles with each further retry. */
   readonly backoffTicks: number;
-  /** Operations start from `firstTick` through `lastTick`, inclusive. */
+  /** The first tick at which clients may start an operation. `lastTick` is the last such tick. */
   readonly firstTick: number;
   readonly lastTick: number;
 }
 
-/** Returns the expected number of operations. A closed loop issues fewer. */
+/**
+ * Returns the expected number of client operations in a run. For closed-loop clients, this is an
+ * overestimate, because they wait for responses.
+ */
 export function expectedOperationCount({
   count,
   intervalTicks,
@@ -61,11 +64,16 @@ export function expectedOperationCount({
 }
 
 /**
- * Address of the shared coordinator server, or of the client that coordinates scripted operations.
+ * The address of the extra host that coordinates operations when nodes do not. It is the shared
+ * server with `coordinator: server`, and the client that runs scripted operations with
+ * `coordinator: client`.
  */
 export const COORDINATOR: Address = clientAddress(0);
 
-/** Returns the client addresses of a run, including `COORDINATOR` unless nodes coordinate. */
+/**
+ * Returns the addresses of all clients in a run. They include the extra `COORDINATOR` host if
+ * operations are coordinated outside the nodes.
+ */
 export function clientsOf(
   coordinator: CoordinatorRole,
   clients: ClientsOptions | undefined,

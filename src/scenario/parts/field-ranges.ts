@@ -1,6 +1,9 @@
 /** Numeric fields of a repeating fault step that are sampled again on each repetition. */
 
-/** The range of a numeric field, identified by its path, such as `['crash', 'random']`. */
+/**
+ * The `low..high` range of one numeric field of a fault step. The field is identified by its path,
+ * such as `['crash', 'random']`.
+ */
 export interface FieldRange {
   readonly field: readonly string[];
   readonly low: number;
@@ -13,14 +16,19 @@ export function isFraction({ field }: FieldRange): boolean {
   return FRACTIONS.includes(field.at(-1)!);
 }
 
-/** Trigger fields that are fixed for the whole run. */
+/**
+ * Fields of a fault step's schedule that are sampled once per run instead of on each repetition.
+ */
 const ONCE_PER_RUN_FIELDS = ['at', 'first', 'last', 'times'];
 
 export function isPerOccurrence({ field }: FieldRange): boolean {
   return !ONCE_PER_RUN_FIELDS.includes(field[0]!);
 }
 
-/** Returns a range for each number that differs between two otherwise identical steps. */
+/**
+ * Compares a fault step built with the lower ends of its ranges to one built with the upper ends,
+ * and returns a range for each number that differs.
+ */
 export function rangesBetween(least: unknown, most: unknown): FieldRange[] {
   if (typeof least === 'number' && typeof most === 'number') {
     return least === most ? [] : [{ field: [], low: least, high: most }];
@@ -39,7 +47,10 @@ export function numberIn(step: unknown, field: readonly string[]): number | unde
   return typeof found === 'number' ? found : undefined;
 }
 
-/** Returns a copy of the step with each range's field set to `numberOf(range)`. */
+/**
+ * Returns a copy of a fault step in which each field listed in `ranges` is set to
+ * `numberOf(range)`.
+ */
 export function withNumbers<T>(
   step: T,
   ranges: readonly FieldRange[],

@@ -26,7 +26,7 @@ export interface MembershipWordsOf {
   readonly heartbeat: ParameterWords<HeartbeatOptions>;
   readonly swim: ParameterWords<SwimOptions>;
   readonly lifeguard: ParameterWords<SwimOptions> & {
-    /** Parameter defaults, taken from a Serf or memberlist profile. Default: `serf`. */
+    /** The Serf or memberlist profile that supplies the parameter defaults. Default: `serf`. */
     readonly preset?:
       | 'serf'
       | 'serf-wan'

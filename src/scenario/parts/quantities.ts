@@ -11,7 +11,7 @@ export interface Rate {
   readonly per: Time;
 }
 
-/** An unsigned number, with enough digits for the shortest representation of any double. */
+/** Regular expression source for an unsigned number. It allows enough digits for any double. */
 const NUMBER = '[0-9]{1,21}(?:\\.[0-9]{1,25})?(?:e[+-]?[0-9]{1,3})?';
 
 /** A unit equals `factor * 10^shift` base units (microseconds or bytes). */
@@ -38,7 +38,7 @@ const SIZES: ReadonlyMap<string, Unit> = new Map([
 
 const TIME_UNIT = `${[...TIMES.keys()].join('|')}|ticks?`;
 
-/** Regular expression sources, for the JSON Schema. */
+/** Regular expression sources that the JSON Schema uses to validate quantities with units. */
 export const PATTERNS = {
   time: `${NUMBER} ?(?:${TIME_UNIT})`,
   rate: `${NUMBER}/(?:${NUMBER})? ?(?:${TIME_UNIT})`,
@@ -89,10 +89,14 @@ export function formatPercentage(share: number): string {
   return parsePercentage(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
 }
 
-/** Formats ticks in the largest unit that gives an integer. */
+/**
+ * Formats a duration for a scenario file, using the largest unit in which it is a whole number,
+ * such as `1500ms`.
+ */
 export function formatDurationLiteral(ticks: number, tickMicros: number | undefined): string {
   const micros = ticks * (tickMicros ?? NaN);
-  // Fall back to ticks if they have no length or the product is inexact.
+  // Write the duration in ticks if the tick length is undefined or the microsecond count is not a
+  // safe integer.
   if (!Number.isSafeInteger(micros)) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
   if (micros === 0) return '0s';
   const units = [...TIMES].reverse();

@@ -7,7 +7,10 @@ import { oneOf } from '../../common/validators';
 export const COURSE_REPLICAS = 3;
 
 export const RING_PRESETS = ['course', 'dstore'] as const;
-/** Named ring defaults: the course's ring, or a naive one without replication (`dstore`). */
+/**
+ * A named set of ring defaults: `course` for the ring of the course assignment, or `dstore` for
+ * simple consistent hashing without replication.
+ */
 export type RingPreset = (typeof RING_PRESETS)[number];
 
 /** Detailed ring options for `cluster`. */
@@ -18,20 +21,30 @@ export interface RingOptions {
    */
   readonly preset?: RingPreset;
   /**
-   * With `auto`, the members in each node's view own the ring. With `operator`, the initial nodes
-   * own it until `addOwner` and `removeOwner` steps change the owners.
+   * Decides which nodes own token ranges. With `auto`, each node builds the ring from its own
+   * membership view. With `operator`, the initial nodes own the ranges until `addOwner` and
+   * `removeOwner` steps change the owners.
    */
   readonly policy?: 'auto' | 'operator';
-  /** The course's hash with 512 slots (default), or 32-bit MurmurHash3. */
+  /**
+   * The hash that maps keys to ring positions: the course assignment's hash with 512 positions
+   * (default), or 32-bit MurmurHash3.
+   */
   readonly hash?: 'course' | 'murmur3';
-  /** Tokens per node: always 1 with `course`; 1 to 1024 with `murmur3` (default 150). */
+  /**
+   * Number of tokens per node. It must be 1 with the `course` hash, and can be 1 to 1024 with
+   * `murmur3` (default 150).
+   */
   readonly tokens?: number;
-  /** Order of owners with the same token: lowest address first (default), or first seen. */
+  /**
+   * How to order nodes whose tokens collide: lowest address first (`address`, the default), or in
+   * the order they were first seen (`arrival`).
+   */
   readonly ties?: 'address' | 'arrival';
   /**
-   * How writes treat pending replicas while ranges move: ignore them (`none`, the default), add
-   * them and enlarge the quorum (`inflate`), or count each old and new pair as one replica
-   * (`slot`).
+   * How writes treat pending replicas during a ring change. `none` (default) ignores them.
+   * `inflate` also writes to them and requires one more acknowledgment for each. `slot` counts a
+   * pending replica and the replica it replaces as one, and needs acknowledgments from both.
    */
   readonly pending?: 'none' | 'inflate' | 'slot';
   /** Where a new replica streams its data from: `any` replica (default) or the one it replaces. */
@@ -40,12 +53,18 @@ export interface RingOptions {
   readonly epochCheck?: 'on' | 'off';
 }
 
-/** An ownership policy, or detailed ring options. */
+/**
+ * The `ring` option of `cluster`: either detailed ring options, or just the name of the ownership
+ * policy.
+ */
 export type RingInput = RingSettings['policy'] | RingOptions;
 
 /** A scenario's ring settings, with the preset if one was selected. */
 export interface NamedRing extends RingSettings {
-  /** The selected preset. It determines the number of replicas when the scenario has no store. */
+  /**
+   * The preset that supplied the ring's defaults. If the key-value store is disabled, the preset
+   * also determines the replication factor.
+   */
   readonly preset?: RingPreset;
 }
 

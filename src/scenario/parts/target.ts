@@ -5,7 +5,8 @@ export const REPLICA_RANKS = ['primary', 'secondary', 'tertiary'] as const;
 export type ReplicaRank = (typeof REPLICA_RANKS)[number];
 
 /**
- * Selects the nodes that a fault affects. Except for `nodes`, selectors consider only live nodes.
+ * Selects the nodes that a fault affects. An explicit `nodes` list may include nodes that are down;
+ * all other selectors choose among live nodes.
  */
 export type Target =
   /** Specific nodes. */

@@ -18,12 +18,18 @@ export type Rate = `${number}/${string}`;
 export type Size = `${number}${'B' | 'kB' | 'MB' | 'KiB' | 'MiB'}` | RangeText;
 /** An integer, or a range such as `1..5`. */
 export type Count = number | `${number}` | RangeText;
-/** A node: `n3`, or `3:0` or `3.0.0.0:0` in the course's notation. */
+/**
+ * A node's name, such as `n3`. The course assignment's address notations `3:0` and `3.0.0.0:0` are
+ * also accepted.
+ */
 export type NodeWord = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
 /** The empty object, for checks without parameters. */
 export type NoWords = Readonly<Record<string, never>>;
 
-/** Selects nodes by one key. Except for `nodes`, selectors consider only live nodes. */
+/**
+ * A map with one selector that picks the nodes that a fault affects. An explicit `nodes` list may
+ * include nodes that are down; all other selectors choose among live nodes.
+ */
 export type TargetMap =
   /** Specific nodes. */
   | { readonly nodes: NodeWord | readonly NodeWord[] }
@@ -41,10 +47,16 @@ export type TargetMap =
   | { readonly introducers: true }
   /** The nodes whose ring positions (0 to 511) lie in `[from, to]`, clockwise and inclusive. */
   | { readonly slots: readonly [Count, Count] }
-  /** The course's random choice: one node, or a consecutive half of the nodes. */
+  /**
+   * Picks nodes at random as the course assignment does: one node, or half of the nodes with
+   * consecutive addresses.
+   */
   | { readonly draw: 'one' | 'half' };
 
-/** The nodes that a fault affects, as a shorthand or a selector map. */
+/**
+ * The nodes that a fault affects: a node, a list of nodes, `random`, `introducers` (the seed nodes)
+ * or a selector map.
+ */
 export type TargetWords = NodeWord | 'random' | 'introducers' | readonly NodeWord[] | TargetMap;
 
 /** Message delay: a constant or a distribution. */

@@ -17,7 +17,7 @@ import {
 } from '../../common/validators';
 import { REPLICA_RANKS, type Target } from './target';
 
-/** The address of a node or client. */
+/** Validates the address of a node or client. */
 export const address: ValidatorOf<Address> = natural;
 
 const DELAYS: Readonly<Record<string, Validator>> = {

@@ -8,7 +8,7 @@ import type { OperationName } from '../../node/store/messages';
 import type { ClientsOptions } from './clients';
 
 export const COURSE_TESTS = ['CREATE', 'READ', 'UPDATE', 'DELETE'] as const;
-/** The name of one of the course's store tests. */
+/** The name of one of the course assignment's key-value store tests. */
 export type CourseTest = (typeof COURSE_TESTS)[number];
 
 /** A scripted client operation. */
@@ -30,13 +30,16 @@ export interface OperationStep {
   readonly announce?: readonly string[];
 }
 
-/** Lines to print before the operations of a tick. */
+/** Text to print at a given tick, before that tick's scripted operations run. */
 export interface Announcement {
   readonly at: number;
   readonly lines: readonly string[];
 }
 
-/** A workload of scripted operations, announcements and optional client load. */
+/**
+ * A workload that consists of scripted operations, text to print at given ticks, and optional load
+ * from simulated clients.
+ */
 export interface Script {
   readonly announcements: readonly Announcement[];
   readonly operations: readonly OperationStep[];
@@ -51,7 +54,10 @@ export interface ResolvedOperation extends Omit<OperationStep, 'coordinator'> {
    * down.
    */
   readonly coordinator: Address | undefined;
-  /** The requested node, even if it was down. Absent if the node was chosen at random. */
+  /**
+   * The coordinator that the scenario asked for, even if it was down. It is absent if the
+   * coordinator was chosen at random.
+   */
   readonly asked?: Address;
   /** Request number (`transID` in the course's logs). */
   readonly request: number;

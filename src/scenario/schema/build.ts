@@ -1,4 +1,7 @@
-/** Builds a `Scenario` from a file that has passed the schema, sampling its ranges. */
+/**
+ * Builds a `Scenario` from a file that has passed schema validation, sampling a value from each
+ * `low..high` range.
+ */
 
 import type { MembershipInput, Protocols } from '../../node/membership/protocols';
 import { clientsOf } from '../parts/clients';
@@ -81,7 +84,10 @@ export function buildScenario(
   return scenario;
 }
 
-/** Returns the ids of the scripted operations, or undefined if they depend on the seed. */
+/**
+ * Returns the ids of the scripted operations. Returns undefined for a test of the course
+ * assignment, whose operations are generated from the seed.
+ */
 function scriptedOperationIds(
   workload: ClusterOptions['workload'],
 ): ReadonlySet<string> | undefined {

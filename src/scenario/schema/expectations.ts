@@ -34,7 +34,10 @@ interface LocatedCheck {
 type ListName = 'expect' | 'expectFailure';
 type Lists<T> = Readonly<Record<ListName, readonly T[]>>;
 
-/** Builds both lists of checks, rejecting duplicates within and across them. */
+/**
+ * Builds the checks listed under `expect` and `expectFailure`. Reports an error if a check appears
+ * twice, in the same list or in both.
+ */
 export function buildExpectations(
   documents: Lists<ExpectationDocument>,
   setting: BuildContext,
@@ -46,7 +49,7 @@ export function buildExpectations(
   return { expect: expect.map(build), expectFailure: expectFailure.map(build) };
 }
 
-/** Writes a check as its bare name, or as a map if it has parameters. */
+/** Converts a check to its scenario file form: its name alone, or a map if it has parameters. */
 export function writeExpectation(
   { check, ...built }: Expectation,
   inWords: TickFormatter,
@@ -97,8 +100,8 @@ function buildExpectation(
 }
 
 /**
- * Describes a check's missing parameters, or returns ''. The schema cannot catch these when the
- * check is a bare name.
+ * Lists the required parameters that a check lacks, or returns '' if it has them all. The schema
+ * cannot detect missing parameters when a file gives only the check's name.
  */
 function describeMissing(check: CheckName, parameters: object): string {
   const { required, requiresOneOf } = CHECKS[check];

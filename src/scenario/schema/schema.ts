@@ -35,18 +35,22 @@ const schemaOf = (protocols: Protocols) =>
     },
   );
 
-/** The schema with only the built-in membership protocols. */
+/** The schema of scenario files that use only the built-in membership protocols. */
 export const scenarioSchema = schemaOf(PROTOCOLS);
 
 export function scenarioSchemaWith(protocols: Protocols): typeof scenarioSchema {
   return protocols === PROTOCOLS ? scenarioSchema : schemaOf(protocols);
 }
 
-/** A parsed scenario file: quantities are parsed, but ranges are not yet sampled. */
+/**
+ * A scenario file after schema validation. Units are parsed, but `low..high` ranges are not yet
+ * sampled.
+ */
 export type ScenarioDocument = z.output<typeof scenarioSchema>;
 
 /**
- * The subset of JSON Schema that ringsim emits. The reference page is built from the `x-` keywords.
+ * The subset of JSON Schema that ringsim emits. The custom `x-` keywords are used to generate the
+ * reference documentation.
  */
 export interface JsonSchema {
   readonly type?: string | string[];

@@ -7,7 +7,10 @@ import { isLeaf, type Tree } from './core/tree';
 import { quoteInput } from '../../common/input-error';
 import { type ExclusiveKeys, describeUnknownKey } from './core/zod-containers';
 
-/** Action names from other tools, mapped to ringsim's. */
+/**
+ * Maps the fault names that other tools use to ringsim's action names, for "did you mean"
+ * suggestions.
+ */
 const ALIASES: ReadonlyMap<string, string> = new Map([
   ['join', 'start'],
   ['restart', 'start'],
@@ -39,7 +42,8 @@ export function describeUnknownStepKey(
   if (lacks(trigger) && nearestWord(key, trigger.keys) !== undefined) {
     return describeUnknownKey(key, known, trigger);
   }
-  // A value that is a node, a list of nodes or a map suggests an action rather than a trigger.
+  // If the unknown key's value is a node, a list of nodes or a map, the user probably meant an
+  // action such as `crash`, so suggest only actions.
   if (isActionLike(step[key])) return describeUnknownKey(key, action.keys, action);
   if (insideOf.length > 0) {
     return `unknown key ${quoteInput(key)}, valid only inside ${insideOf.join(', ')}`;

@@ -37,7 +37,10 @@ export function buildFaults(
   return steps;
 }
 
-/** Matches generated step ids, which may refer to a step that failed to parse. */
+/**
+ * Matches the default id of a partition or link step, such as `partition at 5s`. If `heal` names
+ * such an id and no step has it, the step may have failed to parse.
+ */
 const GENERATED_ID = /^(partition|link) (at|every|when) /;
 
 function requireHealed(
@@ -46,11 +49,11 @@ function requireHealed(
   values: ValueResolver,
 ): void {
   const ids = steps.filter((step) => 'partition' in step || 'link' in step).map(({ id }) => id);
-  // A step whose id failed to parse has the placeholder id ''.
+  // If a step's id failed to parse, it is '', and a `heal` step may be referring to that step.
   const isUnsure = ids.includes('');
   const known = new Set(ids);
   for (const { heal } of documents) {
-    // Each repetition of a step has its own id, derived from the step's id.
+    // `heal` may name either a step (`cut`) or one of its repetitions (`cut #2`).
     if (heal === undefined || healableIds(heal.value).some((name) => known.has(name))) continue;
     const problem = `no partition or link has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
     values.report(
@@ -105,7 +108,10 @@ function buildTrigger(document: StepDocument, path: Path, setting: BuildContext)
   };
 }
 
-/** Rejects options of a trigger that the step does not use. */
+/**
+ * Reports an error if a fault step has `from` or `to` without `every`, or has `after` or `times`
+ * without `when`.
+ */
 function rejectUnusedTriggerOptions(
   document: StepDocument,
   path: Path,

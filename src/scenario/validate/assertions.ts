@@ -36,7 +36,8 @@ export function describeUnknownHost(
   const exists = isClient(address)
     ? clients.includes(address)
     : Number.isInteger(address) && address >= 1 && address <= nodes;
-  // NaN means that the file's node count is invalid, which is reported separately.
+  // Skip the check if the node count is NaN. The count is then invalid, which is reported
+  // separately.
   if (exists || Number.isNaN(nodes)) return undefined;
   const last = clients.at(-1);
   const known = `nodes are n1 to n${nodes}`;
@@ -66,7 +67,7 @@ export function requireBetween(
   min: number,
   max: number,
 ): void {
-  // JavaScript callers can pass a string, which the comparisons would coerce.
+  // Check the type too, because JavaScript callers can pass a string, which `>=` would coerce.
   if (typeof value === 'number' && value >= min && value <= max) return;
   throw new InputError(place, `cannot be ${value}: expected a number from ${min} to ${max}`);
 }
@@ -80,7 +81,7 @@ export function requireOneOf(place: ErrorLocation, word: string, allowed: readon
   );
 }
 
-/** The error message for a setting that needs the store when there is none. */
+/** The error message for a setting that needs the key-value store when the store is disabled. */
 export const NEEDS_STORE =
   'needs a store: set `replication`, or `store: true` if the options are in ticks';
 

@@ -83,15 +83,16 @@ function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep):
 }
 
 /**
- * Returns variants of a fault step with its ranges at their extremes. If these are valid, so is
- * every sampled step.
+ * Returns copies of a fault step with its `low..high` ranges set to their lower or upper ends. If
+ * all copies are valid, the step is valid for any sampled values.
  */
 function extremesOf(step: FaultStep): FaultStep[] {
   const { ranges = [] } = step;
   if (ranges.length === 0) return [step];
   const least = withNumbers(step, ranges, ({ low }) => low);
   const most = withNumbers(step, ranges, ({ high }) => high);
-  // Raising one range at a time catches violations of ordering rules such as min <= max.
+  // Also set each range to its upper end while the others stay low. This catches violations of
+  // rules between fields, such as min <= max.
   return [least, most, ...ranges.map((range) => withNumbers(least, [range], ({ high }) => high))];
 }
 
@@ -103,8 +104,8 @@ function extremesOf(step: FaultStep): FaultStep[] {
 export function requireStepReferences(steps: readonly FaultStep[]): void {
   const changes = steps.filter((step) => 'partition' in step || 'link' in step);
   const ids = new Set(changes.map(({ id }) => id));
-  // A saved run lists each repetition as its own step (`cut #2`), which `heal: cut` must also
-  // match.
+  // Collect the ids that a `heal` step may name. A saved run lists each repetition as its own step,
+  // such as `cut #2`, and `heal: cut` must still match it.
   const healable = new Set(changes.flatMap(({ id }) => healableIds(id)));
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
@@ -123,7 +124,10 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
   }
 }
 
-/** Whether `name` is the derived id of a repetition of the step, or of a step that undoes it. */
+/**
+ * Whether `name` is an id that the simulator generates from this step's id, either for a repetition
+ * (`cut #2`) or for undoing the fault (`cut heal`).
+ */
 function isDerivedId(step: FaultStep, name: string): boolean {
   if (!name.startsWith(`${step.id} `)) return false;
   const isRepeated = !('at' in step);
@@ -163,7 +167,8 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
   if (isIncident(step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
-  // These faults apply only to nodes: clients are not members and have no disk.
+  // Do not allow clients as targets of these faults, because clients are not cluster members and
+  // have no disk.
   const targetLimits =
     'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
       ? { ...limits, clients: [] }
@@ -210,7 +215,7 @@ function requireMessages(
   throw new InputError(place, `unknown message kind ${asked}, ${suggestName(unknown, known)}`);
 }
 
-/** Validates an ownership change, which needs the `operator` ring policy. */
+/** Validates an `addOwner` or `removeOwner` step. Both require the `operator` ring policy. */
 function requireOwnerChange(
   place: ErrorLocation,
   named: readonly (Address | undefined)[],

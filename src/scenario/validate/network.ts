@@ -47,7 +47,8 @@ export function requireDelay(place: ErrorLocation, delay: Delay): void {
       requireInteger(fieldAt(place, 'slowTicks'), delay.slowTicks, delay.maxTicks, TICKS_MAX);
       return;
     default: {
-      // JavaScript callers can pass anything, such as a plain number of ticks.
+      // The value is not a known distribution. JavaScript callers can pass anything, such as a
+      // plain number of ticks.
       const given = JSON.stringify(delay);
       const kinds = 'constant, uniform, exponential or tail';
       throw new InputError(

@@ -1,4 +1,4 @@
-/** Validates scripted operations against the scenario's store. */
+/** Validates scripted operations against the scenario's replication settings. */
 
 import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/store/record';
 import type { StoreOptions } from '../../node/store/store';
@@ -13,7 +13,10 @@ import type { Scenario } from '../model/scenario';
 const TICKS_MAX = 0x7fff_ffff;
 const OPERATIONS = fieldAt('workload', 'operations');
 
-/** The fields of an operation that determine which quorums it must intersect. */
+/**
+ * The fields of a scripted operation that are needed to check that read and write quorums
+ * intersect.
+ */
 export type OperationQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
 
 /** True for operations that store no value, and so cannot have a TTL. */
@@ -37,8 +40,8 @@ export function requireOperations(operations: readonly OperationStep[], scenario
 }
 
 /**
- * Checks that per-operation read and write quorums intersect each other.
- * @throws InputError if they do not and the store uses strict quorums
+ * Checks that R + W > N holds between reads and writes that override the store's quorum sizes.
+ * @throws InputError if it does not hold and the store uses strict quorums
  */
 export function requireQuorumIntersection(
   operations: readonly OperationQuorum[],
@@ -77,7 +80,8 @@ export function requireOperation(
 }
 
 /**
- * Validates a per-operation quorum against the store's quorum for the opposite kind of operation.
+ * Validates an operation's quorum override. With strict quorums, a read's override must intersect
+ * the store's write quorum, and a write's must intersect its read quorum.
  */
 function requireOperationQuorum(
   place: ErrorLocation,
@@ -93,7 +97,7 @@ function requireOperationQuorum(
 }
 
 function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
-  // JavaScript callers can pass any type.
+  // Check the types at run time, because JavaScript callers can pass anything.
   for (const text of [key, value] as unknown[]) {
     if (typeof text !== 'string') throw new InputError(place, 'keys and values must be strings');
   }
@@ -113,7 +117,10 @@ function requireKeyAndValue(place: ErrorLocation, key: string, value: string): v
   requireInteger(withDetail(place, 'value length in bytes'), byteLength(value), 0, VALUE_BYTES_MAX);
 }
 
-/** Validates start times and ids. Ids must be unique because each names a random number stream. */
+/**
+ * Validates the start times and ids of scripted operations. Ids must be unique, because each
+ * operation's random choices are seeded from its id.
+ */
 function requireIds(
   place: ErrorLocation,
   steps: readonly { readonly id: string; readonly at: number }[],

@@ -11,7 +11,10 @@ export interface RejectedOwnerChange {
   readonly index: number;
   readonly action: OwnerChange['action'];
   readonly problem: string;
-  /** True if no ordering of the steps can succeed; false if the step only comes too early. */
+  /**
+   * Whether the step would be rejected regardless of its timing. If false, it is only scheduled
+   * before a step that it depends on.
+   */
   readonly isAlways: boolean;
 }
 
@@ -29,7 +32,10 @@ export function requireOwnerChanges(scenario: Scenario): void {
   throw new InputError(itemAt('faults', scenario.faults[idle.index]!.id), idle.problem);
 }
 
-/** Returns the steps that add an existing owner, remove a non-owner, or leave too few owners. */
+/**
+ * Finds the fault steps that the ring would reject, because they add a node that is already an
+ * owner, remove a node that is not, or leave fewer owners than replicas.
+ */
 export function findRejectedOwnerChanges({ faults, cluster }: Scenario): RejectedOwnerChange[] {
   const owners = new Set(startingNodes(cluster));
   const earliest = earliestChanges(faults);
@@ -67,7 +73,10 @@ function earliestChanges(faults: readonly FaultStep[]): EarliestChanges {
   return earliest;
 }
 
-/** Describes a removal that leaves too few owners even if every earlier addition succeeds. */
+/**
+ * Returns an error message if removing an owner would leave fewer owners than replicas, even if
+ * every earlier `addOwner` step succeeds.
+ */
 function describeTooFewOwners(
   step: FaultStep,
   { action, member, isReplaced }: OwnerChange,

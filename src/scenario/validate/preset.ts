@@ -9,7 +9,10 @@ import { type Scenario, startingNodes } from '../model/scenario';
  */
 const NODES_MAX = 1000;
 
-/** @throws InputError if a scenario combines the production preset with a setting that `serve` cannot have */
+/**
+ * @throws InputError if a scenario combines the `production` preset with a setting that the real
+ * server does not support
+ */
 export function requirePreset({ cluster, tickMicros }: Scenario): void {
   if (cluster.preset === undefined) return;
   const requirements = {

@@ -22,7 +22,8 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
     throw new InputError(fieldAt('ring', 'tokens'), problem);
   }
   if (ring.policy === 'auto') requireAuto(ring);
-  // The course uses three replicas even in smaller clusters, so `auto` always allows three.
+  // Find the largest replication factor allowed. The `auto` policy always allows three, because the
+  // course assignment uses three replicas even with fewer nodes.
   const owners = nodes - new Set(later).size;
   const isGrowing = store?.startsSmall === true;
   const most =
@@ -41,8 +42,8 @@ export function requireRing({ ring, store, nodes, later }: RingOfCluster): void 
 }
 
 /**
- * Rejects pending-range settings under the `auto` policy, whose ring changes as soon as the
- * membership view does.
+ * Throws if `pending` or `streamFrom` has a non-default value under the `auto` ring policy. That
+ * policy has no pending replicas, because the ring changes as soon as the membership view does.
  */
 function requireAuto({ pending, streamFrom }: RingSettings): void {
   const why = 'that needs the `operator` ring policy, because an `auto` ring changes instantly';

@@ -159,5 +159,5 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
   });
 
-/** The validator with only the built-in membership protocols. */
+/** Validates the structure of a saved scenario that uses only the built-in membership protocols. */
 export const scenarioValidator = scenarioValidatorWith(PROTOCOLS);

@@ -5,10 +5,11 @@ import { requireFields, requireInteger } from './assertions';
 import { store as fields } from '../generated/validators';
 
 /**
- * Maximum replication factor, limited by the list of replicas that each replica request carries.
+ * Maximum replication factor. Each request to a replica lists the key's replicas, and that list
+ * holds at most 255 entries.
  */
 export const REPLICAS_MAX = 255;
-/** Default store timing, in course ticks. */
+/** The store's default operation timeout and re-replication retry interval, in ticks. */
 export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
 
 /** @throws InputError if the store options are invalid or conflict with each other */

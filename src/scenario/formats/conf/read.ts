@@ -8,7 +8,10 @@ import { InputError, escapeControlCharacters } from '../../../common/input-error
 import type { CourseScenario, Rubric } from '../../model/scenario';
 import { decodeText } from '../../../common/text-encoding';
 
-/** The node limit of the course's original framework. */
+/**
+ * Maximum cluster size in a `.conf` file. It is the limit of the course assignment's original
+ * simulator.
+ */
 const NODES_MAX = 1000;
 export const CONF_BYTES_MAX = 65_536;
 export const PARTS = ['membership', 'store'] as const;
@@ -18,11 +21,11 @@ export type Part = (typeof PARTS)[number];
 /** The result of reading a `.conf` file. */
 export interface ReadScenario {
   readonly scenario: CourseScenario;
-  /** One line for each setting that was ignored. */
+  /** One warning for each setting that was ignored. */
   readonly warnings: readonly string[];
 }
 
-/** Key names used by an older fork of the course's framework. */
+/** Maps the key names of an older fork of the course's simulator to the standard names. */
 const ALIASES: ReadonlyMap<string, ConfKey> = new Map([['NODES', 'MAX_NNB']]);
 
 const KEYS = ['MAX_NNB', 'SINGLE_FAILURE', 'DROP_MSG', 'MSG_DROP_PROB', 'CRUD_TEST'] as const;
@@ -64,7 +67,8 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
     const place = `${file}:${crud.line}:${crud.keyColumn}`;
     warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
   }
-  // Read the settings of both assignments, so that an invalid value is reported whichever one runs.
+  // Read both the membership and the store settings, so that invalid values are reported even if
+  // this run does not use them.
   const nodes = reader.integer('MAX_NNB', 1, NODES_MAX);
   const membership = readMembership(reader, chosen === 'membership');
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');
@@ -213,8 +217,9 @@ function shown(word: string): string {
   return JSON.stringify(short);
 }
 
-/** Times fixed by the course's specification. */
+/** The tick at which nodes crash in a membership test, as the course assignment specifies. */
 const FAILURE_TICK = 100;
+/** The first tick of message loss in a membership test, as the course assignment specifies. */
 const FIRST_LOSS_TICK = 51;
 const LAST_LOSS_TICK = 300;
 

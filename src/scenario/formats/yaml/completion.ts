@@ -17,17 +17,26 @@ export interface Completion {
 
 /** What the schema allows at the position of a YAML scalar. */
 interface SchemaContext {
-  /** The schemas that the scalar may match. For a key, those of the enclosing map. */
+  /**
+   * The schemas that the scalar may match. If the scalar is a key, these are the schemas of the
+   * enclosing map.
+   */
   readonly forms: readonly JsonSchema[];
-  /** If the scalar is a key: all keys present in its map. */
+  /** All keys of the enclosing map if the scalar is a key, or undefined if it is a value. */
   readonly keys?: readonly string[];
 }
 
 type ScalarPredicate = (scalar: Scalar) => boolean;
 
-/** A private-use character that replaces the word being typed, to find it after parsing. */
+/**
+ * A Unicode private-use character that replaces the word being typed, so that the cursor can be
+ * found in the parsed YAML.
+ */
 const CURSOR_MARKER = '\uF8FF';
-/** Number of characters examined before the cursor; longer than any key or keyword. */
+/**
+ * Number of characters before the cursor that are searched for the word being typed. No key or
+ * keyword is longer.
+ */
 const WORD_MAX = 100;
 
 export function completionAt(text: string, at: number): Completion {
@@ -35,22 +44,26 @@ export function completionAt(text: string, at: number): Completion {
   const typed = /[\w-]*$/.exec(line)![0].replace(/^-+/, '');
   const from = at - typed.length;
   const rest = text.slice(at).replace(/^[\w-]+/, '');
-  // Without a colon, YAML would parse a word at the start of a line as continuing the previous
-  // value.
+  // If the word begins its line, append a colon so that YAML parses it as a key. Otherwise, it
+  // would continue the previous line's value.
   const beginsLine = /^[ -]*$/.test(line.slice(0, line.length - typed.length));
   const colon = beginsLine && !/^ *:/.test(rest) ? ':' : '';
   const marked = `${text.slice(0, from)}${CURSOR_MARKER}${colon}${rest}`;
   const place = findContext(marked, ({ value }) => value === CURSOR_MARKER);
   if (place === undefined) return { from, suggestions: [] };
   const { forms, keys } = place;
-  // A lone word on a line may be either the first key of a map or a scalar value.
+  // Suggest values if the word is a value, or if it is alone on its line and could be either a
+  // value or the first key of a map.
   const words = keys === undefined || (beginsLine && keys.length === 1) ? suggestValues(forms) : [];
   const isNew = ({ word }: Suggestion) => !words.some((other) => other.word === word);
   const newKeys = keys === undefined ? [] : suggestKeys(forms, keys).filter(isNew);
   return { from, suggestions: [...newKeys, ...words] };
 }
 
-/** Returns the description of the key at an offset, or of the key whose value is there. */
+/**
+ * Returns the hover text for the key or value at the given offset. A value gets the description of
+ * its key.
+ */
 export function descriptionAt(text: string, at: number): string | undefined {
   let name = '';
   const place = findContext(text, ({ value, range }) => {
@@ -58,7 +71,7 @@ export function descriptionAt(text: string, at: number): string | undefined {
     return range !== undefined && range !== null && range[0] <= at && at < range[1];
   });
   if (place === undefined) return undefined;
-  // A check written as a bare name has the same description as the check's key.
+  // A value can name a key, as in `expect: [viewsAgree]`. In that case, use that key's description.
   const ofName = descriptionOf(propertySchemas(place.forms, name));
   return ofName ?? (place.keys === undefined ? descriptionOf(place.forms) : undefined);
 }

@@ -8,13 +8,18 @@ import type { Leaf, Path, Problem, Tree } from '../../schema/core/tree';
 export { isLeaf, type Path, type Problem, type Tree } from '../../schema/core/tree';
 
 /**
- * Limits on the depth and size of a file. They bound parsing time, since YAML aliases can expand
- * exponentially.
+ * Maximum nesting depth of lists and maps. The limit prevents stack overflows and stops circular
+ * aliases.
  */
 const DEPTH_MAX = 64;
+/** Maximum number of YAML tokens in a file, which bounds parsing time. */
 export const TOKENS_MAX = 250_000;
+/** Maximum number of values after expanding YAML aliases, which can grow a file exponentially. */
 export const VALUES_MAX = 125_000;
-/** Token types that do not count toward the limit. `scalar` is only a marker before the text. */
+/**
+ * Token types that do not count toward `TOKENS_MAX`. A `scalar` token is an empty marker that the
+ * lexer emits before a scalar's text.
+ */
 const UNCOUNTED_TOKENS: readonly (string | null)[] = ['space', 'newline', 'comment', 'scalar'];
 /** Maximum number of path segments shown in an alias error. */
 const PATH_SEGMENTS_SHOWN = 8;
@@ -25,7 +30,9 @@ interface Offsets {
 }
 
 export class YamlDocument {
-  /** Syntax errors and exceeded limits. */
+  /**
+   * Errors found while parsing: invalid syntax, or a file that is too large or too deeply nested.
+   */
   readonly problems: Problem[] = [];
   readonly tree: Tree;
   private readonly lines = new LineCounter();
@@ -39,7 +46,10 @@ export class YamlDocument {
     this.tree = document === undefined ? undefined : this.walk(document.contents, []);
   }
 
-  /** Returns a problem's offset in the text. For a missing value, uses its closest ancestor. */
+  /**
+   * Returns the offset in the text at which to report a problem. A missing value is reported at the
+   * closest enclosing map or list.
+   */
   offsetOfProblem({ path, offset, isOfKey = false }: Problem): number {
     return offset ?? this.offsetOf(path, isOfKey);
   }
@@ -56,12 +66,15 @@ export class YamlDocument {
     return (ofKey ? place.key : undefined) ?? place.value;
   }
 
-  /** Returns the YAML document, or undefined after recording a problem. */
+  /**
+   * Parses the text into a YAML document. On failure, adds the error to `problems` and returns
+   * undefined.
+   */
   private compose(text: string): Document.Parsed | undefined {
     const tokens = this.parse(text);
     if (tokens === undefined) return undefined;
-    // The failsafe schema keeps all scalars as strings. `walkMap` finds duplicate keys faster than
-    // the composer.
+    // The failsafe schema keeps all scalars as strings. The library's duplicate key check is
+    // disabled, because the one in `walkMap` is faster.
     const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
     const [document, another] = withoutStackTraces(() => [
       ...composer.compose(tokens, true, text.length),
@@ -78,8 +91,8 @@ export class YamlDocument {
   }
 
   /**
-   * Tokenizes the text, stopping early if its size or depth could exhaust the stack or take too
-   * long.
+   * Tokenizes the text. Records an error and returns undefined if the text has too many tokens or
+   * is nested too deeply.
    */
   private parse(text: string) {
     const parser = new Parser(this.lines.addNewLine);
@@ -127,7 +140,10 @@ export class YamlDocument {
     return this.walkMap(node, path);
   }
 
-  /** Records an anchor. An alias refers to the last preceding anchor with its name. */
+  /**
+   * Records a YAML anchor (`&name`), so that later aliases can resolve to it. It replaces an
+   * earlier anchor of the same name.
+   */
   private recordAnchor(node: ParsedNode): void {
     const { anchor, range } = node as ParsedNode & { readonly anchor?: string };
     if (anchor === undefined) return;
@@ -161,7 +177,10 @@ export class YamlDocument {
   }
 }
 
-/** Disables stack traces during a call, because malformed input can create one error per token. */
+/**
+ * Calls `work` with stack traces disabled. Malformed YAML can create one error per token, and
+ * capturing a trace for each is slow.
+ */
 function withoutStackTraces<T>(work: () => T): T {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 0;

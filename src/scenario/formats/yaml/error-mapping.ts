@@ -2,7 +2,10 @@ import type { InputError } from '../../../common/input-error';
 import { fileKeyOf } from '../../builder/membership';
 import type { Path, Problem } from '../../schema/core/tree';
 
-/** The file path of each top-level field that validation errors can name. */
+/**
+ * Maps top-level option names in validation errors to the corresponding key paths in a scenario
+ * file.
+ */
 const SECTION_PATHS: Readonly<Record<string, Path>> = {
   network: ['network'],
   disk: ['disk'],
@@ -26,7 +29,10 @@ const CLUSTER_FIELDS = [
   'storage',
 ];
 
-/** File keys that differ from their `Scenario` field by more than the `Ticks` suffix. */
+/**
+ * Maps `Scenario` field names to scenario file keys, for names that differ by more than the `Ticks`
+ * suffix.
+ */
 const FILE_KEYS: Readonly<Record<string, string>> = {
   replicas: 'n',
   readQuorum: 'r',

@@ -1,6 +1,6 @@
 /**
- * Error recovery: replaces invalid parts of a tree with placeholders, so that the rest can be
- * validated.
+ * Error recovery for scenario files. Invalid values are replaced with placeholders, so that
+ * validation can continue and report all errors in the file at once.
  */
 
 import type { ZodType } from 'zod';
@@ -10,17 +10,21 @@ import { isLeaf, type Leaf, type Path, type Problem, type Tree } from '../../sch
 type Fields = Record<string, Tree>;
 
 /**
- * Placeholder for an invalid value that must be a map. Later recovery attempts add its required
- * keys.
+ * The placeholder for an invalid value where the schema expects a map. It starts empty, and later
+ * recovery attempts add the required keys.
  */
 const EMPTY_MAP: Tree = Object.freeze({});
 const ATTEMPTS_MAX = 10;
-/** Recovery is skipped beyond this many problems, because its cost is quadratic. */
+/**
+ * Error recovery is skipped if a file has more errors than this, because its cost is quadratic in
+ * the number of errors.
+ */
 const PROBLEMS_MAX = 50;
 
 /**
- * Replaces the known invalid values, and returns the problems that `build` finds in the rest.
- * Problems caused by the placeholders are omitted.
+ * Finds further errors in a file that failed schema validation. It replaces the invalid values with
+ * placeholders until the schema accepts the file, then calls `build` to check the file's other
+ * values. Errors that only a placeholder caused are not returned.
  */
 export function findRemainingProblems<Document>(
   invalid: Tree,
@@ -46,9 +50,9 @@ export function findRemainingProblems<Document>(
 }
 
 /**
- * Returns a copy of the tree with a placeholder at the problem's path. Repeated calls for one path
- * try a leaf, then a map, then a list. Unknown and conflicting keys are removed. List elements keep
- * their indexes.
+ * Returns a copy of the tree in which the invalid value is replaced with a placeholder, or the
+ * unknown or conflicting key is removed. The first placeholder is a scalar. If the schema rejects
+ * it, later calls substitute a map and then a list.
  */
 export function withPlaceholder(tree: Tree, problem: Problem): Tree {
   const path = affectedPath(problem);
@@ -59,15 +63,17 @@ export function withPlaceholder(tree: Tree, problem: Problem): Tree {
 }
 
 /**
- * Whether a validation problem may be only a side effect of recovering from another problem. That
- * is so if it lies within the replaced value, contains a removed key, or was inferred from either.
+ * Whether an error may have been caused by the recovery from the earlier error `recovered`. This is
+ * the case if the error is inside the value that was replaced, is on a map that lost a key, or
+ * depends on the replaced or removed value.
  */
 export function isSideEffectOf({ path, basis }: Problem, recovered: Problem): boolean {
   const place = affectedPath(recovered);
   if (place.length === 0) return false;
   if (isWithin(path, place)) return true;
   if (isRemoved(recovered) && isWithin(place, path)) return true;
-  // A removed key may be a misspelling of any other key of its map.
+  // A removed key may have been a misspelling of any key of its map, so treat the whole map as
+  // affected.
   const suggestion = isRemoved(recovered) ? place.slice(0, -1) : place;
   return basis !== undefined && (isWithin(suggestion, basis) || isWithin(basis, suggestion));
 }
@@ -98,8 +104,8 @@ function placeholderLeaf(path: Path): Leaf {
 }
 
 /**
- * Returns a copy with the value at a path replaced or removed. Stops if the path reaches a leaf or
- * a missing value early.
+ * Returns a copy of the tree with `change` applied to the value at a path. If `change` returns
+ * undefined, the key is removed. Nothing changes if the value's parent is missing or is a scalar.
  */
 function updateAt(tree: Tree, [key, ...rest]: Path, change: (found: Tree) => Tree): Tree {
   if (key === undefined) return change(tree);

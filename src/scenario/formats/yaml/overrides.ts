@@ -8,13 +8,16 @@ import { workload } from '../../schema/keys/workload';
 import { isLeaf, type Path, type Tree } from '../../schema/core/tree';
 import { formatKeyPath } from '../../schema/core/value-resolver';
 
-/** Replaces or adds the value at a path. */
+/** An override that sets the value at one key path of a scenario file. */
 export interface Override {
   readonly path: Path;
   readonly text: string;
 }
 
-/** Maps each path that accepts a scalar shorthand to the key that the shorthand sets. */
+/**
+ * For each map that can be written as a single value, the key that this value sets. For example,
+ * `cluster.membership: swim` sets `protocol`.
+ */
 const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ['cluster.membership', 'protocol'],
   ...Object.entries({ cluster, network, workload }).flatMap(([part, { form }]) => {
@@ -63,7 +66,10 @@ function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {
 
 type Fields = Record<string, Tree>;
 
-/** Returns the value as a map, expanding a shorthand if necessary. */
+/**
+ * Returns the value as a map. A shorthand such as `membership: swim` is expanded to `{ protocol:
+ * swim }`.
+ */
 function fieldsOf(tree: Tree, path: Path, depth: number): Fields {
   if (tree === undefined) return {};
   const here = formatKeyPath(path.slice(0, depth));

@@ -3,11 +3,12 @@
 import { InputError } from '../../../common/input-error';
 import type { Path, Tree } from '../../schema/core/tree';
 
-/** Limits nesting, which also stops circular references. */
+/** Maximum nesting depth. The limit also stops infinite recursion on circular references. */
 const DEPTH_MAX = 64;
 
 /**
- * Returns a deep copy as a tree, omitting undefined fields.
+ * Converts a JavaScript value to the tree that the YAML parser would produce, omitting undefined
+ * fields.
  * @throws InputError if the value is nested too deeply
  */
 export function treeOf(value: unknown, path: Path): Tree {

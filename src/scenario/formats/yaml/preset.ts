@@ -1,4 +1,6 @@
-/** Expands `cluster.preset` before a scenario is read. */
+/**
+ * Expands `cluster.preset` into the settings that it stands for, before a scenario is validated.
+ */
 
 import { PRODUCTION } from '../../model/production-preset';
 import { isLeaf, type Tree } from '../../schema/core/tree';
@@ -16,7 +18,10 @@ export function withPreset(scenario: Tree): Tree {
   return merged(treeOf({ cluster: PRODUCTION }, []), scenario);
 }
 
-/** Merges maps recursively. Any other value in `overrides` replaces the default. */
+/**
+ * Merges `overrides` into `defaults`. Maps are merged recursively; scalars and lists replace the
+ * default.
+ */
 export function merged(defaults: Tree, overrides: Tree): Tree {
   if (overrides === undefined) return defaults;
   if (!isMap(defaults) || !isMap(overrides)) return overrides;

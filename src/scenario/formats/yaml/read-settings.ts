@@ -1,4 +1,7 @@
-/** Reads the `cluster` section of a real node's config file, on top of the production preset. */
+/**
+ * Reads the `cluster` section of a server's config file. Omitted settings come from the
+ * `production` preset.
+ */
 
 import { type MembershipInput, PROTOCOLS } from '../../../node/membership/protocols';
 import type { StoreOptions } from '../../../node/store/store';
@@ -60,7 +63,10 @@ const configFile = map(
 
 type ConfigDocument = Parameters<typeof configFile.build>[0];
 
-/** The result of building a config file, before the remaining defaults are applied. */
+/**
+ * The settings of a config file with times converted to ticks. `resolveSettings` fills in the
+ * fields that are still unset.
+ */
 interface BuiltConfig {
   readonly cluster: Pick<ClusterOptions, 'storage' | 'ring'> & {
     readonly membership: MembershipInput;
@@ -69,7 +75,10 @@ interface BuiltConfig {
   };
 }
 
-/** Returns the settings, or the problems that make the file invalid. */
+/**
+ * Reads the cluster settings from a parsed config file. Returns the validation errors instead if
+ * the file is invalid.
+ */
 export function readClusterSettings(
   file: Tree,
 ): { readonly settings: ClusterSettings } | { readonly problems: readonly Problem[] } {
@@ -109,7 +118,8 @@ function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: V
 }
 
 /**
- * Applies the remaining defaults and checks the settings against each other.
+ * Fills in defaults for the settings that are still unset, and checks that the settings do not
+ * conflict.
  * @throws InputError for the first conflict
  */
 function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {

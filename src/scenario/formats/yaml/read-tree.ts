@@ -23,18 +23,18 @@ import {
   ValueResolver,
 } from '../../schema/core/value-resolver';
 
-/** Maximum number of problems to print; the rest are only counted. */
+/** Maximum number of validation errors to print. A final line says how many more there are. */
 const PROBLEMS_SHOWN_MAX = 50;
 /** Default tick length. */
 const TICK_MICROS = 1000;
 
 export interface TreeSource {
   readonly tree: Tree;
-  /** Problems found while producing the tree. */
+  /** Errors found before validation, such as YAML syntax errors. */
   readonly problems: readonly Problem[];
   /** The file or function name to use in error messages. */
   readonly place: string;
-  /** The scenario's name if the tree has none. */
+  /** The name to give the scenario if it has no `name` key. */
   readonly name: string;
   /** The membership protocols that the scenario may select. */
   readonly protocols: Protocols;
@@ -48,9 +48,12 @@ export interface ScenarioTemplate {
    * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** Returns the values that a seed samples once for the whole run. */
+  /**
+   * Returns the values that a seed samples from the file's `low..high` ranges. Ranges that are
+   * sampled again on each repetition of a fault are omitted.
+   */
   readonly drawnFor: (seed: string) => readonly SampledValue[];
-  /** Settings that are valid but probably unintended. */
+  /** Warnings about settings that are valid but probably unintended. */
   readonly warnings: readonly Problem[];
 }
 
@@ -71,7 +74,8 @@ export function readTree(written: TreeSource): ScenarioTemplate {
     throw toInputErrors(source, [...problems, ...remaining]);
   }
   const document = read.data;
-  // Validate with all ranges at their lower and upper ends, since every sampled value lies between.
+  // Validate the scenario twice: with every `low..high` range at its lower end, and then at its
+  // upper end. All sampled values lie between the two.
   const least = buildOrThrow(source, document, LEAST);
   const most = buildOrThrow(source, document, MOST);
   const ends = [least.scenario.faults, most.scenario.faults] as const;
@@ -96,7 +100,10 @@ export function readTree(written: TreeSource): ScenarioTemplate {
   return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings: least.warnings };
 }
 
-/** Keys of a repeating fault step that are sampled once per run rather than on each repetition. */
+/**
+ * Keys of a repeating fault step whose `low..high` ranges are sampled once per run instead of on
+ * each repetition.
+ */
 const ONCE_PER_RUN_KEYS: readonly unknown[] = ['from', 'to', 'times'];
 
 /**
@@ -138,13 +145,17 @@ export function toInputErrors(
   );
 }
 
-/** Builds a document that contains placeholders, and returns the problems in individual values. */
+/**
+ * Returns the errors in individual values, such as numbers out of range, for a document in which
+ * error recovery has inserted placeholders.
+ */
 function valueProblemsOf(document: ScenarioDocument, protocols: Protocols): readonly Problem[] {
   const values = valuesFor(document, LEAST);
   try {
     buildScenario(document, '', values, protocols);
   } catch (error) {
-    // Ignore whole-scenario errors, which the placeholders may have caused.
+    // Ignore errors from validating the scenario as a whole, because a placeholder may have caused
+    // them.
     if (!(error instanceof InputError)) throw error;
   }
   return values.problems;
@@ -156,7 +167,8 @@ function valuesFor({ tick }: ScenarioDocument, chooser: Sampler): ValueResolver 
 
 /**
  * Builds the scenario, or throws an error that lists the problems with their source locations.
- * @param finish a final transformation, whose input errors are reported in the same way
+ * @param finish transforms the built scenario; an InputError that it throws is also reported with a
+ * source location
  */
 function buildOrThrow(
   source: TreeSource,
@@ -170,7 +182,7 @@ function buildOrThrow(
     const { warnings, drawn } = values;
     if (scenario !== undefined) return { scenario: finish(scenario), warnings, drawn };
   } catch (error) {
-    // Whole-scenario validation names `Scenario` fields, so map them back to file keys.
+    // The error names a field of `Scenario`. Report it at the corresponding key of the file.
     if (!(error instanceof InputError)) throw error;
     const { path, text } = toFileProblem(error);
     values.report(path, text);

@@ -18,9 +18,13 @@ export interface ScenarioFile {
    * @throws InputErrors if the sampled values conflict
    */
   readonly scenarioFor: (seed: string) => Scenario;
-  /** Returns the values that a seed samples once per run: `{ 'network.latency': '13 ms' }`. */
+  /**
+   * Returns the values that a seed samples from the file's `low..high` ranges, such as `{
+   * 'network.latency': '13 ms' }`. Ranges that are sampled again on each repetition of a fault are
+   * omitted.
+   */
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
-  /** One line for each setting that is valid but probably unintended. */
+  /** One warning for each setting that is valid but probably unintended. */
   readonly warnings: readonly string[];
 }
 

@@ -16,13 +16,12 @@ const MESSAGES: Partial<Record<ErrorCode, string>> = {
   UNEXPECTED_TOKEN: 'unexpected token',
 };
 const NO_COLON = 'missing ": " after the key';
-/** Errors to prefer when several are reported at the same offset. */
+/** If the parser finds several errors at the same offset, one with these codes is reported. */
 const PREFERRED_CODES: readonly ErrorCode[] = ['TAB_AS_INDENT', 'BAD_SCALAR_START', 'BAD_ALIAS'];
 
-/**
- * Control tokens that the lexer emits before a plain scalar and at an unterminated flow collection.
- */
+/** The control character that the YAML lexer emits before an unquoted scalar. */
 const SCALAR = '\u001f';
+/** The control character that the YAML lexer emits when a `[` or `{` is not closed. */
 const FLOW_END = '\u0018';
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' };
 
@@ -52,7 +51,10 @@ export class BracketTracker {
     if (isQuote && (lexeme.length === 1 || !lexeme.endsWith(lexeme[0]!))) this.unclosed ??= offset;
   }
 
-  /** Marks any bracket that is still open as unclosed. */
+  /**
+   * If a bracket is still open, records its offset in `unclosed`. Called when no closing bracket
+   * can follow, such as at the end of the input.
+   */
   end(): void {
     this.unclosed ??= this.open.at(-1)?.offset;
     this.open.length = 0;
@@ -70,12 +72,14 @@ export function syntaxProblem(
     return { offset: unclosed, text: 'invalid YAML: this bracket or quote is never closed' };
   }
   const error = there.find(({ code }) => PREFERRED_CODES.includes(code)) ?? there[0]!;
-  // A value that continues onto a line with a key means that the line is indented too far.
+  // When a key is indented too far, YAML parses it as part of the previous line's value. Report
+  // that as an indentation error.
   const tooFar = there.find(({ code }) => code === 'MULTILINE_IMPLICIT_KEY');
   if (error.code === 'BLOCK_AS_IMPLICIT_KEY' && tooFar !== undefined) {
     return { offset: tooFar.pos[1] - 1, text: `invalid YAML: ${MESSAGES.BAD_INDENT!}` };
   }
-  // A missing colon has two error codes, one of which is ambiguous, so match on the message.
+  // Detect a missing colon by the message text. The parser uses two error codes for it, and one of
+  // them also covers other errors.
   const words = error.message.startsWith('Implicit') ? NO_COLON : MESSAGES[error.code];
   return { offset: first, text: `invalid YAML: ${words ?? error.message}` };
 }

@@ -19,8 +19,9 @@ import { formatDurationLiteral } from '../../parts/quantities';
 const LINE_MAX = 96;
 
 /**
- * Serializes a scenario to YAML. Defaults are written explicitly, so that the file keeps its
- * meaning if they change. `rubric` is omitted, because only `.conf` files have one.
+ * Serializes a scenario to YAML. Default values are written explicitly, so that the file keeps its
+ * meaning if the defaults change. The grading criteria (`rubric`) are omitted, because only `.conf`
+ * files have them.
  */
 export function toYaml(scenario: Scenario): string {
   return stringifyFileObject(toFileObject(scenario));
@@ -51,7 +52,9 @@ export function toFileObject(scenario: Scenario): object {
 
 type Ticks = (ticks: number) => string;
 
-/** Formats short lists and maps in flow style and long ones in block style. */
+/**
+ * Serializes an object to YAML. Short lists and maps go on one line, and long ones use block style.
+ */
 export function stringifyFileObject(words: object): string {
   const document = new Document(words, { aliasDuplicateObjects: false });
   visit(document, {

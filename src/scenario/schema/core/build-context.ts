@@ -3,16 +3,22 @@ import type { RingPreset } from '../../parts/ring-options';
 import type { Path } from './tree';
 import type { ValueResolver } from './value-resolver';
 
-/** The scenario-wide facts that are needed to build and validate an individual key. */
+/**
+ * The scenario-wide settings, such as the run length, that are needed to convert and validate one
+ * value of a scenario file.
+ */
 export interface BuildContext extends Hosts {
   readonly values: ValueResolver;
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
   readonly hasStore: boolean;
-  /** Ids of the scripted operations, or undefined if they depend on the seed. */
+  /**
+   * Ids of the scripted operations. It is undefined if the operations are generated from the seed.
+   */
   readonly operations?: ReadonlySet<string> | undefined;
 }
 
-/** The key that enables the store, and the fix to suggest when it is missing. */
+/** The path of the scenario file key that enables the key-value store. */
 export const STORE_PATH: Path = ['cluster', 'replication'];
+/** The fix that an error message suggests when a setting needs the store but it is disabled. */
 export const STORE_HINT = 'add `replication: {}` under `cluster`';

@@ -55,7 +55,10 @@ export function map<R extends KeyKinds, O extends KeyKinds>(
   };
 }
 
-/** A map that also accepts one key's value as a shorthand: `5%` for `{ probability: 5% }`. */
+/**
+ * Extends a map type so that a single value can stand for the whole map, such as `5%` for `{
+ * probability: 5% }`.
+ */
 export function withShorthand<Short, Read extends object, Built>(
   short: ValueKind<Short>,
   shorthandKey: keyof Read & string,
@@ -97,7 +100,7 @@ export function list<Read, Built>(
   };
 }
 
-/** A two-element list `[from, to]`. */
+/** Declares a value that is a two-element list `[from, to]`. */
 export function pair<Read, Built>(description: string, item: ValueKind<Read, Built>, what: string) {
   const all = list(description, item);
   const error = `needs two ${what}: [from, to]`;
@@ -108,7 +111,9 @@ export function pair<Read, Built>(description: string, item: ValueKind<Read, Bui
   };
 }
 
-/** Builds the `Scenario` fields for a map's keys, filling in defaults. */
+/**
+ * Converts the values of a parsed map to `Scenario` fields, filling in defaults for omitted keys.
+ */
 export function buildKeys(
   keys: readonly MapKey[],
   found: Values,

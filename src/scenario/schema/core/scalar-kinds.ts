@@ -28,11 +28,11 @@ interface Limits extends KeyOptions {
 }
 
 interface TimeLimits extends Limits {
-  /** The default, in ticks, for scenarios that use the course's abstract ticks (`tick: course`). */
+  /** The default in ticks for scenarios with `tick: course`, whose ticks have no real duration. */
   readonly inCourse?: number;
 }
 
-/** Parses a leaf as a single value or as a range `low..high`. */
+/** Parses a YAML scalar as a single value or as a range `low..high`. */
 function parseRange<T>(
   found: Leaf,
   limits: { readonly min: number; readonly max: number },
@@ -46,7 +46,10 @@ function parseRange<T>(
   return low === undefined || high === undefined ? undefined : { path, text, low, high, ...limits };
 }
 
-/** Returns a placeholder for an invalid range. Its ends are NaN, so it causes no further errors. */
+/**
+ * Returns a function that creates the placeholder for an invalid range. Callers pass NaN for both
+ * ends, so that the placeholder causes no further errors.
+ */
 function placeholderRange<T>(of: T): (path: Path) => Ranged<T> {
   return (path) => ({ path, text: '', low: of, high: of, min: 0, max: TICKS_MAX });
 }
@@ -78,7 +81,7 @@ function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
     unknown: placeholderTime,
     rule: (text: string) => {
       if (/^[0-9.]+$/.test(text)) return `add a unit, such as ${truncateInput(text)}s`;
-      // If the text matches this pattern but did not parse, it is negative.
+      // Text that looks like a signed duration but failed to parse must be negative.
       if (!SIGNED_TIMES.test(text)) return undefined;
       return min === 0 ? 'must not be negative' : 'must be positive';
     },
@@ -92,13 +95,16 @@ function time({ min = 1, max = TICKS_MAX, inCourse, ...about }: TimeLimits) {
   };
 }
 
-/** Returns the source text of an integer validator. */
+/**
+ * Returns the TypeScript source of a validator for integers from `min` to `max`, for use in
+ * generated code.
+ */
 function integerValidatorSource(min: number, max: number): string {
   if (max < TICKS_MAX) return `whole(${min}, ${max})`;
   return min === 0 ? 'natural' : `whole(${min})`;
 }
 
-/** A duration that must be a whole number of ticks. */
+/** Declares a duration that must be a whole number of ticks. */
 export function duration(description: string, about: TimeLimits = {}) {
   return scalarKind<Ranged<Time>, number>(description, about, {
     ...time(about),
@@ -107,7 +113,7 @@ export function duration(description: string, about: TimeLimits = {}) {
   });
 }
 
-/** A mean duration, which may be a fractional number of ticks. */
+/** Declares a mean duration, which may be a fractional number of ticks. */
 export function mean(description: string, about: TimeLimits = {}) {
   return scalarKind<Ranged<Time>, number>(description, about, {
     ...time(about),
@@ -116,7 +122,7 @@ export function mean(description: string, about: TimeLimits = {}) {
   });
 }
 
-/** A point in time, no later than the last tick of the run. */
+/** Declares a point in time, no later than the last tick of the run. */
 export function moment(description: string, about: TimeLimits = {}) {
   return scalarKind<Ranged<Time>, number>(description, about, {
     ...time({ min: 0, ...about }),
@@ -125,7 +131,7 @@ export function moment(description: string, about: TimeLimits = {}) {
   });
 }
 
-/** An end time that defaults to the last tick of the run. */
+/** Declares an end time that defaults to the last tick of the run. */
 export function end(description: string, about: KeyOptions = {}) {
   const options: KeyOptions = { ...about, builderDefault: 'the end' };
   return {
@@ -134,7 +140,7 @@ export function end(description: string, about: KeyOptions = {}) {
   };
 }
 
-/** A duration that may be negative. */
+/** Declares a duration that may be negative. */
 export function shift(description: string, about: KeyOptions = {}) {
   return scalarKind<Ranged<Time>, number>(description, about, {
     unit: 'time',
@@ -155,7 +161,7 @@ export function shift(description: string, about: KeyOptions = {}) {
   });
 }
 
-/** A rate, stored as a count per 1,000 ticks. */
+/** Declares a rate such as `50/s`, which is stored as a count per 1,000 ticks. */
 export function rate(description: string, about: KeyOptions = {}) {
   return scalarKind<Ranged<Rate>, number>(description, about, {
     unit: 'rate',
@@ -171,7 +177,7 @@ export function rate(description: string, about: KeyOptions = {}) {
   });
 }
 
-/** A rate, stored as the number of ticks between occurrences. */
+/** Declares a rate such as `50/s`, which is stored as the mean number of ticks between events. */
 export function interval(
   description: string,
   about: KeyOptions = {},
@@ -202,7 +208,7 @@ export function decimal(description: string, about: Limits = {}) {
   });
 }
 
-/** A percentage, stored as a fraction from 0 to 1. */
+/** Declares a percentage, which is stored as a fraction from 0 to 1. */
 export function share(description: string, about: KeyOptions = {}) {
   return scalarKind<Ranged<number>, number>(description, about, {
     unit: '%',
@@ -240,7 +246,7 @@ export function count(description: string, about: Limits = {}) {
   });
 }
 
-/** A count that cannot exceed the number of nodes. */
+/** Declares a count that cannot exceed the number of nodes. */
 export function nodeCount(
   description: string,
   about: Limits = {},
@@ -251,7 +257,7 @@ export function nodeCount(
   };
 }
 
-/** A signed integer with the unit `ppm`. */
+/** Declares a signed integer in parts per million (`ppm`). */
 export function partsPerMillion(
   description: string,
   about: KeyOptions & { readonly most: number },
@@ -275,7 +281,7 @@ export function partsPerMillion(
   });
 }
 
-/** A size, stored in bytes. */
+/** Declares a size such as `4KiB`, which is stored in bytes. */
 export function size(description: string, about: Limits = {}) {
   const { min = 1, max = TICKS_MAX } = about;
   return scalarKind<Ranged<number>, number>(description, about, {
@@ -303,7 +309,10 @@ function within(
   return value !== undefined && value >= min && value <= max ? value : undefined;
 }
 
-/** Verbatim text: `007`, `1e3` and `yes` stay strings. */
+/**
+ * Declares a string that is read verbatim: `007`, `1e3` and `yes` are not converted to numbers or
+ * booleans.
+ */
 export function text(description: string, about: KeyOptions = {}) {
   return scalarKind<string, string>(description, about, {
     allowed: 'a string',
@@ -337,7 +346,7 @@ export function word<const W extends string>(
   });
 }
 
-/** A boolean, documented as `false` by default. */
+/** Declares a boolean. Unless `about` is given, its documented default is `false`. */
 export function flag(description: string, about: KeyOptions = { implicitDefault: false }) {
   const words = new Map([
     ['true', true],
@@ -354,7 +363,7 @@ export function flag(description: string, about: KeyOptions = { implicitDefault:
   });
 }
 
-/** `on` or `off`. `cluster()` converts it to a boolean. */
+/** Declares a switch that is written as `on` or `off`. `cluster()` converts it to a boolean. */
 export function onOff(description: string, about: KeyOptions = {}): ValueKind<'on' | 'off'> {
   const { form, ...plain } = word(description, ['on', 'off'], about);
   const write = (built: unknown) => (built === true ? 'on' : 'off');
@@ -380,7 +389,7 @@ const addressKind = {
   shape: 'address',
 };
 
-/** A node, written as `n3`, `3:0` or `3.0.0.0:0`. */
+/** Declares a node address, written as `n3`, `3:0` or `3.0.0.0:0`. */
 export function node(description: string, about: KeyOptions = {}) {
   return scalarKind<Located<Address>, Address>(description, about, {
     ...addressKind,
@@ -388,7 +397,7 @@ export function node(description: string, about: KeyOptions = {}) {
   });
 }
 
-/** A node or a client. */
+/** Declares the address of a node or a client. */
 export function host(description: string, about: KeyOptions = {}) {
   return scalarKind<Located<Address>, Address>(description, about, {
     ...addressKind,
@@ -396,7 +405,7 @@ export function host(description: string, about: KeyOptions = {}) {
   });
 }
 
-/** A node, or a keyword that selects nodes. */
+/** Declares a value that is either a node address or one of the given keywords. */
 export function nodeOr<const W extends string>(
   description: string,
   words: readonly W[],
@@ -419,8 +428,8 @@ export function nodeOr<const W extends string>(
 }
 
 /**
- * A string that refers to something else, such as a step id. It keeps its path in the file, so that
- * an unknown reference can be reported there.
+ * Declares a string that refers to something else, such as the id of a fault step. The parsed value
+ * records its path in the file, so that an unknown reference can be reported there.
  */
 export function locatedText(description: string, about: KeyOptions = {}) {
   return scalarKind<Located<string>, string>(description, about, {
@@ -435,7 +444,7 @@ export function locatedText(description: string, about: KeyOptions = {}) {
   });
 }
 
-/** The tick length in microseconds, or undefined for `course`. */
+/** Declares the tick length. It is stored in microseconds, or as undefined for `tick: course`. */
 export function tickLength(description: string, about: KeyOptions = {}) {
   return scalarKind<{ readonly micros: number | undefined }, number | undefined>(
     description,

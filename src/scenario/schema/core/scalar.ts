@@ -8,14 +8,17 @@ import { type KeyOptions, type ValueKind, documentedDefault, type ScalarValue } 
 export interface ScalarKind<Read, Built> extends Pick<ValueKind<Read, Built>, 'build' | 'write'> {
   readonly type: string;
   readonly shape: string;
-  /** Describes the valid values; follows "expected" in error messages. */
+  /** A description of the valid values. Error messages print it after the word "expected". */
   readonly allowed: string;
   readonly unit?: string;
   readonly range?: string;
   readonly json: JsonSchemaKeywords;
   /** Parses the scalar. Returns undefined if its text is invalid. */
   readonly read: (leaf: Leaf) => Read | undefined;
-  /** Placeholder for an invalid value, so that validation can continue. Numbers use NaN. */
+  /**
+   * Creates the placeholder that replaces an invalid value, so that validation can continue.
+   * Numeric placeholders are NaN.
+   */
   readonly unknown: (path: Path) => Read;
   readonly hint?: (text: string) => string | undefined;
   /** Explains why text that is nearly valid was rejected, such as a missing unit. */
@@ -90,7 +93,10 @@ function schemaOf<Read, Built>(
     });
 }
 
-/** Returns a key's JSON Schema `description`, plus the `x-` keywords for the reference page. */
+/**
+ * Returns the JSON Schema annotations of a key: its `description`, and the custom `x-` keywords
+ * from which the reference documentation is generated.
+ */
 export function keyAnnotations(description: string, about: KeyOptions, allowed?: string): object {
   const given = documentedDefault(about);
   const sentences = [description, allowed, given === undefined ? undefined : `Default: ${given}.`];
@@ -102,14 +108,14 @@ export function keyAnnotations(description: string, about: KeyOptions, allowed?:
 }
 
 /**
- * A custom keyword that preserves the JSON Schema `default`, which zod drops from schemas that have
- * a transform.
+ * A custom JSON Schema keyword that holds a key's default. It is needed because zod drops the
+ * standard `default` keyword from schemas that have a transform.
  */
 export const LITERAL_DEFAULT = 'x-literal-default';
 
 /**
- * Returns the schema annotation for a default that is a valid value rather than a description, so
- * that editors can insert it.
+ * Returns a JSON Schema annotation with the key's default, so that editors can insert it. Returns
+ * an empty object if the documented default is prose instead of a valid value.
  */
 function literalDefault<Read, Built>(
   about: KeyOptions,

@@ -4,13 +4,16 @@
 export type Path = readonly (string | number)[];
 
 /**
- * A scalar. Calling it returns the original text, so `007` stays `007`.
- * It is a function because zod would treat any object as a map.
+ * A scalar value in a parsed file. Calling it returns the original text, so `007` stays `007`. It
+ * is a function instead of an object because zod would treat any object as a map.
  */
 export interface Leaf {
   (): string;
   readonly path: Path;
-  /** Marks a placeholder for an invalid value. Every scalar type accepts it without an error. */
+  /**
+   * True if this is a placeholder that error recovery substituted for an invalid value. Every
+   * scalar type accepts a placeholder.
+   */
   readonly isStandIn?: true;
 }
 
@@ -24,15 +27,21 @@ export type Tree = Leaf | readonly Tree[] | { readonly [key: string]: Tree } | u
 /** A validation error or warning. */
 export interface Problem {
   readonly path: Path;
-  /** Offset in the text, for problems whose path does not lead to a value. */
+  /**
+   * The offset in the file at which to report the problem. It is used when `path` cannot locate the
+   * problem, as with a syntax error.
+   */
   readonly offset?: number;
   /** True if the key is invalid, rather than its value. */
   readonly isOfKey?: boolean;
-  /** A key that error recovery should add to the map at `path`. */
+  /** A required key that is missing from the map at `path`. Error recovery adds it. */
   readonly lacks?: string;
   /** A key that conflicts with another, which error recovery should remove. */
   readonly spare?: string;
-  /** The path of another value that this problem was inferred from. */
+  /**
+   * The path of another value that this error depends on. If that value is itself invalid, this
+   * error is not reported.
+   */
   readonly basis?: Path;
   readonly text: string;
 }

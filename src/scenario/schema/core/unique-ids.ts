@@ -1,4 +1,6 @@
-/** Tracks the explicit ids of steps or operations, and generates unique ids for the rest. */
+/**
+ * Keeps the ids of fault steps or operations unique, and generates ids for those that have none.
+ */
 export class UniqueIds {
   private readonly taken = new Set<string>();
   /** The next suffix to try for each name, which avoids quadratic time when many share a name. */

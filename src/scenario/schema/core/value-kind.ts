@@ -14,37 +14,46 @@ export type ScalarValue = string | number | boolean;
 
 export interface KeyOptions {
   /**
-   * Name of the `Scenario` field if it differs from the key, or false if there is no such field.
+   * The name of the `Scenario` field that this key sets, if the two names differ. `false` means
+   * that the key has no field of its own.
    */
   readonly field?: string | false;
-  /** Default that the file reader fills in. */
+  /** The value that the scenario file reader uses if the key is omitted. */
   readonly default?: ScalarValue;
-  /** Documents a default that is filled in elsewhere, usually by `cluster()`. */
+  /**
+   * A default that is only shown in the documentation. Other code, usually `cluster()`, applies it.
+   */
   readonly builderDefault?: ScalarValue;
-  /** Documents the behavior when the key is omitted and the `Scenario` field stays unset. */
+  /**
+   * A default that is only shown in the documentation. It describes how a run behaves when the key
+   * is omitted and its `Scenario` field stays undefined.
+   */
   readonly implicitDefault?: ScalarValue;
 }
 
 /** Formats a number of ticks for a file, such as `15s`. */
 export type TickFormatter = (ticks: number) => string;
 
-/** The structure of a value (scalar, map or list), from which its types are generated. */
+/**
+ * The structure of a value: scalar, map or list. The code generator derives TypeScript types and
+ * validators from it.
+ */
 export type ValueForm = ScalarForm | MapForm | { readonly item: ValueKind; readonly isPair?: true };
 
 export interface ScalarForm {
-  /** Source text of the input type, such as `Duration`. */
+  /** The TypeScript type that the generated input types use for this value, such as `Duration`. */
   readonly type: string;
-  /** Source text of the validator for saved scenarios, such as `natural`. */
+  /** The TypeScript expression that validates this value in a saved scenario, such as `natural`. */
   readonly shape: string;
 }
 
 export interface MapForm {
   readonly keys: readonly MapKey[];
-  /** Input type of a shorthand that may replace the map. */
+  /** The TypeScript type of the single value that may be written instead of the whole map. */
   readonly shorthandType?: string;
-  /** The key that the shorthand sets, if any. */
+  /** The key of the map that is set when a single value is written instead of the whole map. */
   readonly shorthandKey?: string;
-  /** Input type that the map's own keys are intersected with. */
+  /** A TypeScript type whose fields the generated input type has in addition to `keys`. */
   readonly baseType?: string;
 }
 
@@ -60,7 +69,10 @@ export interface ValueKind<Read = unknown, Built = unknown> {
   readonly description: string;
   readonly about: KeyOptions;
   readonly form: ValueForm;
-  /** Parses text into quantities, leaving ranges unresolved. Also the source of the JSON Schema. */
+  /**
+   * The zod schema that parses the value, without sampling `low..high` ranges. The JSON Schema is
+   * generated from it.
+   */
   readonly schema: z.ZodType<Read>;
   /** Converts a parsed value to its `Scenario` form: rescales times to ticks and samples ranges. */
   build(found: Read, setting: BuildContext, path: Path): Built;

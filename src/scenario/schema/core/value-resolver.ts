@@ -19,7 +19,7 @@ export interface Ranged<T> {
   readonly text: string;
   readonly low: T;
   readonly high: T;
-  /** Inclusive limits: in ticks for a time, otherwise in the value's own unit. */
+  /** The smallest value allowed. For a time, `min` and `max` are in ticks. */
   readonly min: number;
   readonly max: number;
 }
@@ -40,11 +40,14 @@ export interface Sampler {
   between(name: string, low: number, high: number): number;
 }
 
-/** Samplers that always pick the lower or the upper end. */
+/** A sampler that always picks the lower end of a range. `MOST` always picks the upper end. */
 export const LEAST: Sampler = { whole: (_, low) => low, between: (_, low) => low };
 export const MOST: Sampler = { whole: (_, _low, high) => high, between: (_, _low, high) => high };
 
-/** Samples each range from its own random stream, so adding a range changes no other value. */
+/**
+ * Returns a sampler that uses a separate random number stream for each range, so that adding a
+ * range to a file does not change the other sampled values.
+ */
 export function seededSampler(seed: string): Sampler {
   const root = new RandomRoot(seed);
   const stream = (name: string) => root.stream(`range ${name}`);
@@ -78,7 +81,7 @@ export interface SampledValue {
 type SourceText = Pick<Ranged<unknown>, 'path' | 'text'>;
 type Formatter = (value: number) => string;
 
-/** Significant digits shown for a fractional value. */
+/** Number of significant digits shown for a sampled value that is not an integer. */
 const DIGITS = 6;
 
 function rounded(value: number): number {
@@ -87,18 +90,19 @@ function rounded(value: number): number {
 
 export class ValueResolver {
   /**
-   * Validation errors. An invalid value resolves to NaN, so later comparisons report nothing more.
+   * The validation errors found so far. An invalid value resolves to NaN, so that it causes no
+   * further errors.
    */
   readonly problems: Problem[] = [];
-  /** Settings that are valid but probably unintended. */
+  /** Warnings about settings that are valid but probably unintended. */
   readonly warnings: Problem[] = [];
-  /** The sampled values, formatted with units. */
+  /** The values sampled so far from `low..high` ranges, formatted with units. */
   readonly drawn: SampledValue[] = [];
   /**
-   * The name of each list element's random number stream, keyed by its JSON-encoded path.
-   * `nameCounts` counts the uses of each name.
+   * The names that `name` has assigned to list elements, keyed by the element's JSON-encoded path.
    */
   private readonly names = new Map<string, string>();
+  /** How many list elements have each name, used to make repeated names unique. */
   private readonly nameCounts = new Map<string, number>();
   private hints = 0;
 
@@ -108,8 +112,9 @@ export class ValueResolver {
   ) {}
 
   /**
-   * Assigns a name to a list element, so that the values sampled inside it depend on that name and
-   * not on its index. Repeated names get the suffix `, 2`, `, 3` and so on.
+   * Assigns a name to a list element. Ranges inside the element are seeded from this name instead
+   * of the element's index, so reordering the list does not change their values. Repeated names get
+   * a numeric suffix.
    */
   name(path: Path, name: string): void {
     const named = `${formatKeyPath(path.slice(0, -1))}[${JSON.stringify(name)}`;
@@ -120,13 +125,14 @@ export class ValueResolver {
 
   /**
    * Records a validation error at the given path.
-   * @param basis the path of another value that the problem was inferred from
+   * @param basis the path of another value that the error depends on; if that value is itself
+   * invalid, this error is not shown
    */
   report(path: Path, text: string, basis?: Path): void {
     this.problems.push({ path, text, ...omitUndefined({ basis }) });
   }
 
-  /** Returns a "did you mean" suffix for an error message, or '' once the limit is reached. */
+  /** Returns a "did you mean" suffix for an error message, or '' after `HINTS_MAX` suggestions. */
   hintOf(name: string, names: readonly string[]): string {
     return ++this.hints > HINTS_MAX ? '' : `, ${suggestName(name, names)}`;
   }
@@ -175,7 +181,7 @@ export class ValueResolver {
     return this.sampleReal(range, low, high, (ticks) => this.formatTime(ticks));
   }
 
-  /** Resolves a rate to the mean number of ticks between occurrences, at least 1. */
+  /** Converts a rate such as `50/s` to the mean number of ticks between events, at least 1. */
   interval(range: Ranged<Rate>): number {
     const longest = this.perTicks(range, range.low) / range.low.count;
     const shortest = this.perTicks(range, range.high) / range.high.count;
@@ -197,7 +203,9 @@ export class ValueResolver {
     return this.sampleReal(range, low, high, (count) => this.formatRate(count / 1000));
   }
 
-  /** Resolves a real number, usually a fraction from 0 to 1. */
+  /**
+   * Samples a real number from a range and checks its limits. It is usually a fraction from 0 to 1.
+   */
   share(range: Ranged<number>): number {
     const { low, high } = range;
     if (!this.isWithin(range, low, high, range.max)) return NaN;
@@ -205,8 +213,8 @@ export class ValueResolver {
   }
 
   /**
-   * Resolves an integer.
-   * @param rule explains the limit `max` in the error message
+   * Samples an integer from a range and checks its limits.
+   * @param rule the reason to give in the error message if the value exceeds `max`
    */
   count(range: Ranged<number>, max = range.max, rule?: string): number {
     const { low, high } = range;
@@ -215,12 +223,12 @@ export class ValueResolver {
     return this.sampleInteger(range, low, high, (count) => `${count}${unit}`);
   }
 
-  /** Returns the address, reporting a problem unless it is one of the nodes. */
+  /** Returns the address, and records an error if the cluster has no such node. */
   node(placed: Located<Address>, nodes: number): Address {
     return this.host(placed, { nodes, clients: [] });
   }
 
-  /** Returns the address, reporting a problem unless it is an existing node or client. */
+  /** Returns the address, and records an error if there is no such node or client. */
   host({ path, value }: Located<Address>, hosts: Hosts): Address {
     const why = Number.isNaN(value) ? undefined : describeUnknownHost(value, hosts);
     if (why !== undefined) this.report(path, why);

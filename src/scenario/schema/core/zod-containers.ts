@@ -34,7 +34,8 @@ type UnknownKeyFormatter = (
 ) => string;
 
 /**
- * A strict map with required keys, optional keys and groups of mutually exclusive keys.
+ * Returns the schema of a map with required keys, optional keys and groups of mutually exclusive
+ * keys. Other keys are rejected.
  * @param unknown replaces the default "did you mean" message for unknown keys
  */
 export function map<R extends Fields, O extends Fields>(
@@ -59,7 +60,8 @@ export function map<R extends Fields, O extends Fields>(
       return issue.keys.map((key) => unknown(key, given, known)).join('\n');
     },
   });
-  // Runs even if other checks have failed, so that all problems are reported at once.
+  // Check the groups of mutually exclusive keys. This runs even if other checks have failed, so
+  // that all errors are reported at once.
   const check = checkThat<object | undefined>(
     ({ value, issues }) => {
       if (value === undefined || issues.some(isNotMapIssue)) return;
@@ -73,7 +75,8 @@ export function map<R extends Fields, O extends Fields>(
           const params = { mend: { spare: found.at(-1) } };
           issues.push({ code: 'custom', input: value, message, params });
         }
-        // An unknown key is probably a misspelling of the missing one, and is already reported.
+        // Report a missing key only if the map has no unknown key. An unknown key is probably a
+        // misspelling of the missing one, and is already reported.
         if (found.length < atLeast && !hasUnknown) {
           const message = `has no ${what}: add one of ${keys.join(', ')}`;
           const params = { mend: { lacks: keys[0] } };
@@ -86,12 +89,15 @@ export function map<R extends Fields, O extends Fields>(
   return schema.check(check).meta(exclusive(groups));
 }
 
-/** True if the issue says that the value is not a map at all. */
+/** Whether a zod issue says that the value is not a map. */
 function isNotMapIssue({ code, path = [] }: z.core.$ZodRawIssue): boolean {
   return code === 'invalid_type' && path.length === 0;
 }
 
-/** Returns the last required group that has no key in the map. */
+/**
+ * Finds the groups of mutually exclusive keys that require one key but have none in `input`, and
+ * returns the last such group.
+ */
 function findMissingGroup(
   input: object,
   groups: readonly ExclusiveKeys[],

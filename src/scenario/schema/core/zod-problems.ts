@@ -1,4 +1,6 @@
-/** Converts zod issues to problems with paths. */
+/**
+ * Converts zod's validation issues to `Problem` objects, each with the path of the invalid value.
+ */
 
 import type * as z from 'zod';
 import type { Path, Problem } from './tree';
@@ -7,7 +9,8 @@ type Issue = z.core.$ZodIssue;
 type RecoveryHint = Pick<Problem, 'lacks' | 'spare'>;
 
 /**
- * For a union, reports only the issues of the alternative whose form (scalar, list or map) matches.
+ * Converts zod issues to validation errors. If a value matches no alternative of a union, only the
+ * alternative with the same form as the value (scalar, list or map) contributes errors.
  */
 export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[] {
   return issues.flatMap((issue): Problem[] => {
@@ -28,7 +31,10 @@ export function problemsOf(issues: readonly Issue[], base: Path = []): Problem[]
   });
 }
 
-/** Joins the descriptions of a union's alternatives, without listing the same names twice. */
+/**
+ * Joins the descriptions of the values that a union accepts, for an "expected ..." message. Names
+ * are not listed twice.
+ */
 function joinAlternatives(texts: readonly string[]): string {
   return texts
     .map((text) => {
@@ -39,7 +45,7 @@ function joinAlternatives(texts: readonly string[]): string {
     .join('; or ');
 }
 
-/** Returns the key that error recovery should add or remove, if the issue names one. */
+/** Returns the key that error recovery should add or remove to fix a zod issue, if there is one. */
 function recoveryHintOf(issue: Issue): RecoveryHint {
   return issue.code === 'custom' ? ((issue.params?.['mend'] ?? {}) as RecoveryHint) : {};
 }
