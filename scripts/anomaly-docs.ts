@@ -31,18 +31,19 @@ and the \`.cure.yaml\` scenario passes:
 ./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 \`\`\`
 
-\`make docs\` generates this page from the runs with seed ${SEED}. Diagrams follow one key, and omit its creation
-with the value \`v0\` if the key is written again. They use this notation:
+\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram shows the events for
+one key. If the key is written more than once, the diagram omits the initial write of the value \`v0\`.
+The diagrams use this notation:
 
 | Mark | Meaning |
 | --- | --- |
 | \`update v1\`, \`read\` | The node starts to coordinate an operation |
 | \`=ok v1\`, \`=unknown\` | The result returned to the client |
-| \`has v1\` | The replica's value after it handled the request |
-| \`copy v1\`, \`hint v1\` | The node stores a value from another replica, or a hint |
-| \`ring 2\` | The node switches to this ring epoch |
-| \`/3\`, \`!3\` | A message to n3 is blocked or dropped |
-| \`..\` | More events at the same time |
+| \`has v1\` | The value that the replica stores after handling a request |
+| \`copy v1\`, \`hint v1\` | The node stores a value copied from another replica, or a hint for another replica |
+| \`ring 2\` | The node switches to version (epoch) 2 of the ring |
+| \`/3\`, \`!3\` | A message to n3 is blocked (\`/3\`) or dropped (\`!3\`) |
+| \`..\` | The node has more events at this time than the diagram shows |
 `;
 
 /** Returns the Markdown text of the anomalies guide. */

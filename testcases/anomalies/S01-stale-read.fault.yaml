@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# One of three replicas acknowledges a write, which takes 300 ms to reach the other two. Meanwhile a
-# read of one replica returns the old value. With R + W <= N, read and write quorums need not
-# intersect.
+# One of three replicas acknowledges a write, which takes 300 ms to reach the other two. Meanwhile,
+# a read that waits for only one replica returns the old value. With R + W <= N, read and write
+# quorums need not intersect.
 name: a read of one replica misses a write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 1, w: 1 } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S03-failed-write-surfaces.fault.yaml.
-# The first read that sees the new value copies it to a write quorum before it returns.
+# With blocking read repair, the first read that finds the new value copies the value to a write
+# quorum before returning.
 name: read repair completes a timed-out write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, readRepair: blocking } }

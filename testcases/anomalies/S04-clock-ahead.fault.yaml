@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # The clock on n2 is 5 s ahead. A write through n2 gets a higher timestamp than a later write
-# through n1. Both are acknowledged, but last-write-wins discards the later one.
+# through n1. Both writes are acknowledged, but last-write-wins discards the later one.
 name: clock skew loses a write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: wall } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S10-sloppy-quorum.fault.yaml.
-# Only replicas count toward W, as with Riak's PW, so the write is not acknowledged.
+# Hints no longer count toward the write quorum, as with Riak's PW setting, so the write is not
+# acknowledged.
 name: a write needs a quorum of replicas
 duration: 60s
 cluster:

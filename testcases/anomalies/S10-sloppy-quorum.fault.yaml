@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # A partition separates two replicas from the third. A write on the third replica's side reaches its
-# quorum by counting hints on fallback nodes. A read on the other side reaches its quorum too, and
-# misses the write.
+# quorum by counting hints on fallback nodes. A read on the other side of the partition also reaches
+# its quorum, but misses the write.
 name: sloppy quorums do not intersect
 duration: 60s
 cluster:

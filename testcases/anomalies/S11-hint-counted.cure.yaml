@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S11-hint-counted.fault.yaml.
-# The write is not acknowledged, so the client knows that it may be lost.
+# A write that reaches only one replica is no longer acknowledged, so the client knows that the
+# write may be lost.
 name: a hint does not count toward the write quorum
 duration: 60s
 cluster:

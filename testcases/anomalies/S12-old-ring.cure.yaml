@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S12-old-ring.fault.yaml.
-# Replicas reject requests from a different ring epoch, so the write is not acknowledged.
+# Replicas reject a request whose ring epoch differs from their own, so the write that uses the
+# outdated ring is not acknowledged.
 name: replicas reject a write with an outdated ring
 duration: 30s
 cluster:

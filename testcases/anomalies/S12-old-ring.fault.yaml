@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# n4 replaces n3 as a replica of a key. Coordinator n5 misses the ring change, and n2 and n3
-# acknowledge its write. A read on the new ring uses n1 and n4, which do not have the write yet.
+# n4 replaces n3 as a replica of a key. Coordinator n5 misses the ring change and sends a write to
+# the old replicas, and n2 and n3 acknowledge it. A read on the new ring uses n1 and n4, which do
+# not have the write yet.
 name: a coordinator writes with an outdated ring
 duration: 30s
 cluster:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Two replicas acknowledge a write that the third misses. Both lose their disks and rebuild from the
-# third, which has the old value. A write survives the loss of only W - 1 disks.
+# Two replicas acknowledge a write that the third misses. Those two replicas then lose their disks
+# and rebuild from the third, which has the old value. An acknowledged write is guaranteed to
+# survive the loss of at most W - 1 disks.
 name: two replicas lose their disks
 duration: 40s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S15-retry.fault.yaml.
-# Replicas cache their responses, and answer a retry without applying it again.
+# Replicas cache their responses, and respond to a retry without applying the write again.
 name: a retried write is applied once
 duration: 30s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, dedupe: true } }

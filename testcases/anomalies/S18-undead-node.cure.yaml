@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S18-undead-node.fault.yaml.
-# The node persists its boot count and derives a higher incarnation from it after each restart.
+# The node persists its boot count and uses the count to choose a higher incarnation number after
+# each restart.
 name: a restarted node rejoins with a higher incarnation
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: kept } }

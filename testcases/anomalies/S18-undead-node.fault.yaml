@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A removed node restarts with incarnation 0. The other nodes have already removed that incarnation,
-# so they ignore its heartbeats indefinitely.
+# A node that was removed from the cluster restarts with its incarnation number reset to 0. The
+# other nodes have already marked that incarnation as removed, so they ignore the node's heartbeats
+# indefinitely.
 name: a restarted node cannot rejoin
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: forgotten } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S19-permanent-split.fault.yaml.
-# Nodes periodically probe removed members, and the first response merges the two sides.
+# Nodes periodically probe removed members, so the two clusters merge as soon as a probe gets a
+# response.
 name: a split cluster merges again
 duration: 10min
 cluster: { nodes: 6, membership: { protocol: swim, heal: true } }

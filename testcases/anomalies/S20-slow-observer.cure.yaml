@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S20-slow-observer.fault.yaml.
-# Lifeguard extends an unconfirmed suspicion to as much as 36 s, and a node probes less often while
-# its own probes fail. False removals drop at least tenfold.
+# Lifeguard extends the suspicion timeout to as much as 36 s unless other nodes confirm the
+# suspicion, and a node probes less often while its own probes fail. Lifeguard causes at most a
+# tenth as many false removals as SWIM in this scenario.
 name: Lifeguard limits false removals by a slow node
 duration: 150s
 cluster: { nodes: 32, membership: { protocol: lifeguard } }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# For one minute, n9 receives every message 8 s late. It suspects healthy members, and their
-# refutations arrive after its 6 s suspicion timeout. This causes about 50 false removals.
+# For one minute, n9 receives every message 8 s late. n9 suspects healthy members, and their
+# refutations arrive only after its 6 s suspicion timeout has expired. As a result, healthy members
+# are removed about 50 times.
 name: a slow node removes healthy nodes
 duration: 150s
 cluster: { nodes: 32, membership: { protocol: swim } }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# The only introducer crashes permanently. Two nodes that start later cannot join the cluster.
+# The only introducer (seed node) crashes permanently. Two nodes that start after the crash cannot
+# join the cluster.
 name: the only introducer fails
 duration: 10min
 cluster: { nodes: 6, later: [n5, n6], membership: { protocol: swim, introducers: [n1] } }

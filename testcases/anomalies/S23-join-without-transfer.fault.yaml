@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Each key has one replica. A fourth node takes over some token ranges, but no data moves to it.
-# Reads of those keys return "key not found".
+# Reads of keys in the reassigned ranges return "key not found".
 name: a node joins without receiving its keys
 duration: 30s
 cluster:

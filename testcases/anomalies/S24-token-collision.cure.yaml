@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S24-token-collision.fault.yaml.
-# The lower address wins, so nodes with the same members compute the same ring.
+# A contested token goes to the node with the lower address, so nodes with the same membership view
+# compute the same ring.
 name: a token collision is resolved by address
 duration: 40s
 cluster:
