@@ -46,22 +46,24 @@ expect:
 
 ## Syntax
 
-- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. They must be a multiple of \`tick\`;
-  defaults are rounded up.
+- **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. A time must be a multiple of \`tick\`;
+  default values are rounded up to the next multiple.
 - **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`1MB\`, and **percentages** like \`2.5%\`.
-- **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. The seed samples a setting once per run, and \`run\`
-  reports the value (\`drawn\` in JSON). Ranges in a repeating step are sampled on each occurrence:
-  \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Random streams** are named after their key, step, operation or check, so adding to a file changes no other sample.
-- **Step ids** default to the action and trigger: \`crash at 12s\`, then \`crash at 12s (2)\`. Give such duplicates an \`id\`
-  to keep their samples independent of their order.
-- **Strings** are never converted: \`007\`, \`1e3\` and \`yes\` are valid store keys.
+- **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run, based on the
+  seed, and \`run\` reports the sampled value (\`drawn\` in the JSON output). Ranges in a repeating step are sampled on
+  each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
+- **Random streams** are separate for each setting, step, operation and check, so adding one of these to a file does not
+  change the values sampled for the others.
+- **Step ids** default to the action and trigger, as in \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give
+  duplicate steps an explicit \`id\`, so that reordering them does not change their random choices.
+- **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
 - **Nodes** are written \`n3\`, \`3:0\` or \`3.0.0.0:0\`.
 - **Message kinds** for \`link\` steps are ${KINDS}, plus those of a custom protocol.
-- **Limits**: ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps) and about 30 levels of nesting.
+- **Limits**: a scenario file can have up to ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps)
+  and about 30 levels of nesting.
 
-Each scenario in \`testcases/twins/\` breaks one setting of the same-named scenario in \`testcases/\`, and names the
-check that then fails in \`expectFailure\`.
+Each scenario in \`testcases/twins/\` is a copy of the scenario with the same name in \`testcases/\`, with one setting
+changed so that a check fails. The copy lists that check under \`expectFailure\`.
 
 In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\` is at least one tick unless stated otherwise.
 `;
@@ -69,7 +71,7 @@ In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\
 /** Title of the section that documents the node selectors shared by all actions. */
 const NODES = 'Nodes';
 const NODES_INTRO =
-  'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of these selectors. Put the options of an action in the same map: `crash: { nodes: n3, wipe: true }`.';
+  'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
 const TOP_LEVEL = 'Top level';
 
 /** Enumerations with more values than this are not listed in the value column. */

@@ -6,7 +6,10 @@
 import type { MembershipWords, MembershipWordsOf } from '../parts/membership-input-types';
 import type { Count, Duration, LatencyWords, NoWords, NodeWord, Percentage, RangeText, Rate, Size, TargetMap, TargetWords } from '../parts/value-input-types';
 
-/** Enables the key-value store. Without it, nodes run only membership. */
+/**
+ * Enables and configures the key-value store. If this section is omitted, nodes run only the
+ * membership protocol.
+ */
 export interface ReplicationWords {
   /** Replicas per key. Default: 3. */
   readonly n?: Count;
@@ -14,29 +17,33 @@ export interface ReplicationWords {
   readonly r?: Count;
   /** Write quorum, at most `n`. Default: 2. */
   readonly w?: Count;
-  /** Coordinator timeout for an operation. Default: 500ms. */
+  /** How long a coordinator waits for a quorum before the operation times out. Default: 500ms. */
   readonly timeout?: Duration;
-  /** Retry interval for unacknowledged copies and hints. Default: 200ms. */
+  /**
+   * How long a node waits before it resends unacknowledged re-replication messages and hints.
+   * Default: 200ms.
+   */
   readonly offerRetry?: Duration;
   /**
-   * `strict` counts only a key's replicas and requires `r + w > n`. `sloppy` lets the next node
-   * on the ring hold a hint for a replica that is down (needs `hints`). Default: replicas only,
-   * any `r` and `w`.
+   * Which nodes count toward a quorum. `strict` counts only the key's replicas and requires `r +
+   * w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a
+   * replica that is down and stores its writes as hints. Default: replicas only, any `r` and
+   * `w`.
    */
   readonly quorum?: 'strict' | 'sloppy';
   /**
-   * Cap `r` and `w` at the number of owners, so that a cluster can grow from one node. Default:
-   * false.
+   * Cap `r` and `w` at the number of nodes in the ring, so that a cluster can grow from one
+   * node. Default: false.
    */
   readonly startsSmall?: boolean;
   /**
-   * Update stale replicas after a read (`async`) or before it returns (`blocking`). Default:
-   * none.
+   * Whether a read repairs the stale replicas that it finds: in the background (`async`), before
+   * the read returns (`blocking`), or not at all (`none`). Default: none.
    */
   readonly readRepair?: 'none' | 'async' | 'blocking';
   /**
-   * Replicas that a read contacts first. With `quorum`, the rest are contacted only if needed.
-   * Default: all.
+   * Whether a read is sent to all replicas or only to a quorum. With `quorum`, the remaining
+   * replicas are queried only if the first ones are slow or reject the read. Default: all.
    */
   readonly readFrom?: 'all' | 'quorum';
   /**
@@ -45,11 +52,14 @@ export interface ReplicationWords {
    */
   readonly hints?: {
     /**
-     * Downtime after which a replica gets no new hints. Hints expire with `tombstoneGrace`.
-     * Default: 10s.
+     * How long a replica can be down before other nodes stop storing new hints for it. Stored
+     * hints expire after `tombstoneGrace`. Default: 10s.
      */
     readonly window?: Duration;
-    /** Count hints toward `w`. Unsafe; see anomaly S11. Default: false. */
+    /**
+     * Count a stored hint as an acknowledgment toward the write quorum. This setting is unsafe;
+     * see S11 in the anomalies guide. Default: false.
+     */
     readonly countTowardW?: boolean;
   };
   /**
@@ -58,11 +68,14 @@ export interface ReplicationWords {
    */
   readonly antiEntropy?: {
     /**
-     * Compare complete lists of keys and versions (`full`) or Merkle trees (`merkle`). Default:
-     * merkle.
+     * How replicas find differences: by comparing complete lists of keys and versions (`full`) or
+     * Merkle trees (`merkle`). Default: merkle.
      */
     readonly kind?: 'full' | 'merkle';
-    /** Interval between rounds, each with the next peer. Default: 1s. */
+    /**
+     * Interval between anti-entropy rounds. In each round, a node compares its data with one peer,
+     * in round-robin order. Default: 1s.
+     */
     readonly every?: Duration;
   };
   /**
@@ -71,37 +84,47 @@ export interface ReplicationWords {
    */
   readonly clock?: 'wall' | 'hybrid';
   /**
-   * Replicas reject versions further ahead of their clock than this, which contains the effect
-   * of a bad clock. Default: no limit.
+   * Maximum amount by which the timestamp of a write may be ahead of the clock of a replica.
+   * Replicas reject writes beyond this limit, so that a node with a fast clock cannot block
+   * later writes. Default: no limit.
    */
   readonly maxClockOffset?: Duration;
   /**
-   * A node stops timestamping writes and expiring keys while its clock differs from most owners
-   * by more than `maxClockOffset`. Default: false.
+   * A node stops timestamping writes and expiring keys while its clock differs from the clocks
+   * of most ring owners by more than `maxClockOffset`. Default: false.
    */
   readonly clockGuard?: boolean;
   /**
-   * Tie-breaker for equal timestamps. `actor` is the same on all nodes; `arrival` is unsafe
-   * (anomaly S05). Default: actor.
+   * How to order writes that have equal timestamps. `actor` compares the ids of the writers, so
+   * all replicas choose the same write. `arrival` keeps the write that arrives last, so replicas
+   * can diverge; see S05 in the anomalies guide. Default: actor.
    */
   readonly ties?: 'actor' | 'arrival';
   /**
-   * Minimum age, counted from the write, at which tombstones and expired values are purged.
-   * Purging also waits until every replica has seen them. Default: never purge.
+   * How long to keep tombstones and expired values, measured from the time they were written. A
+   * tombstone is purged only after this period has passed and every replica has stored it.
+   * Default: never purge.
    */
   readonly tombstoneGrace?: Duration;
   /**
-   * Estimated size of a node's records above which writes fail with `out of memory`. `serve`
-   * derives its default from the heap limit. Default: no limit.
+   * Memory limit for a node's records. Writes fail with `out of memory` once the estimated size
+   * of the records exceeds the limit. In `serve`, the default is derived from the heap limit.
+   * Default: no limit.
    */
   readonly maxMemory?: Size;
-  /** Purge tombstones without waiting for every replica. Unsafe; see anomaly S08. Default: false. */
+  /**
+   * Purge tombstones without waiting for every replica to store them. This setting is unsafe;
+   * see S08 in the anomalies guide. Default: false.
+   */
   readonly forgetUnheard?: boolean;
-  /** Apply a retried request only once. `false` is unsafe; see anomaly S15. Default: true. */
+  /**
+   * Apply a retried request only once. Disabling this setting is unsafe; see S15 in the
+   * anomalies guide. Default: true.
+   */
   readonly dedupe?: boolean;
   /**
-   * Copy keys to their new replicas when the ring changes. `false` is unsafe; see anomaly S23.
-   * Default: true.
+   * Copy keys to their new replicas when the ring changes. Disabling this setting is unsafe; see
+   * S23 in the anomalies guide. Default: true.
    */
   readonly rebalance?: boolean;
 }
@@ -109,64 +132,87 @@ export interface ReplicationWords {
 /** Storage engine. */
 export interface StorageWords {
   /**
-   * Ideal storage that never loses an acknowledged write (`memory`), or a write-ahead log (WAL)
-   * with snapshots (`log`).
+   * Type of storage engine. `memory` is an idealized store that never loses an acknowledged
+   * write, and `log` is a write-ahead log (WAL) with snapshots.
    */
   readonly kind: 'memory' | 'log';
   /**
-   * Sync the WAL before each acknowledgment (`always`) or by group commit (`batch`). With
-   * `never`, a power failure loses acknowledged writes. Default: always.
+   * When to fsync the WAL: before each acknowledgment (`always`), once per group commit
+   * (`batch`), or `never`. With `never`, a power failure loses acknowledged writes. Default:
+   * always.
    */
   readonly fsync?: 'always' | 'batch' | 'never';
-  /** With `fsync: batch`: maximum wait before a sync. Default: 10ms. */
+  /**
+   * Maximum time that a change waits for an fsync. Applies only with `fsync: batch`. Default:
+   * 10ms.
+   */
   readonly batchTime?: Duration;
-  /** With `fsync: batch`: number of changes that triggers a sync. Default: 100. */
+  /**
+   * Number of unsynced changes that triggers an fsync. Applies only with `fsync: batch`.
+   * Default: 100.
+   */
   readonly batchRecords?: Count;
   /** Verify checksums during WAL replay. Default: true. */
   readonly checksum?: boolean;
   /**
-   * Changes between snapshots; raised to half the record count if that is larger. Default:
-   * 10000.
+   * Minimum number of changes between snapshots. A node also waits until the number of changes
+   * reaches half the number of stored records. Default: 10000.
    */
   readonly snapshotEvery?: Count;
   /**
-   * Install the snapshot before truncating the WAL. With `false`, a crash in between loses data.
-   * Default: true.
+   * Rename a new snapshot into place before truncating the WAL. With `false`, the WAL is
+   * truncated first, and a crash between the two steps loses data. Default: true.
    */
   readonly renameBeforeTruncate?: boolean;
 }
 
-/** Key placement: a `policy`, or a map of settings. */
+/**
+ * How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring
+ * settings.
+ */
 export interface RingWords {
   /**
-   * Defaults for the other keys. `dstore` is a naive ring: `murmur3`, one token per node, policy
-   * `operator`, and n, r and w of 1. Default: course.
+   * Named set of defaults for the other ring settings. `dstore` is a minimal unreplicated ring:
+   * it uses the `murmur3` hash, one token per node and the `operator` policy, and sets `n`, `r`
+   * and `w` to 1. Default: course.
    */
   readonly preset?: 'course' | 'dstore';
   /**
-   * `operator`: the initial nodes own the ring, up or down, until `addOwner` or `removeOwner`.
-   * `auto`: the members in each node's view own it, so quorums may not intersect. Default:
-   * operator (auto with `tick: course`).
+   * How the nodes that own the ring are chosen. With `operator`, the ring consists of the
+   * initial nodes, even if they are down, and changes only through steps such as `addOwner` and
+   * `removeOwner`. With `auto`, each node builds its own ring from its membership view, so
+   * quorums may not intersect while views differ. Default: operator (auto with `tick: course`).
    */
   readonly policy?: 'operator' | 'auto';
-  /** Hash for keys and nodes: 512 slots (`course`) or 32-bit MurmurHash3. Default: course. */
+  /**
+   * Hash function that places keys and nodes on the ring: `course` has 512 slots, and `murmur3`
+   * is 32-bit MurmurHash3. Default: course.
+   */
   readonly hash?: 'course' | 'murmur3';
   /** Tokens per node; must be 1 with the `course` hash. Default: 150 with murmur3, 1 with course. */
   readonly tokens?: Count;
   /**
-   * Order of owners with the same token: lowest address first, or first seen (`arrival`,
-   * unsafe). Default: address.
+   * How to order nodes that have the same token. `address` puts the lowest address first.
+   * `arrival` uses the order in which each node learned of them, which is unsafe because nodes
+   * can disagree. Default: address.
    */
   readonly ties?: 'address' | 'arrival';
   /**
-   * Handling of pending replicas while ranges move: ignore them (`none`), add them and enlarge
-   * the quorum (`inflate`), or count each old and new pair as one replica (`slot`). Default:
-   * none.
+   * How quorums treat a pending replica, which is a node that is still receiving a token range.
+   * `none` ignores pending replicas. `inflate` includes them and requires one more
+   * acknowledgment for each. `slot` counts a pending replica and the replica that it replaces as
+   * one, and requires both to acknowledge. Default: none.
    */
   readonly pending?: 'none' | 'inflate' | 'slot';
-  /** Source that a new replica streams from: any replica, or the one it replaces. Default: any. */
+  /**
+   * Where a new replica streams its data from: any existing replica (`any`), or the replica that
+   * it replaces (`replaced`). Default: any.
+   */
   readonly streamFrom?: 'any' | 'replaced';
-  /** Replicas reject requests made under a different ring version. Default: off. */
+  /**
+   * Whether replicas reject requests from a coordinator that uses a different version (epoch) of
+   * the ring. Default: off.
+   */
   readonly epochCheck?: 'on' | 'off';
 }
 
@@ -178,23 +224,33 @@ export interface NetworkWords {
   readonly loss?: Percentage | {
     /** Probability that a message is lost. */
     readonly probability: Percentage;
-    /** Start of the window. Default: 0s. */
+    /** Time at which message loss starts. Default: 0s. */
     readonly from?: Duration;
-    /** End of the window, inclusive. Default: the end. */
+    /** Time at which message loss ends, inclusive. Default: the end. */
     readonly to?: Duration;
   };
   /** Probability that a message is duplicated. Default: 0%. */
   readonly duplicate?: Percentage;
-  /** Probability that a message is delayed twice, so that later ones overtake it. Default: 0%. */
+  /**
+   * Probability that a message gets an extra delay, so that later messages can overtake it.
+   * Default: 0%.
+   */
   readonly reorder?: Percentage;
-  /** Maximum messages in flight per link; the excess is dropped. Default: no limit. */
+  /**
+   * Maximum number of messages in flight on each link. Further messages are dropped. Default: no
+   * limit.
+   */
   readonly linkCapacity?: Count;
   /**
-   * Larger messages are dropped. Those that carry a value are fragmented instead, and are lost
-   * if any fragment is. Default: 3983B.
+   * Maximum size of a message. A larger message is dropped, unless it carries a stored value, in
+   * which case it is split into fragments. Losing any fragment loses the whole message. Default:
+   * 3983B.
    */
   readonly maxMessageSize?: Size;
-  /** Maximum messages in flight in total; the excess is dropped. Default: 30000. */
+  /**
+   * Maximum number of messages in flight in the whole network. Further messages are dropped.
+   * Default: 30000.
+   */
   readonly maxInFlight?: Count;
 }
 
@@ -202,27 +258,28 @@ export interface NetworkWords {
 export interface DiskWords {
   /** Duration of a disk operation. Default: 0s. */
   readonly latency?: Duration;
-  /** Additional duration of an fsync. Default: 0s. */
+  /** Time that an fsync takes in addition to `latency`. Default: 0s. */
   readonly fsync?: Duration;
-  /** Capacity in records; further writes fail. Default: 10000000. */
+  /**
+   * Maximum number of records that the disk can hold. Writes beyond this limit fail. Default:
+   * 10000000.
+   */
   readonly maxRecords?: Count;
 }
 
 /** A scripted operation. */
 export interface OperationWords {
-  /** Start time. */
+  /** Time at which the operation starts. */
   readonly at: Duration;
   /**
-   * `create` needs a new key, `read`, `update` and `delete` an existing one, and `put` accepts
-   * either. `create` is not a lock: a concurrent `create` may overwrite it.
+   * Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if
+   * the key does not exist. `put` creates or updates the key. Do not use `create` as a lock,
+   * because concurrent creates of one key can overwrite each other.
    */
   readonly operation: 'create' | 'read' | 'update' | 'delete' | 'put';
   /** Key, 1 to 1024 bytes of UTF-8. */
   readonly key: string;
-  /**
-   * Value to store, at most 1 MB. For `read` and `delete`, the expected value, which is only
-   * logged.
-   */
+  /** Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked. */
   readonly value?: string;
   /** Node that receives the request. Default: a random live node. */
   readonly coordinator?: NodeWord;
@@ -230,7 +287,7 @@ export interface OperationWords {
   readonly quorum?: Count;
   /** Time to live of the value. Default: no expiry. */
   readonly ttl?: Duration;
-  /** Unique id. Default: derived from the other keys. */
+  /** Unique id of the operation. Default: derived from the other keys. */
   readonly id?: string;
   /** Lines to print when this step runs. */
   readonly announce?: readonly string[];
@@ -238,20 +295,32 @@ export interface OperationWords {
 
 /** Client load and scripted operations. */
 export interface WorkloadWords {
-  /** Number of clients, named c1, c2 and so on. c1 contacts n1 first, c2 contacts n2. */
+  /**
+   * Number of clients, named c1, c2 and so on. Initially, c1 sends its requests to n1, c2 to n2,
+   * and so on.
+   */
   readonly clients?: Count;
-  /** Open loop: request rate of each client, independent of responses. */
+  /** Rate at which each client sends requests, without waiting for responses (open loop). */
   readonly ratePerClient?: Rate;
-  /** Closed loop: mean pause between operations. */
+  /**
+   * Mean time that a client waits after a response before it sends its next request (closed
+   * loop).
+   */
   readonly thinkTime?: Duration;
   /** Keys that clients use. Default: 20. */
   readonly keys?: Count | {
     /** Number of keys, named k1, k2 and so on. */
     readonly count: Count;
-    /** Key popularity; `zipf` favors the first keys. Default: uniform. */
+    /**
+     * How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the
+     * others. Default: uniform.
+     */
     readonly distribution?: 'uniform' | 'zipf';
   };
-  /** Operation mix; must add up to 100%. Default: { read: 50%, update: 50% }. */
+  /**
+   * Percentage of each operation type. The percentages must add up to 100%. Default: { read:
+   * 50%, update: 50% }.
+   */
   readonly mix?: {
     /** Share of reads. Default: 0%. */
     readonly read?: Percentage;
@@ -265,21 +334,24 @@ export interface WorkloadWords {
   /** Time to live of written values. Default: no expiry. */
   readonly ttl?: Duration;
   /**
-   * Source of write versions: the coordinator (one per attempt) or the client (one for all
-   * attempts). Default: coordinator.
+   * Which side assigns the version of a write. With `coordinator`, each retry gets a new
+   * version. With `client`, all attempts use the same version. Default: coordinator.
    */
   readonly stamp?: 'coordinator' | 'client';
   /** Client timeout per attempt. Default: 1s. */
   readonly timeout?: Duration;
-  /** Maximum retries, each on another node if possible. Default: 3. */
+  /**
+   * Maximum number of retries per operation. Each retry goes to a different node if possible.
+   * Default: 3.
+   */
   readonly retries?: Count;
-  /** Delay before a retry; doubles each time. Default: 100ms. */
+  /** Delay before the first retry. The delay doubles with each further retry. Default: 100ms. */
   readonly backoff?: Duration;
   /** Time when clients start. Default: 5s (0s in shorter runs). */
   readonly from?: Duration;
-  /** Latest start of an operation. Default: the end. */
+  /** Time after which clients start no new operations. Default: the end. */
   readonly to?: Duration;
-  /** Scripted operations, in addition to those of `clients`. */
+  /** Operations to run at fixed times, in addition to the load that `clients` generates. */
   readonly operations?: readonly OperationWords[];
   /** Lines to print during the run. */
   readonly announcements?: readonly {
@@ -288,7 +360,10 @@ export interface WorkloadWords {
     /** Lines to print when this step runs. */
     readonly lines: readonly string[];
   }[];
-  /** One of the course's tests; excludes all other workload keys. */
+  /**
+   * Runs the workload of one of the course's tests. Cannot be combined with other `workload`
+   * keys.
+   */
   readonly course?: 'CREATE' | 'READ' | 'UPDATE' | 'DELETE';
 }
 
@@ -299,41 +374,49 @@ export interface ClusterWords {
   /** Membership protocol and its parameters. Default: heartbeat. */
   readonly membership?: keyof MembershipWordsOf | MembershipWords;
   /**
-   * `production` simulates `serve`: its default settings (other keys override them), bootstrap,
-   * peer admission and request routing. Default: none.
+   * With `production`, simulated nodes behave like nodes started with `serve`, including
+   * bootstrap, peer admission and request routing. The defaults of `serve` apply unless other
+   * keys override them. Default: none.
    */
   readonly preset?: 'production';
-  /** Enables the key-value store. Without it, nodes run only membership. */
+  /**
+   * Enables and configures the key-value store. If this section is omitted, nodes run only the
+   * membership protocol.
+   */
   readonly replication?: ReplicationWords;
   /** Storage engine. Default: { kind: memory }. */
   readonly storage?: StorageWords;
   /**
-   * `converged` skips joining: all nodes except those in `later` start with complete views (swim
-   * and lifeguard only). Default: joining.
+   * How the cluster forms. With `joining`, nodes join through an introducer. With `converged`
+   * (swim and lifeguard only), all nodes except those in `later` already know each other at
+   * startup. Default: joining.
    */
   readonly start?: 'joining' | 'converged';
-  /** Rate at which nodes start, n1 first. Default: 4 per tick, or faster to finish in 40 ticks. */
+  /**
+   * Rate at which nodes start at the beginning of the run, in order from n1. Default: 4 per
+   * tick, or faster to finish in 40 ticks.
+   */
   readonly starts?: {
-    /** Nodes started per interval. */
+    /** Number of nodes to start in each interval. */
     readonly nodes: Count;
-    /** Length of the interval. */
+    /** Length of the interval in which `starts.nodes` nodes start. */
     readonly in: Duration;
   };
-  /** Nodes that stay down until a `start` step. */
+  /** Nodes that stay down until a `start` fault step starts them. */
   readonly later?: readonly NodeWord[];
   /**
-   * Key placement: a `policy`, or a map of settings. Default: operator (auto with `tick:
-   * course`).
+   * How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring
+   * settings. Default: operator (auto with `tick: course`).
    */
   readonly ring?: 'operator' | 'auto' | RingWords;
   /**
-   * Where operations are coordinated: on the contacted node, in each client, or on one shared
-   * server outside the cluster. Default: node.
+   * Which host coordinates an operation: the node that the client contacts (`node`), the client
+   * itself (`client`), or one shared server outside the cluster (`server`). Default: node.
    */
   readonly coordinator?: 'node' | 'client' | 'server';
   /**
-   * Order in which nodes run within a tick: by arrival, or highest node first (`falling`).
-   * Default: arrival.
+   * Order in which nodes run within a tick: in the order that their events were scheduled
+   * (`arrival`), or by descending node number (`falling`). Default: arrival.
    */
   readonly order?: 'arrival' | 'falling';
 }
@@ -342,9 +425,9 @@ export interface ClusterWords {
 export interface EventPatternWords {
   /** Event kind, such as `removed` or `crashed`. */
   readonly event: string;
-  /** Match only events on this node. */
+  /** Match only events that occur on this node. */
   readonly node?: NodeWord;
-  /** Match only events about this node. */
+  /** Match only events whose `member` is this node, such as its removal by a peer. */
   readonly member?: NodeWord;
   /** Match only events about this key. */
   readonly key?: string;
@@ -352,7 +435,10 @@ export interface EventPatternWords {
 
 /** The id of a fault step, and the lines that it prints. */
 export interface NamingWords {
-  /** Unique id, which also seeds the step's random choices. Default: action and trigger. */
+  /**
+   * Unique id of the step. The id also seeds the step's random choices. Default: action and
+   * trigger.
+   */
   readonly id?: string;
   /** Lines to print when this step runs. */
   readonly announce?: readonly string[];
@@ -360,17 +446,17 @@ export interface NamingWords {
 
 /** Options of the `every` trigger. */
 export interface EveryWords {
-  /** With `every`: time of the first occurrence. Default: one interval. */
+  /** Time at which a repeating (`every`) step first runs. Default: one interval. */
   readonly from?: Duration;
-  /** With `every`: latest time of an occurrence. Default: the end. */
+  /** Time after which a repeating (`every`) step stops running. Default: the end. */
   readonly to?: Duration;
 }
 
 /** Options of the `when` trigger. */
 export interface WhenWords {
-  /** With `when`: delay after the event. Default: 1 tick. */
+  /** Delay between the `when` event and the step. Default: 1 tick. */
   readonly after?: Duration;
-  /** With `when`: maximum number of occurrences. Default: 1. */
+  /** Maximum number of times that `when` triggers the step. Default: 1. */
   readonly times?: Count;
 }
 
@@ -380,44 +466,54 @@ export interface ActionWords {
   readonly crash: TargetWords | (TargetMap & {
     /** Delay before the nodes restart. */
     readonly restartAfter?: Duration;
-    /** Erase the disk before restarting. Default: false. */
+    /** Erase each node's disk before restarting the node. Default: false. */
     readonly wipe?: boolean;
     /**
-     * Simulate a power failure: files lose all unsynced data (`lost`) or keep a random prefix of
-     * it (`torn`). By default only the process dies.
+     * Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only
+     * a random prefix of that data (`torn`). By default, only the process crashes and unsynced
+     * data survives.
      */
     readonly unsynced?: 'lost' | 'torn';
   });
   /** Starts or restarts nodes. */
   readonly start: TargetWords | (TargetMap & {
-    /** Erase the disk before starting. Default: false. */
+    /** Erase each node's disk before starting the node. Default: false. */
     readonly wipe?: boolean;
   });
   /** Stops nodes gracefully, notifying their peers. */
   readonly leave: TargetWords;
-  /** Pauses nodes, delaying their timers and messages until all overlapping pauses end. */
+  /**
+   * Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when
+   * the last one ends.
+   */
   readonly pause: TargetWords | (TargetMap & {
     /** Duration of the fault. */
     readonly for?: Duration;
   });
-  /** Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`. */
+  /**
+   * Resumes paused nodes. To end only one of several overlapping pauses, give this step the id
+   * `ID resume`, where `ID` is the id of the `pause` step.
+   */
   readonly resume: TargetWords;
   /** Drops all messages between groups of nodes. */
   readonly partition: {
-    /** Groups to separate; unlisted nodes are unaffected. */
+    /** Groups of nodes to separate from each other. Nodes that are in no group are unaffected. */
     readonly groups: readonly TargetWords[];
     /** Drop only messages from the first group to the others. Default: false. */
     readonly oneWay?: boolean;
     /** Duration of the fault. */
     readonly for?: Duration;
   };
-  /** Changes network links. If changes overlap, the latest wins. */
+  /**
+   * Changes the behavior of network links. If several steps change the same setting of a link,
+   * the latest step takes precedence.
+   */
   readonly link: {
-    /** Senders to affect. Default: all. */
+    /** Change only links from these nodes. Default: all. */
     readonly from?: TargetWords;
-    /** Receivers to affect. Default: all. */
+    /** Change only links to these nodes. Default: all. */
     readonly to?: TargetWords;
-    /** Message kinds to affect, such as `[ping, ack]`. Default: all. */
+    /** Apply the change only to these message kinds, such as `[ping, ack]`. Default: all. */
     readonly messages?: readonly string[];
     /** Duration of the fault. */
     readonly for?: Duration;
@@ -427,98 +523,116 @@ export interface ActionWords {
     readonly loss?: Percentage;
     /** Probability that a message is duplicated. */
     readonly duplicate?: Percentage;
-    /** Probability that a message is delayed twice. */
+    /** Probability that a message gets an extra delay, so that later messages can overtake it. */
     readonly reorder?: Percentage;
-    /** Maximum messages in flight per link; the excess is dropped. */
+    /** Maximum number of messages in flight on each link. Further messages are dropped. */
     readonly capacity?: Count;
-    /** Drop all messages. Default: false. */
+    /** Drop all messages on the selected links. Default: false. */
     readonly cut?: boolean;
-    /** Queue messages in order until no step holds the link. Default: false. */
+    /**
+     * Queue messages instead of delivering them. When the last `hold` on a link ends, the queued
+     * messages are delivered in order. Default: false.
+     */
     readonly hold?: boolean;
   };
   /** Undoes the `partition` or `link` step with this id. */
   readonly heal: string;
   /** Drops one message. */
   readonly lose: {
-    /** Sender. */
+    /** Sender of the message to drop. */
     readonly from: NodeWord;
-    /** Receiver. */
+    /** Receiver of the message to drop. */
     readonly to: NodeWord;
-    /** Zero-based index among the messages sent on that link in that tick. Default: 0. */
+    /**
+     * Which message to drop if `from` sends several to `to` in the same tick, counting from 0.
+     * Default: 0.
+     */
     readonly order?: Count;
   };
   /** Skews the clocks of nodes. */
   readonly clock: TargetWords | (TargetMap & {
-    /** Clock drift; negative values run slow. */
+    /** Clock drift in parts per million. A negative value makes the clock run slow. */
     readonly drift?: `${number}ppm` | RangeText;
-    /** Jump of the wall clock; timers are unaffected. */
+    /**
+     * Amount by which the wall clock jumps forward, or backward if negative. Timers are
+     * unaffected.
+     */
     readonly step?: Duration;
   });
-  /** Adds an owner to the ring. */
+  /** Adds a node to the ring as a token owner. */
   readonly addOwner: NodeWord | {
     /** Node that joins or leaves the ring. */
     readonly node: NodeWord;
     /**
-     * Owner (up or down) whose tokens the new node takes over, so that no other node streams in
-     * data.
+     * Existing owner to replace, which may be up or down. The new node takes over its tokens, so
+     * only the new node receives data.
      */
     readonly replaces?: NodeWord;
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   };
   /** Removes an owner from the ring. */
   readonly removeOwner: NodeWord | {
     /** Node that joins or leaves the ring. */
     readonly node: NodeWord;
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   };
-  /** Removes dead owners without a majority. Writes that only they stored are lost. */
+  /**
+   * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
+   * stored only on the removed nodes are lost.
+   */
   readonly forceRemove: TargetWords | (TargetMap & {
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   });
   /** Injects disk faults. */
   readonly disk: TargetWords | (TargetMap & {
-    /** Extra latency per operation; `0s` clears it. */
+    /** Extra latency of each disk operation. Set to `0s` to restore normal speed. */
     readonly slow?: Duration;
-    /** Extra latency per fsync; `0s` clears it. */
+    /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
     readonly slowSync?: Duration;
     /**
-     * Operations that fail from now on; `[]` clears them. Failed writes are partial. A node exits
-     * when its disk fails.
+     * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
+     * failed write stores only part of its data. A node exits when a disk operation fails.
      */
     readonly fails?: readonly ('write' | 'sync' | 'read')[];
-    /** Delay before restarting a node that exited because of `fails`. */
+    /** Delay before restarting a node that exited because of a disk error injected by `fails`. */
     readonly restartAfter?: Duration;
-    /** Make the disk full; `false` clears it. Default: false. */
+    /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
     readonly full?: boolean;
     /** File in which to flip a random bit. */
     readonly rot?: 'log' | 'snapshot';
-    /** First and last offset at which `rot` may flip the bit. By default, the whole file. */
+    /**
+     * Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole
+     * file.
+     */
     readonly bytes?: readonly [Count, Count];
   });
   /**
-   * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+   * Backs up the data directories of nodes, replacing any previous backups. Needs `preset:
    * production`.
    */
   readonly backup: TargetWords;
   /**
-   * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
-   * nodes without an earlier `backup`.
+   * Replaces the data directories of nodes with their backups. Nodes that are running are
+   * restarted. Nodes that have no backup are skipped.
    */
   readonly restore: TargetWords | (TargetMap & {
     /**
-     * Skip a node unless all other nodes have recorded a newer state of it, which guarantees that
-     * a stale copy is detected. Default: false.
+     * Use a backup only if every other node can detect that it is outdated, because each has
+     * recorded a later boot or checkpoint of the backed-up node. Default: false.
      */
     readonly ifOutdated?: boolean;
   });
-  /** Starts copies of running nodes from their backups, on other ports. */
+  /**
+   * Starts a duplicate of each selected node from its backup, on a different port, while the
+   * original node keeps running.
+   */
   readonly clone: TargetWords | (TargetMap & {
     /**
-     * Skip a node unless all other nodes have recorded a newer state of it, which guarantees that
-     * a stale copy is detected. Default: false.
+     * Use a backup only if every other node can detect that it is outdated, because each has
+     * recorded a later boot or checkpoint of the backed-up node. Default: false.
      */
     readonly ifOutdated?: boolean;
   });
@@ -531,55 +645,61 @@ export interface ActionWords {
 
 /** The input type of each check. */
 export interface CheckWords {
-  /** At the end, every live node's view contains exactly the live nodes. */
+  /** At the end of the run, every live node's membership view contains exactly the live nodes. */
   readonly viewsAgree: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly within?: Duration;
-    /** Starting point of `within`. Default: lastFault. */
+    /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
-  /** Failed nodes are removed from every view. */
+  /** Every live node removes the failed nodes from its membership view. */
   readonly failedRemoved: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly within?: Duration;
-    /** Starting point of `within`. Default: lastFault. */
+    /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
-  /** No live node is removed. */
+  /** No live node is removed from another node's membership view. */
   readonly noFalseRemovals: {
-    /** Nodes that may be removed. */
+    /** Nodes whose removal does not fail the check. */
     readonly except?: readonly NodeWord[];
     /** Number of false removals to tolerate. Default: 0. */
     readonly atMost?: Count;
   };
   /**
-   * At the end, every acknowledged value is fully replicated. Stop clients early (`workload.to`)
-   * so that the last writes can replicate.
+   * At the end of the run, every acknowledged value is fully replicated. Stop clients early
+   * (`workload.to`) so that the last writes can replicate.
    */
   readonly replicated: {
-    /** Required copies of each key. Default: `replication.n`. */
+    /** Number of nodes that must store each key. Default: `replication.n`. */
     readonly copies?: Count;
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly within?: Duration;
-    /** Starting point of `within`. Default: lastFault. */
+    /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
   /** A read that starts after an acknowledged write returns that value or a newer one. */
   readonly acknowledgedWritesSurvive: NoWords;
-  /** A read that starts after an acknowledged delete never returns an older value. */
+  /**
+   * A read that starts after an acknowledged delete never returns a value written before the
+   * delete.
+   */
   readonly deletesStayDeleted: NoWords;
   /** Reads return only values that were written. */
   readonly readsWereWritten: NoWords;
   /** A write is acknowledged only after a quorum of distinct nodes has stored it. */
   readonly writesReachQuorum: NoWords;
-  /** At the end, all replicas of a key hold the same version, and no other node holds the key. */
+  /**
+   * At the end of the run, all replicas of a key hold the same version, and no other node holds
+   * the key.
+   */
   readonly replicasAgree: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly within?: Duration;
-    /** Starting point of `within`. Default: lastFault. */
+    /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
-  /** A read never returns an older version than an earlier, completed read. */
+  /** Once a read has returned a version of a key, no later read returns an older version. */
   readonly readsAreMonotone: NoWords;
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: NoWords;
@@ -588,15 +708,19 @@ export interface CheckWords {
    * changes.
    */
   readonly quorumsMeet: NoWords;
-  /** At all times, every possible read quorum holds the latest acknowledged write. */
+  /**
+   * At all times, every possible read quorum includes a replica that stores the latest
+   * acknowledged write.
+   */
   readonly quorumsKeepAcknowledged: NoWords;
   /** A retried request is applied only once. */
   readonly oneVersionPerRequest: NoWords;
-  /** A restarted node recovers every write that its WAL acknowledged. */
+  /** A restarted node recovers every write that it had acknowledged as written to its WAL. */
   readonly storageKeepsAcknowledged: NoWords;
   /**
-   * Enough completed operations succeed. "Not found" and "already exists" count as successes; a
-   * full disk, a missed quorum or a timeout does not.
+   * The share of completed operations that succeed is at least `atLeast`. "Not found" and
+   * "already exists" count as successes. A full disk, an unreachable quorum and a timeout count
+   * as failures.
    */
   readonly availability: {
     /** Minimum success rate. */
@@ -608,44 +732,53 @@ export interface CheckWords {
   };
   /** Limits the average message rate per node. */
   readonly messageLoad: {
-    /** Maximum rate. */
+    /** Maximum average message rate per node. */
     readonly atMost: Rate;
   };
   /** Limits the time to detect a crashed node. */
   readonly detectionTime: {
-    /** Maximum time until the first node detects it. */
+    /** Maximum time from a crash until the first node detects the crash. */
     readonly first?: Duration;
-    /** Maximum time until every node that stayed up detects it. */
+    /** Maximum time from a crash until every node that stayed up has detected the crash. */
     readonly all?: Duration;
-    /** Event that counts as detection. Default: removal. */
+    /**
+     * Whether a crash counts as detected when the crashed node is removed or when it is suspected.
+     * Default: removal.
+     */
     readonly of?: 'removal' | 'suspicion';
   };
-  /** Limits the time from the first to the last removal of a failed node. */
+  /**
+   * Limits how long it takes all nodes to remove a failed node once the first node has removed
+   * it.
+   */
   readonly disseminationTime: {
-    /** Maximum time. */
+    /** Maximum time between the first and the last node removing the failed node. */
     readonly atMost: Duration;
   };
   /** Limits how often live nodes are suspected. */
   readonly falseSuspicions: {
-    /** Maximum count. */
+    /** Maximum number of times that live nodes may be suspected. */
     readonly atMost: Count;
   };
   /** A scripted operation ends with the given outcome. */
   readonly outcome: {
-    /** Id of the operation. */
+    /** Id of the scripted operation to check. */
     readonly operation: string;
     /** Expected outcome. */
     readonly is: 'ok' | 'fail' | 'unknown';
-    /** Expected value read or written. */
+    /** Value that the operation must have read or written. */
     readonly value?: string;
   };
-  /** An event occurs in at least one run of a `search`. A single run cannot fail this check. */
+  /**
+   * The given event occurs in at least one run of a `search`. This check never fails in an
+   * individual run.
+   */
   readonly sometimes: {
     /** Event kind, such as `removed` or `crashed`. */
     readonly event: string;
-    /** Match only events on this node. */
+    /** Match only events that occur on this node. */
     readonly node?: NodeWord;
-    /** Match only events about this node. */
+    /** Match only events whose `member` is this node, such as its removal by a peer. */
     readonly member?: NodeWord;
     /** Match only events about this key. */
     readonly key?: string;

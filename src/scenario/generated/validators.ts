@@ -127,11 +127,12 @@ export interface Faults {
     readonly crash: Target;
     /** Delay before the nodes restart. */
     readonly restartAfter?: number;
-    /** Erase the disk before restarting. Default: false. */
+    /** Erase each node's disk before restarting the node. Default: false. */
     readonly wipe?: boolean;
     /**
-     * Simulate a power failure: files lose all unsynced data (`lost`) or keep a random prefix of
-     * it (`torn`). By default only the process dies.
+     * Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only
+     * a random prefix of that data (`torn`). By default, only the process crashes and unsynced
+     * data survives.
      */
     readonly unsynced?: 'lost' | 'torn';
   };
@@ -139,7 +140,7 @@ export interface Faults {
   readonly start: {
     /** Starts or restarts nodes. */
     readonly start: Target;
-    /** Erase the disk before starting. Default: false. */
+    /** Erase each node's disk before starting the node. Default: false. */
     readonly wipe?: boolean;
   };
   /** Stops nodes gracefully, notifying their peers. */
@@ -147,30 +148,48 @@ export interface Faults {
     /** Stops nodes gracefully, notifying their peers. */
     readonly leave: Target;
   };
-  /** Pauses nodes, delaying their timers and messages until all overlapping pauses end. */
+  /**
+   * Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when
+   * the last one ends.
+   */
   readonly pause: {
-    /** Pauses nodes, delaying their timers and messages until all overlapping pauses end. */
+    /**
+     * Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when
+     * the last one ends.
+     */
     readonly pause: Target;
     /** Duration of the fault. */
     readonly for?: number;
   };
-  /** Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`. */
+  /**
+   * Resumes paused nodes. To end only one of several overlapping pauses, give this step the id
+   * `ID resume`, where `ID` is the id of the `pause` step.
+   */
   readonly resume: {
-    /** Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`. */
+    /**
+     * Resumes paused nodes. To end only one of several overlapping pauses, give this step the id
+     * `ID resume`, where `ID` is the id of the `pause` step.
+     */
     readonly resume: Target;
   };
   /** Drops all messages between groups of nodes. */
   readonly partition: {
-    /** Groups to separate; unlisted nodes are unaffected. */
+    /** Groups of nodes to separate from each other. Nodes that are in no group are unaffected. */
     readonly partition: readonly Target[];
     /** Drop only messages from the first group to the others. Default: false. */
     readonly oneWay?: boolean;
     /** Duration of the fault. */
     readonly for?: number;
   };
-  /** Changes network links. If changes overlap, the latest wins. */
+  /**
+   * Changes the behavior of network links. If several steps change the same setting of a link,
+   * the latest step takes precedence.
+   */
   readonly link: {
-    /** Changes network links. If changes overlap, the latest wins. */
+    /**
+     * Changes the behavior of network links. If several steps change the same setting of a link,
+     * the latest step takes precedence.
+     */
     readonly link: {
       /** Message delay, in the format of `network.latency`. */
       readonly delay?: Delay;
@@ -178,20 +197,26 @@ export interface Faults {
       readonly loss?: number;
       /** Probability that a message is duplicated. A fraction from 0 to 1. */
       readonly duplicate?: number;
-      /** Probability that a message is delayed twice. A fraction from 0 to 1. */
+      /**
+       * Probability that a message gets an extra delay, so that later messages can overtake it. A
+       * fraction from 0 to 1.
+       */
       readonly reorder?: number;
-      /** Maximum messages in flight per link; the excess is dropped. */
+      /** Maximum number of messages in flight on each link. Further messages are dropped. */
       readonly capacity?: number;
-      /** Drop all messages. Default: false. */
+      /** Drop all messages on the selected links. Default: false. */
       readonly cut?: boolean;
-      /** Queue messages in order until no step holds the link. Default: false. */
+      /**
+       * Queue messages instead of delivering them. When the last `hold` on a link ends, the queued
+       * messages are delivered in order. Default: false.
+       */
       readonly hold?: boolean;
     };
-    /** Senders to affect. Default: all. */
+    /** Change only links from these nodes. Default: all. */
     readonly from?: Target;
-    /** Receivers to affect. Default: all. */
+    /** Change only links to these nodes. Default: all. */
     readonly to?: Target;
-    /** Message kinds to affect, such as `[ping, ack]`. Default: all. */
+    /** Apply the change only to these message kinds, such as `[ping, ack]`. Default: all. */
     readonly messages?: readonly string[];
     /** Duration of the fault. */
     readonly for?: number;
@@ -205,11 +230,14 @@ export interface Faults {
   readonly lose: {
     /** Drops one message. */
     readonly lose: {
-      /** Sender. */
+      /** Sender of the message to drop. */
       readonly from: Address;
-      /** Receiver. */
+      /** Receiver of the message to drop. */
       readonly to: Address;
-      /** Zero-based index among the messages sent on that link in that tick. Default: 0. */
+      /**
+       * Which message to drop if `from` sends several to `to` in the same tick, counting from 0.
+       * Default: 0.
+       */
       readonly order: number;
     };
   };
@@ -217,93 +245,111 @@ export interface Faults {
   readonly clock: {
     /** Skews the clocks of nodes. */
     readonly clock: Target;
-    /** Clock drift; negative values run slow. */
+    /** Clock drift in parts per million. A negative value makes the clock run slow. */
     readonly driftPpm?: number;
-    /** Jump of the wall clock; timers are unaffected. */
+    /**
+     * Amount by which the wall clock jumps forward, or backward if negative. Timers are
+     * unaffected.
+     */
     readonly stepTicks?: number;
   };
-  /** Adds an owner to the ring. */
+  /** Adds a node to the ring as a token owner. */
   readonly addOwner: {
     /** Node that joins or leaves the ring. */
     readonly addOwner: Address;
     /**
-     * Owner (up or down) whose tokens the new node takes over, so that no other node streams in
-     * data.
+     * Existing owner to replace, which may be up or down. The new node takes over its tokens, so
+     * only the new node receives data.
      */
     readonly replaces?: Address;
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
   /** Removes an owner from the ring. */
   readonly removeOwner: {
     /** Node that joins or leaves the ring. */
     readonly removeOwner: Address;
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
-  /** Removes dead owners without a majority. Writes that only they stored are lost. */
+  /**
+   * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
+   * stored only on the removed nodes are lost.
+   */
   readonly forceRemove: {
-    /** Removes dead owners without a majority. Writes that only they stored are lost. */
+    /**
+     * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
+     * stored only on the removed nodes are lost.
+     */
     readonly forceRemove: Target;
-    /** Node that receives the command. Default: lowest live owner. */
+    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
   /** Injects disk faults. */
   readonly disk: {
     /** Injects disk faults. */
     readonly disk: Target;
-    /** Extra latency per operation; `0s` clears it. */
+    /** Extra latency of each disk operation. Set to `0s` to restore normal speed. */
     readonly slowTicks?: number;
-    /** Extra latency per fsync; `0s` clears it. */
+    /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
     readonly slowSyncTicks?: number;
     /**
-     * Operations that fail from now on; `[]` clears them. Failed writes are partial. A node exits
-     * when its disk fails.
+     * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
+     * failed write stores only part of its data. A node exits when a disk operation fails.
      */
     readonly fails?: readonly ('write' | 'sync' | 'read')[];
-    /** Delay before restarting a node that exited because of `fails`. */
+    /** Delay before restarting a node that exited because of a disk error injected by `fails`. */
     readonly restartAfter?: number;
-    /** Make the disk full; `false` clears it. Default: false. */
+    /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
     readonly full?: boolean;
     /** File in which to flip a random bit. */
     readonly rot?: 'log' | 'snapshot';
-    /** First and last offset at which `rot` may flip the bit. By default, the whole file. */
+    /**
+     * Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole
+     * file.
+     */
     readonly bytes?: readonly [number, number];
   };
   /**
-   * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+   * Backs up the data directories of nodes, replacing any previous backups. Needs `preset:
    * production`.
    */
   readonly backup: {
     /**
-     * Copies the data directories of nodes, replacing their previous backups. Needs `preset:
+     * Backs up the data directories of nodes, replacing any previous backups. Needs `preset:
      * production`.
      */
     readonly backup: Target;
   };
   /**
-   * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
-   * nodes without an earlier `backup`.
+   * Replaces the data directories of nodes with their backups. Nodes that are running are
+   * restarted. Nodes that have no backup are skipped.
    */
   readonly restore: {
     /**
-     * Replaces the data directories of nodes with their backups. Running nodes restart. Skips
-     * nodes without an earlier `backup`.
+     * Replaces the data directories of nodes with their backups. Nodes that are running are
+     * restarted. Nodes that have no backup are skipped.
      */
     readonly restore: Target;
     /**
-     * Skip a node unless all other nodes have recorded a newer state of it, which guarantees that
-     * a stale copy is detected. Default: false.
+     * Use a backup only if every other node can detect that it is outdated, because each has
+     * recorded a later boot or checkpoint of the backed-up node. Default: false.
      */
     readonly ifOutdated?: boolean;
   };
-  /** Starts copies of running nodes from their backups, on other ports. */
+  /**
+   * Starts a duplicate of each selected node from its backup, on a different port, while the
+   * original node keeps running.
+   */
   readonly clone: {
-    /** Starts copies of running nodes from their backups, on other ports. */
+    /**
+     * Starts a duplicate of each selected node from its backup, on a different port, while the
+     * original node keeps running.
+     */
     readonly clone: Target;
     /**
-     * Skip a node unless all other nodes have recorded a newer state of it, which guarantees that
-     * a stale copy is detected. Default: false.
+     * Use a backup only if every other node can detect that it is outdated, because each has
+     * recorded a later boot or checkpoint of the backed-up node. Default: false.
      */
     readonly ifOutdated?: boolean;
   };
@@ -417,47 +463,53 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
 
 /** The parameters of each check in a `Scenario`. Times are in whole ticks. */
 export interface CheckOptions {
-  /** At the end, every live node's view contains exactly the live nodes. */
+  /** At the end of the run, every live node's membership view contains exactly the live nodes. */
   readonly viewsAgree: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
   };
-  /** Failed nodes are removed from every view. */
+  /** Every live node removes the failed nodes from its membership view. */
   readonly failedRemoved: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
   };
-  /** No live node is removed. */
+  /** No live node is removed from another node's membership view. */
   readonly noFalseRemovals: {
-    /** Nodes that may be removed. */
+    /** Nodes whose removal does not fail the check. */
     readonly except?: readonly Address[];
     /** Number of false removals to tolerate. Default: 0. */
     readonly atMost?: number;
   };
   /**
-   * At the end, every acknowledged value is fully replicated. Stop clients early (`workload.to`)
-   * so that the last writes can replicate.
+   * At the end of the run, every acknowledged value is fully replicated. Stop clients early
+   * (`workload.to`) so that the last writes can replicate.
    */
   readonly replicated: {
-    /** Required copies of each key. Default: `replication.n`. */
+    /** Number of nodes that must store each key. Default: `replication.n`. */
     readonly copies?: number;
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
   };
   /** A read that starts after an acknowledged write returns that value or a newer one. */
   readonly acknowledgedWritesSurvive: object;
-  /** A read that starts after an acknowledged delete never returns an older value. */
+  /**
+   * A read that starts after an acknowledged delete never returns a value written before the
+   * delete.
+   */
   readonly deletesStayDeleted: object;
   /** Reads return only values that were written. */
   readonly readsWereWritten: object;
   /** A write is acknowledged only after a quorum of distinct nodes has stored it. */
   readonly writesReachQuorum: object;
-  /** At the end, all replicas of a key hold the same version, and no other node holds the key. */
+  /**
+   * At the end of the run, all replicas of a key hold the same version, and no other node holds
+   * the key.
+   */
   readonly replicasAgree: {
-    /** Deadline for the condition, counted from the last fault. */
+    /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
   };
-  /** A read never returns an older version than an earlier, completed read. */
+  /** Once a read has returned a version of a key, no later read returns an older version. */
   readonly readsAreMonotone: object;
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: object;
@@ -466,15 +518,19 @@ export interface CheckOptions {
    * changes.
    */
   readonly quorumsMeet: object;
-  /** At all times, every possible read quorum holds the latest acknowledged write. */
+  /**
+   * At all times, every possible read quorum includes a replica that stores the latest
+   * acknowledged write.
+   */
   readonly quorumsKeepAcknowledged: object;
   /** A retried request is applied only once. */
   readonly oneVersionPerRequest: object;
-  /** A restarted node recovers every write that its WAL acknowledged. */
+  /** A restarted node recovers every write that it had acknowledged as written to its WAL. */
   readonly storageKeepsAcknowledged: object;
   /**
-   * Enough completed operations succeed. "Not found" and "already exists" count as successes; a
-   * full disk, a missed quorum or a timeout does not.
+   * The share of completed operations that succeed is at least `atLeast`. "Not found" and
+   * "already exists" count as successes. A full disk, an unreachable quorum and a timeout count
+   * as failures.
    */
   readonly availability: {
     /** Minimum success rate. A fraction from 0 to 1. */
@@ -486,44 +542,53 @@ export interface CheckOptions {
   };
   /** Limits the average message rate per node. */
   readonly messageLoad: {
-    /** Maximum rate. Per 1,000 ticks. */
+    /** Maximum average message rate per node. Per 1,000 ticks. */
     readonly atMost: number;
   };
   /** Limits the time to detect a crashed node. */
   readonly detectionTime: {
-    /** Maximum time until the first node detects it. */
+    /** Maximum time from a crash until the first node detects the crash. */
     readonly firstTicks?: number;
-    /** Maximum time until every node that stayed up detects it. */
+    /** Maximum time from a crash until every node that stayed up has detected the crash. */
     readonly allTicks?: number;
-    /** Event that counts as detection. Default: removal. */
+    /**
+     * Whether a crash counts as detected when the crashed node is removed or when it is suspected.
+     * Default: removal.
+     */
     readonly of?: 'removal' | 'suspicion';
   };
-  /** Limits the time from the first to the last removal of a failed node. */
+  /**
+   * Limits how long it takes all nodes to remove a failed node once the first node has removed
+   * it.
+   */
   readonly disseminationTime: {
-    /** Maximum time. */
+    /** Maximum time between the first and the last node removing the failed node. */
     readonly atMostTicks: number;
   };
   /** Limits how often live nodes are suspected. */
   readonly falseSuspicions: {
-    /** Maximum count. */
+    /** Maximum number of times that live nodes may be suspected. */
     readonly atMost: number;
   };
   /** A scripted operation ends with the given outcome. */
   readonly outcome: {
-    /** Id of the operation. */
+    /** Id of the scripted operation to check. */
     readonly operation: string;
     /** Expected outcome. */
     readonly is: 'ok' | 'fail' | 'unknown';
-    /** Expected value read or written. */
+    /** Value that the operation must have read or written. */
     readonly value?: string;
   };
-  /** An event occurs in at least one run of a `search`. A single run cannot fail this check. */
+  /**
+   * The given event occurs in at least one run of a `search`. This check never fails in an
+   * individual run.
+   */
   readonly sometimes: {
     /** Event kind, such as `removed` or `crashed`. */
     readonly kind: string;
-    /** Match only events on this node. */
+    /** Match only events that occur on this node. */
     readonly node?: Address;
-    /** Match only events about this node. */
+    /** Match only events whose `member` is this node, such as its removal by a peer. */
     readonly member?: Address;
     /** Match only events about this key. */
     readonly key?: string;

@@ -33,20 +33,20 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
       inCourse: 20,
     },
     joinRetryTicks: {
-      what: 'Interval between join requests until the node receives a reply.',
+      what: 'How long a joining node waits for a reply before it resends its join request.',
       kind: 'time',
       min: 1,
       default: '5s',
       inCourse: 5,
     },
     fanOut: {
-      what: 'Gossip targets per round: `auto` picks the fewest random members that keep false removals rare, and `all` sends to every member.',
+      what: 'How many members a node gossips to in each round. `auto` uses the smallest number that makes it unlikely for a live member to be removed, and `all` sends to every member.',
       kind: 'word',
       words: ['auto', 'all'],
       default: 'auto',
     },
     incarnations: {
-      what: 'How a restarted node gets a higher incarnation: from its boot count (`kept`), from its wall clock (`clock`), from a peer that reports its removal (`learned`), or not at all (`forgotten`).',
+      what: 'How a restarted node chooses its incarnation number. `kept` derives it from a persistent boot count, and `clock` from the wall clock. With `learned`, the number starts at 0 and increases when a peer reports that the node was removed. With `forgotten`, the number is always 0.',
       kind: 'word',
       words: ['kept', 'clock', 'learned', 'forgotten'],
       default: 'kept',

@@ -35,7 +35,7 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: 'exponential',
     },
     threshold: {
-      what: 'The value of phi at which a member is suspected.',
+      what: 'Suspicion level (phi) at which a member is suspected of having failed.',
       kind: 'number',
       min: 0.1,
       max: THRESHOLD_MAX,
@@ -55,19 +55,19 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: '100ms',
     },
     pauseTicks: {
-      what: 'Acceptable heartbeat pause, added to the mean interval. Applies only to the `normal` distribution.',
+      what: 'Extra heartbeat delay to tolerate, in addition to the mean heartbeat interval. Applies only to the `normal` distribution.',
       kind: 'time',
       min: 0,
       default: '3s',
     },
     removeTicks: {
-      what: 'Time that a member stays suspected before it is removed.',
+      what: 'How long a member stays suspected before it is removed.',
       kind: 'time',
       min: 1,
       default: '10s',
     },
     joinRetryTicks: {
-      what: 'Interval between join requests until the node receives a reply.',
+      what: 'How long a joining node waits for a reply before it resends its join request.',
       kind: 'time',
       min: 1,
       default: '1s',

@@ -59,18 +59,18 @@ function withTimeWindow(whole: CheckKind): CheckKind {
 }
 
 const deadlineKeys = {
-  within: duration('Deadline for the condition, counted from the last fault.', {
+  within: duration('Maximum time after the last fault for the checked condition to become true.', {
     min: 0,
     field: 'withinTicks',
   }),
-  after: word('Starting point of `within`.', ['lastFault'], {
+  after: word('Event from which the `within` deadline is measured.', ['lastFault'], {
     implicitDefault: 'lastFault',
     field: false,
   }),
 };
 
 const operation: ValueKind<string, string> = {
-  ...text('Id of the operation.'),
+  ...text('Id of the scripted operation to check.'),
   build: (id, { values, operations }, path) => {
     if (operations?.has(id) === false) {
       const problem = `no operation has the id ${quoteInput(id)}${values.hintOf(id, [...operations])}`;
@@ -93,26 +93,34 @@ const event: ValueKind<string, string> = {
 export const CHECKS = {
   viewsAgree: check(
     'views',
-    "At the end, every live node's view contains exactly the live nodes.",
+    "At the end of the run, every live node's membership view contains exactly the live nodes.",
     {},
     deadlineKeys,
   ),
-  failedRemoved: check('views', 'Failed nodes are removed from every view.', {}, deadlineKeys),
+  failedRemoved: check(
+    'views',
+    'Every live node removes the failed nodes from its membership view.',
+    {},
+    deadlineKeys,
+  ),
   noFalseRemovals: check(
     'views',
-    'No live node is removed.',
+    "No live node is removed from another node's membership view.",
     {},
     {
-      except: list('Nodes that may be removed.', node('A node that may be removed.')),
+      except: list(
+        'Nodes whose removal does not fail the check.',
+        node('A node that may be removed.'),
+      ),
       atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
     },
   ),
   replicated: check(
     'store',
-    'At the end, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',
+    'At the end of the run, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',
     {},
     {
-      copies: nodeCount('Required copies of each key.', {
+      copies: nodeCount('Number of nodes that must store each key.', {
         min: 1,
         max: REPLICAS_MAX,
         implicitDefault: '`replication.n`',
@@ -126,7 +134,7 @@ export const CHECKS = {
   ),
   deletesStayDeleted: check(
     'store',
-    'A read that starts after an acknowledged delete never returns an older value.',
+    'A read that starts after an acknowledged delete never returns a value written before the delete.',
   ),
   readsWereWritten: check('store', 'Reads return only values that were written.'),
   writesReachQuorum: check(
@@ -135,13 +143,13 @@ export const CHECKS = {
   ),
   replicasAgree: check(
     'store',
-    'At the end, all replicas of a key hold the same version, and no other node holds the key.',
+    'At the end of the run, all replicas of a key hold the same version, and no other node holds the key.',
     {},
     deadlineKeys,
   ),
   readsAreMonotone: check(
     'store',
-    'A read never returns an older version than an earlier, completed read.',
+    'Once a read has returned a version of a key, no later read returns an older version.',
   ),
   versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
   quorumsMeet: check(
@@ -150,17 +158,17 @@ export const CHECKS = {
   ),
   quorumsKeepAcknowledged: check(
     'store',
-    'At all times, every possible read quorum holds the latest acknowledged write.',
+    'At all times, every possible read quorum includes a replica that stores the latest acknowledged write.',
   ),
   oneVersionPerRequest: check('store', 'A retried request is applied only once.'),
   storageKeepsAcknowledged: check(
     'store',
-    'A restarted node recovers every write that its WAL acknowledged.',
+    'A restarted node recovers every write that it had acknowledged as written to its WAL.',
   ),
   availability: withTimeWindow(
     check(
       'store',
-      'Enough completed operations succeed. "Not found" and "already exists" count as successes; a full disk, a missed quorum or a timeout does not.',
+      'The share of completed operations that succeed is at least `atLeast`. "Not found" and "already exists" count as successes. A full disk, an unreachable quorum and a timeout count as failures.',
       { atLeast: share('Minimum success rate.') },
       {
         from: moment('Ignore operations that start before this time.', {
@@ -175,50 +183,60 @@ export const CHECKS = {
     ),
   ),
   messageLoad: check('sums', 'Limits the average message rate per node.', {
-    atMost: rate('Maximum rate.'),
+    atMost: rate('Maximum average message rate per node.'),
   }),
   detectionTime: check(
     'sums',
     'Limits the time to detect a crashed node.',
     {},
     {
-      first: duration('Maximum time until the first node detects it.', {
+      first: duration('Maximum time from a crash until the first node detects the crash.', {
         min: 0,
         field: 'firstTicks',
       }),
-      all: duration('Maximum time until every node that stayed up detects it.', {
-        min: 0,
-        field: 'allTicks',
-      }),
-      of: word('Event that counts as detection.', ['removal', 'suspicion'], {
-        implicitDefault: 'removal',
-      }),
+      all: duration(
+        'Maximum time from a crash until every node that stayed up has detected the crash.',
+        {
+          min: 0,
+          field: 'allTicks',
+        },
+      ),
+      of: word(
+        'Whether a crash counts as detected when the crashed node is removed or when it is suspected.',
+        ['removal', 'suspicion'],
+        {
+          implicitDefault: 'removal',
+        },
+      ),
     },
     ['first', 'all'],
   ),
   disseminationTime: check(
     'sums',
-    'Limits the time from the first to the last removal of a failed node.',
+    'Limits how long it takes all nodes to remove a failed node once the first node has removed it.',
     {
-      atMost: duration('Maximum time.', { min: 0, field: 'atMostTicks' }),
+      atMost: duration(
+        'Maximum time between the first and the last node removing the failed node.',
+        { min: 0, field: 'atMostTicks' },
+      ),
     },
   ),
   falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {
-    atMost: count('Maximum count.'),
+    atMost: count('Maximum number of times that live nodes may be suspected.'),
   }),
   outcome: check(
     'store',
     'A scripted operation ends with the given outcome.',
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
-    { value: text('Expected value read or written.') },
+    { value: text('Value that the operation must have read or written.') },
   ),
   sometimes: check(
     'sums',
-    'An event occurs in at least one run of a `search`. A single run cannot fail this check.',
+    'The given event occurs in at least one run of a `search`. This check never fails in an individual run.',
     { event },
     {
-      node: node('Match only events on this node.'),
-      member: node('Match only events about this node.'),
+      node: node('Match only events that occur on this node.'),
+      member: node('Match only events whose `member` is this node, such as its removal by a peer.'),
       key: text('Match only events about this key.'),
     },
   ),

@@ -13,35 +13,40 @@ const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: N
 
 const commonKeys = {
   preset: word(
-    '`production` simulates `serve`: its default settings (other keys override them), bootstrap, peer admission and request routing.',
+    'With `production`, simulated nodes behave like nodes started with `serve`, including bootstrap, peer admission and request routing. The defaults of `serve` apply unless other keys override them.',
     ['production'],
     { implicitDefault: 'none' },
   ),
   replication,
   storage,
   start: word(
-    '`converged` skips joining: all nodes except those in `later` start with complete views (swim and lifeguard only).',
+    'How the cluster forms. With `joining`, nodes join through an introducer. With `converged` (swim and lifeguard only), all nodes except those in `later` already know each other at startup.',
     ['joining', 'converged'],
     { builderDefault: 'joining' },
   ),
   starts: map(
-    'Rate at which nodes start, n1 first.',
+    'Rate at which nodes start at the beginning of the run, in order from n1.',
     {
-      nodes: count('Nodes started per interval.', { min: 1, max: NODES_MAX }),
-      in: duration('Length of the interval.', { field: 'ticks' }),
+      nodes: count('Number of nodes to start in each interval.', { min: 1, max: NODES_MAX }),
+      in: duration('Length of the interval in which `starts.nodes` nodes start.', {
+        field: 'ticks',
+      }),
     },
     {},
     { builderDefault: '4 per tick, or faster to finish in 40 ticks' },
   ),
-  later: list('Nodes that stay down until a `start` step.', node('A node that starts later.')),
+  later: list(
+    'Nodes that stay down until a `start` fault step starts them.',
+    node('A node that starts later.'),
+  ),
   ring,
   coordinator: word(
-    'Where operations are coordinated: on the contacted node, in each client, or on one shared server outside the cluster.',
+    'Which host coordinates an operation: the node that the client contacts (`node`), the client itself (`client`), or one shared server outside the cluster (`server`).',
     ['node', 'client', 'server'],
     { implicitDefault: 'node' },
   ),
   order: word(
-    'Order in which nodes run within a tick: by arrival, or highest node first (`falling`).',
+    'Order in which nodes run within a tick: in the order that their events were scheduled (`arrival`), or by descending node number (`falling`).',
     ['arrival', 'falling'],
     { builderDefault: 'arrival', field: 'nodeOrder' },
   ),

@@ -14,14 +14,17 @@ export const disk = map(
       default: '0s',
       field: 'latencyTicks',
     }),
-    fsync: duration('Additional duration of an fsync.', {
+    fsync: duration('Time that an fsync takes in addition to `latency`.', {
       min: 0,
       implicitDefault: '0s',
       field: 'fsyncTicks',
     }),
-    maxRecords: count('Capacity in records; further writes fail.', {
-      max: RECORDS_MAX,
-      default: RECORDS_MAX,
-    }),
+    maxRecords: count(
+      'Maximum number of records that the disk can hold. Writes beyond this limit fail.',
+      {
+        max: RECORDS_MAX,
+        default: RECORDS_MAX,
+      },
+    ),
   },
 );

@@ -15,7 +15,7 @@ export interface FaultSyntax extends FaultRequirements {
   readonly description: string;
   readonly subject: ValueKind;
   readonly options: readonly MapKey[];
-  /** Structure of the action in a file. */
+  /** The shape of the action's value in a scenario file. */
   readonly form: ValueForm;
   readonly schema: z.ZodType;
   /**
@@ -28,7 +28,7 @@ export interface FaultSyntax extends FaultRequirements {
 interface FaultRequirements {
   /** The action has no effect unless at least one of these keys is given. */
   readonly changes?: readonly string[];
-  /** If set, the action needs an `at` trigger, and this text explains what the time means. */
+  /** If set, the action requires an `at` trigger. The text describes the meaning of `at` in errors. */
   readonly at?: string;
 }
 

@@ -30,19 +30,21 @@ import { groups, nodeTarget, target } from './target';
 const DRIFT_PPM_MAX = 900_000;
 
 const faultDuration = duration('Duration of the fault.');
-const wipe = flag('Erase the disk before starting.');
+const wipe = flag("Erase each node's disk before starting the node.");
 const changedOwner = node('Node that joins or leaves the ring.');
-const by = node('Node that receives the command.', { implicitDefault: 'lowest live owner' });
+const by = node('Node to which the ring change request is sent.', {
+  implicitDefault: 'the lowest-numbered live owner',
+});
 const ifOutdated = flag(
-  'Skip a node unless all other nodes have recorded a newer state of it, which guarantees that a stale copy is detected.',
+  'Use a backup only if every other node can detect that it is outdated, because each has recorded a later boot or checkpoint of the backed-up node.',
 );
 
 export const FAULTS = {
   crash: nodeFault(target('Crashes nodes.'), {
     restartAfter: duration('Delay before the nodes restart.'),
-    wipe: flag('Erase the disk before restarting.'),
+    wipe: flag("Erase each node's disk before restarting the node."),
     unsynced: word(
-      'Simulate a power failure: files lose all unsynced data (`lost`) or keep a random prefix of it (`torn`). By default only the process dies.',
+      'Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only a random prefix of that data (`torn`). By default, only the process crashes and unsynced data survives.',
       ['lost', 'torn'],
     ),
   }),
@@ -51,35 +53,52 @@ export const FAULTS = {
   }),
   leave: nodeFault(nodeTarget('Stops nodes gracefully, notifying their peers.')),
   pause: nodeFault(
-    target('Pauses nodes, delaying their timers and messages until all overlapping pauses end.'),
+    target(
+      'Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when the last one ends.',
+    ),
     { for: faultDuration },
   ),
   resume: nodeFault(
-    target('Ends all pauses of the nodes. A step with the id `p resume` ends only the pause `p`.'),
+    target(
+      'Resumes paused nodes. To end only one of several overlapping pauses, give this step the id `ID resume`, where `ID` is the id of the `pause` step.',
+    ),
   ),
   partition: keyedFault(
     'Drops all messages between groups of nodes.',
     'groups',
-    groups('Groups to separate; unlisted nodes are unaffected.'),
+    groups(
+      'Groups of nodes to separate from each other. Nodes that are in no group are unaffected.',
+    ),
     { oneWay: flag('Drop only messages from the first group to the others.'), for: faultDuration },
   ),
   link: settingsFault(
-    'Changes network links. If changes overlap, the latest wins.',
+    'Changes the behavior of network links. If several steps change the same setting of a link, the latest step takes precedence.',
     {
       latency: latency('Message delay, in the format of `network.latency`.', { field: 'delay' }),
       loss: share('Probability that a message is lost.'),
       duplicate: share('Probability that a message is duplicated.'),
-      reorder: share('Probability that a message is delayed twice.'),
-      capacity: count('Maximum messages in flight per link; the excess is dropped.', { min: 1 }),
-      cut: flag('Drop all messages.'),
-      hold: flag('Queue messages in order until no step holds the link.'),
+      reorder: share(
+        'Probability that a message gets an extra delay, so that later messages can overtake it.',
+      ),
+      capacity: count(
+        'Maximum number of messages in flight on each link. Further messages are dropped.',
+        { min: 1 },
+      ),
+      cut: flag('Drop all messages on the selected links.'),
+      hold: flag(
+        'Queue messages instead of delivering them. When the last `hold` on a link ends, the queued messages are delivered in order.',
+      ),
     },
     {
-      from: target('Senders to affect.', { implicitDefault: 'all' }),
-      to: target('Receivers to affect.', { implicitDefault: 'all' }),
-      messages: list('Message kinds to affect, such as `[ping, ack]`.', text('A message kind.'), {
-        implicitDefault: 'all',
-      }),
+      from: target('Change only links from these nodes.', { implicitDefault: 'all' }),
+      to: target('Change only links to these nodes.', { implicitDefault: 'all' }),
+      messages: list(
+        'Apply the change only to these message kinds, such as `[ping, ack]`.',
+        text('A message kind.'),
+        {
+          implicitDefault: 'all',
+        },
+      ),
       for: faultDuration,
     },
   ),
@@ -87,11 +106,17 @@ export const FAULTS = {
   lose: simpleFault(
     map(
       'Drops one message.',
-      { from: host('Sender.'), to: host('Receiver.') },
       {
-        order: count('Zero-based index among the messages sent on that link in that tick.', {
-          default: 0,
-        }),
+        from: host('Sender of the message to drop.'),
+        to: host('Receiver of the message to drop.'),
+      },
+      {
+        order: count(
+          'Which message to drop if `from` sends several to `to` in the same tick, counting from 0.',
+          {
+            default: 0,
+          },
+        ),
       },
     ),
     { at: 'the time when the message is sent' },
@@ -99,49 +124,64 @@ export const FAULTS = {
   clock: nodeFault(
     target('Skews the clocks of nodes.'),
     {
-      drift: partsPerMillion('Clock drift; negative values run slow.', {
-        most: DRIFT_PPM_MAX,
-        field: 'driftPpm',
-      }),
-      step: shift('Jump of the wall clock; timers are unaffected.', {
-        field: 'stepTicks',
-      }),
+      drift: partsPerMillion(
+        'Clock drift in parts per million. A negative value makes the clock run slow.',
+        {
+          most: DRIFT_PPM_MAX,
+          field: 'driftPpm',
+        },
+      ),
+      step: shift(
+        'Amount by which the wall clock jumps forward, or backward if negative. Timers are unaffected.',
+        {
+          field: 'stepTicks',
+        },
+      ),
     },
     { changes: ['drift', 'step'] },
   ),
-  addOwner: keyedFaultWithShorthand('Adds an owner to the ring.', 'node', changedOwner, {
-    replaces: node(
-      'Owner (up or down) whose tokens the new node takes over, so that no other node streams in data.',
-    ),
-    by,
-  }),
+  addOwner: keyedFaultWithShorthand(
+    'Adds a node to the ring as a token owner.',
+    'node',
+    changedOwner,
+    {
+      replaces: node(
+        'Existing owner to replace, which may be up or down. The new node takes over its tokens, so only the new node receives data.',
+      ),
+      by,
+    },
+  ),
   removeOwner: keyedFaultWithShorthand('Removes an owner from the ring.', 'node', changedOwner, {
     by,
   }),
   forceRemove: nodeFault(
-    nodeTarget('Removes dead owners without a majority. Writes that only they stored are lost.'),
+    nodeTarget(
+      'Removes dead owners from the ring without the agreement of a majority of the owners. Writes stored only on the removed nodes are lost.',
+    ),
     { by },
   ),
   disk: nodeFault(
     nodeTarget('Injects disk faults.'),
     {
-      slow: duration('Extra latency per operation; `0s` clears it.', {
+      slow: duration('Extra latency of each disk operation. Set to `0s` to restore normal speed.', {
         min: 0,
         field: 'slowTicks',
       }),
-      slowSync: duration('Extra latency per fsync; `0s` clears it.', {
+      slowSync: duration('Extra latency of each fsync. Set to `0s` to restore normal speed.', {
         min: 0,
         field: 'slowSyncTicks',
       }),
       fails: list(
-        'Operations that fail from now on; `[]` clears them. Failed writes are partial. A node exits when its disk fails.',
+        'Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A failed write stores only part of its data. A node exits when a disk operation fails.',
         word('A disk operation.', DISK_ERRORS),
       ),
-      restartAfter: duration('Delay before restarting a node that exited because of `fails`.'),
-      full: flag('Make the disk full; `false` clears it.'),
+      restartAfter: duration(
+        'Delay before restarting a node that exited because of a disk error injected by `fails`.',
+      ),
+      full: flag('Simulate a full disk. Set to `false` to make space available again.'),
       rot: word('File in which to flip a random bit.', FILES),
       bytes: pair(
-        'First and last offset at which `rot` may flip the bit. By default, the whole file.',
+        'Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole file.',
         count('A byte offset in the file.'),
         'offsets',
       ),
@@ -150,17 +190,19 @@ export const FAULTS = {
   ),
   backup: nodeFault(
     nodeTarget(
-      'Copies the data directories of nodes, replacing their previous backups. Needs `preset: production`.',
+      'Backs up the data directories of nodes, replacing any previous backups. Needs `preset: production`.',
     ),
   ),
   restore: nodeFault(
     nodeTarget(
-      'Replaces the data directories of nodes with their backups. Running nodes restart. Skips nodes without an earlier `backup`.',
+      'Replaces the data directories of nodes with their backups. Nodes that are running are restarted. Nodes that have no backup are skipped.',
     ),
     { ifOutdated },
   ),
   clone: nodeFault(
-    nodeTarget('Starts copies of running nodes from their backups, on other ports.'),
+    nodeTarget(
+      'Starts a duplicate of each selected node from its backup, on a different port, while the original node keeps running.',
+    ),
     {
       ifOutdated,
     },

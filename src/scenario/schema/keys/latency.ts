@@ -31,13 +31,17 @@ export const latencySchema = z.union([
         .schema,
     },
     {
-      delay: duration('Delay of every message (`constant`).').schema,
-      min: duration('Minimum delay (`uniform`, `tail`).').schema,
-      max: duration('Maximum delay (`uniform`), or that of normal messages (`tail`).').schema,
-      floor: duration('Minimum delay (`exponential`).').schema,
-      mean: duration('Mean delay, which may be fractional (`exponential`).').schema,
-      slowShare: share('Share of slow messages (`tail`).').schema,
-      slow: duration('Maximum delay of slow messages (`tail`).').schema,
+      delay: duration('Delay of every message in the `constant` distribution.').schema,
+      min: duration('Minimum delay in the `uniform` and `tail` distributions.').schema,
+      max: duration(
+        'Maximum delay in the `uniform` distribution. In the `tail` distribution, the maximum delay of messages that are not slow.',
+      ).schema,
+      floor: duration('Minimum delay in the `exponential` distribution.').schema,
+      mean: duration(
+        'Mean delay in the `exponential` distribution. The mean does not have to be a whole number of ticks.',
+      ).schema,
+      slowShare: share('Percentage of messages that are slow in the `tail` distribution.').schema,
+      slow: duration('Maximum delay of slow messages in the `tail` distribution.').schema,
     },
   ),
 ]);

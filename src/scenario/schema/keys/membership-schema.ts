@@ -7,7 +7,7 @@ import { fileKeyOf } from '../../builder/membership';
 import { count, decimal, duration, flag, node, word } from '../core/scalar-kinds';
 import { withDescription, list, map } from '../core/zod-containers';
 
-/** The declarations of one file key, from every protocol that has it. */
+/** The declarations of one scenario key by all the protocols that have that parameter. */
 type ParameterUses = readonly { readonly protocol: string; readonly parameter: Parameter }[];
 
 export function membershipSchema(protocols: Protocols) {
@@ -21,7 +21,7 @@ export function membershipSchema(protocols: Protocols) {
       {
         protocol: word('Protocol name.', names, { default: 'heartbeat' }).schema,
         preset: word(
-          "lifeguard: Parameter defaults, taken from Serf's or memberlist's LAN, WAN or local profile.",
+          'Default parameters for the `lifeguard` protocol, taken from the LAN, WAN or local profile of Serf or memberlist.',
           presets,
           { default: 'serf' },
         ).schema,
@@ -29,7 +29,7 @@ export function membershipSchema(protocols: Protocols) {
           list(node('A seed node.').schema).min(1, {
             error: 'needs at least one node',
           }),
-          'Seed nodes that other nodes join through.',
+          'Seed nodes, which other nodes contact to join the cluster.',
           'n1',
         ),
         ...(Object.fromEntries(fields) as Readonly<Record<string, z.ZodType>>),

@@ -26,7 +26,7 @@ const PATH: Path = ['cluster', 'membership'];
 /** Keys that are not protocol parameters. */
 const NON_PARAMETER_KEYS = ['protocol', 'preset', 'introducers'];
 
-/** Parsed values by file key. */
+/** Parsed values, indexed by their key in the scenario file. */
 type ParsedKeys = Readonly<Record<string, unknown>>;
 
 type ParsedMembership = z.output<ReturnType<typeof membershipSchema>>;
@@ -106,7 +106,7 @@ function rejectForeignKeys(
   }
 }
 
-/** Returns the parameter values of the selected preset. Its times are in milliseconds. */
+/** Returns the parameter values of the selected preset, with times in milliseconds. */
 function presetOf(
   given: ParsedKeys,
   { presets = {} }: AnyProtocol,

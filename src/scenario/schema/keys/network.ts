@@ -22,33 +22,42 @@ export const network = map(
         'Message loss, optionally limited to a time window.',
         { probability: share('Probability that a message is lost.') },
         {
-          from: moment('Start of the window.', { default: '0s', field: 'firstTick' }),
-          to: end('End of the window, inclusive.', { field: 'lastTick' }),
+          from: moment('Time at which message loss starts.', { default: '0s', field: 'firstTick' }),
+          to: end('Time at which message loss ends, inclusive.', { field: 'lastTick' }),
         },
         { implicitDefault: '0%' },
       ),
     ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
-    reorder: share('Probability that a message is delayed twice, so that later ones overtake it.', {
-      implicitDefault: '0%',
-    }),
-    linkCapacity: count('Maximum messages in flight per link; the excess is dropped.', {
-      min: 1,
-      max: IN_FLIGHT_MAX,
-      implicitDefault: 'no limit',
-    }),
+    reorder: share(
+      'Probability that a message gets an extra delay, so that later messages can overtake it.',
+      {
+        implicitDefault: '0%',
+      },
+    ),
+    linkCapacity: count(
+      'Maximum number of messages in flight on each link. Further messages are dropped.',
+      {
+        min: 1,
+        max: IN_FLIGHT_MAX,
+        implicitDefault: 'no limit',
+      },
+    ),
     maxMessageSize: size(
-      'Larger messages are dropped. Those that carry a value are fragmented instead, and are lost if any fragment is.',
+      'Maximum size of a message. A larger message is dropped, unless it carries a stored value, in which case it is split into fragments. Losing any fragment loses the whole message.',
       {
         max: 1_000_000,
         builderDefault: '3983B',
         field: 'maxMessageBytes',
       },
     ),
-    maxInFlight: count('Maximum messages in flight in total; the excess is dropped.', {
-      min: 1,
-      max: IN_FLIGHT_MAX,
-      builderDefault: 30_000,
-    }),
+    maxInFlight: count(
+      'Maximum number of messages in flight in the whole network. Further messages are dropped.',
+      {
+        min: 1,
+        max: IN_FLIGHT_MAX,
+        builderDefault: 30_000,
+      },
+    ),
   },
 );

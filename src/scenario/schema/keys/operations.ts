@@ -14,16 +14,16 @@ export const lines = list('Lines to print when this step runs.', text('A line to
 export const operation = map(
   'A scripted operation.',
   {
-    at: moment('Start time.'),
+    at: moment('Time at which the operation starts.'),
     operation: word(
-      '`create` needs a new key, `read`, `update` and `delete` an existing one, and `put` accepts either. `create` is not a lock: a concurrent `create` may overwrite it.',
+      'Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if the key does not exist. `put` creates or updates the key. Do not use `create` as a lock, because concurrent creates of one key can overwrite each other.',
       OPERATIONS,
     ),
     key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
   },
   {
     value: text(
-      'Value to store, at most 1 MB. For `read` and `delete`, the expected value, which is only logged.',
+      'Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked.',
       { default: '' },
     ),
     coordinator: node('Node that receives the request.', { implicitDefault: 'a random live node' }),
@@ -36,12 +36,15 @@ export const operation = map(
       implicitDefault: 'no expiry',
       field: 'ttlTicks',
     }),
-    id: text('Unique id.', { builderDefault: 'derived from the other keys' }),
+    id: text('Unique id of the operation.', { builderDefault: 'derived from the other keys' }),
     announce: lines,
   },
 );
 
-const operationList = list('Scripted operations, in addition to those of `clients`.', operation);
+const operationList = list(
+  'Operations to run at fixed times, in addition to the load that `clients` generates.',
+  operation,
+);
 
 export const operations: typeof operationList = {
   ...operationList,

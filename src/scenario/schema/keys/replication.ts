@@ -15,12 +15,15 @@ const hints = map(
   {},
   {
     window: duration(
-      'Downtime after which a replica gets no new hints. Hints expire with `tombstoneGrace`.',
+      'How long a replica can be down before other nodes stop storing new hints for it. Stored hints expire after `tombstoneGrace`.',
       // With `tick: course`, the default is twice the time that the course allows for
       // re-replication.
       { default: '10s', inCourse: 100, field: 'windowTicks' },
     ),
-    countTowardW: flag('Count hints toward `w`. Unsafe; see anomaly S11.', { default: false }),
+    countTowardW: flag(
+      'Count a stored hint as an acknowledgment toward the write quorum. This setting is unsafe; see S11 in the anomalies guide.',
+      { default: false },
+    ),
   },
   { implicitDefault: 'none' },
 );
@@ -30,22 +33,25 @@ const antiEntropy = map(
   {},
   {
     kind: word(
-      'Compare complete lists of keys and versions (`full`) or Merkle trees (`merkle`).',
+      'How replicas find differences: by comparing complete lists of keys and versions (`full`) or Merkle trees (`merkle`).',
       ['full', 'merkle'],
       { default: 'merkle' },
     ),
-    every: duration('Interval between rounds, each with the next peer.', {
-      default: '1s',
-      // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
-      inCourse: 20,
-      field: 'everyTicks',
-    }),
+    every: duration(
+      'Interval between anti-entropy rounds. In each round, a node compares its data with one peer, in round-robin order.',
+      {
+        default: '1s',
+        // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
+        inCourse: 20,
+        field: 'everyTicks',
+      },
+    ),
   },
   { implicitDefault: 'none' },
 );
 
 const settings = map(
-  'Enables the key-value store. Without it, nodes run only membership.',
+  'Enables and configures the key-value store. If this section is omitted, nodes run only the membership protocol.',
   {},
   {
     n: count('Replicas per key.', { ...REPLICAS, builderDefault: 3, field: 'replicas' }),
@@ -59,32 +65,35 @@ const settings = map(
       builderDefault: 2,
       field: 'writeQuorum',
     }),
-    timeout: duration('Coordinator timeout for an operation.', {
+    timeout: duration('How long a coordinator waits for a quorum before the operation times out.', {
       default: '500ms',
       inCourse: COURSE_STORE.operationTimeoutTicks,
       field: 'operationTimeoutTicks',
     }),
-    offerRetry: duration('Retry interval for unacknowledged copies and hints.', {
-      default: '200ms',
-      inCourse: COURSE_STORE.offerRetryTicks,
-      field: 'offerRetryTicks',
-    }),
+    offerRetry: duration(
+      'How long a node waits before it resends unacknowledged re-replication messages and hints.',
+      {
+        default: '200ms',
+        inCourse: COURSE_STORE.offerRetryTicks,
+        field: 'offerRetryTicks',
+      },
+    ),
     quorum: word(
-      "`strict` counts only a key's replicas and requires `r + w > n`. `sloppy` lets the next node on the ring hold a hint for a replica that is down (needs `hints`).",
+      "Which nodes count toward a quorum. `strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down and stores its writes as hints.",
       ['strict', 'sloppy'],
       { implicitDefault: 'replicas only, any `r` and `w`' },
     ),
     startsSmall: flag(
-      'Cap `r` and `w` at the number of owners, so that a cluster can grow from one node.',
+      'Cap `r` and `w` at the number of nodes in the ring, so that a cluster can grow from one node.',
       { implicitDefault: false },
     ),
     readRepair: word(
-      'Update stale replicas after a read (`async`) or before it returns (`blocking`).',
+      'Whether a read repairs the stale replicas that it finds: in the background (`async`), before the read returns (`blocking`), or not at all (`none`).',
       ['none', 'async', 'blocking'],
       { implicitDefault: 'none' },
     ),
     readFrom: word(
-      'Replicas that a read contacts first. With `quorum`, the rest are contacted only if needed.',
+      'Whether a read is sent to all replicas or only to a quorum. With `quorum`, the remaining replicas are queried only if the first ones are slow or reject the read.',
       ['all', 'quorum'],
       { implicitDefault: 'all' },
     ),
@@ -96,39 +105,42 @@ const settings = map(
       { implicitDefault: 'wall' },
     ),
     maxClockOffset: duration(
-      'Replicas reject versions further ahead of their clock than this, which contains the effect of a bad clock.',
+      'Maximum amount by which the timestamp of a write may be ahead of the clock of a replica. Replicas reject writes beyond this limit, so that a node with a fast clock cannot block later writes.',
       { implicitDefault: 'no limit', field: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
-      'A node stops timestamping writes and expiring keys while its clock differs from most owners by more than `maxClockOffset`.',
+      'A node stops timestamping writes and expiring keys while its clock differs from the clocks of most ring owners by more than `maxClockOffset`.',
       { implicitDefault: false },
     ),
     ties: word(
-      'Tie-breaker for equal timestamps. `actor` is the same on all nodes; `arrival` is unsafe (anomaly S05).',
+      'How to order writes that have equal timestamps. `actor` compares the ids of the writers, so all replicas choose the same write. `arrival` keeps the write that arrives last, so replicas can diverge; see S05 in the anomalies guide.',
       ['actor', 'arrival'],
       { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
-      'Minimum age, counted from the write, at which tombstones and expired values are purged. Purging also waits until every replica has seen them.',
+      'How long to keep tombstones and expired values, measured from the time they were written. A tombstone is purged only after this period has passed and every replica has stored it.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     maxMemory: {
       ...size(
-        "Estimated size of a node's records above which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
+        "Memory limit for a node's records. Writes fail with `out of memory` once the estimated size of the records exceeds the limit. In `serve`, the default is derived from the heap limit.",
         { max: MEMORY_BYTES_MAX, implicitDefault: 'no limit', field: 'maxMemoryBytes' },
       ),
       // Use a custom validator, because the default one accepts only 31-bit integers.
       form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(
-      'Purge tombstones without waiting for every replica. Unsafe; see anomaly S08.',
+      'Purge tombstones without waiting for every replica to store them. This setting is unsafe; see S08 in the anomalies guide.',
       { implicitDefault: false },
     ),
-    dedupe: flag('Apply a retried request only once. `false` is unsafe; see anomaly S15.', {
-      implicitDefault: true,
-    }),
+    dedupe: flag(
+      'Apply a retried request only once. Disabling this setting is unsafe; see S15 in the anomalies guide.',
+      {
+        implicitDefault: true,
+      },
+    ),
     rebalance: flag(
-      'Copy keys to their new replicas when the ring changes. `false` is unsafe; see anomaly S23.',
+      'Copy keys to their new replicas when the ring changes. Disabling this setting is unsafe; see S23 in the anomalies guide.',
       { implicitDefault: true },
     ),
   },

@@ -9,24 +9,24 @@ import { withShorthand, map } from '../core/container-kinds';
 const POLICIES = ['operator', 'auto'] as const;
 
 const settings = withShorthand(
-  word('Ownership policy.', POLICIES),
+  word('How the nodes that own the ring are chosen.', POLICIES),
   'policy',
   map(
-    'Key placement: a `policy`, or a map of settings.',
+    'How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring settings.',
     {},
     {
       preset: word(
-        'Defaults for the other keys. `dstore` is a naive ring: `murmur3`, one token per node, policy `operator`, and n, r and w of 1.',
+        'Named set of defaults for the other ring settings. `dstore` is a minimal unreplicated ring: it uses the `murmur3` hash, one token per node and the `operator` policy, and sets `n`, `r` and `w` to 1.',
         RING_PRESETS,
         { implicitDefault: 'course' },
       ),
       policy: word(
-        "`operator`: the initial nodes own the ring, up or down, until `addOwner` or `removeOwner`. `auto`: the members in each node's view own it, so quorums may not intersect.",
+        'How the nodes that own the ring are chosen. With `operator`, the ring consists of the initial nodes, even if they are down, and changes only through steps such as `addOwner` and `removeOwner`. With `auto`, each node builds its own ring from its membership view, so quorums may not intersect while views differ.',
         POLICIES,
         { builderDefault: 'operator (auto with `tick: course`)' },
       ),
       hash: word(
-        'Hash for keys and nodes: 512 slots (`course`) or 32-bit MurmurHash3.',
+        'Hash function that places keys and nodes on the ring: `course` has 512 slots, and `murmur3` is 32-bit MurmurHash3.',
         ['course', 'murmur3'],
         { builderDefault: 'course' },
       ),
@@ -36,23 +36,26 @@ const settings = withShorthand(
         builderDefault: '150 with murmur3, 1 with course',
       }),
       ties: word(
-        'Order of owners with the same token: lowest address first, or first seen (`arrival`, unsafe).',
+        'How to order nodes that have the same token. `address` puts the lowest address first. `arrival` uses the order in which each node learned of them, which is unsafe because nodes can disagree.',
         ['address', 'arrival'],
         { builderDefault: 'address' },
       ),
       pending: word(
-        'Handling of pending replicas while ranges move: ignore them (`none`), add them and enlarge the quorum (`inflate`), or count each old and new pair as one replica (`slot`).',
+        'How quorums treat a pending replica, which is a node that is still receiving a token range. `none` ignores pending replicas. `inflate` includes them and requires one more acknowledgment for each. `slot` counts a pending replica and the replica that it replaces as one, and requires both to acknowledge.',
         ['none', 'inflate', 'slot'],
         { builderDefault: 'none' },
       ),
       streamFrom: word(
-        'Source that a new replica streams from: any replica, or the one it replaces.',
+        'Where a new replica streams its data from: any existing replica (`any`), or the replica that it replaces (`replaced`).',
         ['any', 'replaced'],
         { builderDefault: 'any' },
       ),
-      epochCheck: onOff('Replicas reject requests made under a different ring version.', {
-        builderDefault: 'off',
-      }),
+      epochCheck: onOff(
+        'Whether replicas reject requests from a coordinator that uses a different version (epoch) of the ring.',
+        {
+          builderDefault: 'off',
+        },
+      ),
     },
     { builderDefault: 'operator (auto with `tick: course`)' },
   ),

@@ -7,20 +7,24 @@ import { lines } from './operations';
 const OCCURRENCES_MAX = 100_000;
 
 export const namingKeys = {
-  id: text("Unique id, which also seeds the step's random choices.", {
+  id: text("Unique id of the step. The id also seeds the step's random choices.", {
     implicitDefault: 'action and trigger',
   }),
   announce: lines,
 };
 
 export const everyKeys = {
-  from: moment('With `every`: time of the first occurrence.', { implicitDefault: 'one interval' }),
-  to: moment('With `every`: latest time of an occurrence.', { implicitDefault: 'the end' }),
+  from: moment('Time at which a repeating (`every`) step first runs.', {
+    implicitDefault: 'one interval',
+  }),
+  to: moment('Time after which a repeating (`every`) step stops running.', {
+    implicitDefault: 'the end',
+  }),
 };
 
 export const whenKeys = {
-  after: duration('With `when`: delay after the event.', { implicitDefault: '1 tick' }),
-  times: count('With `when`: maximum number of occurrences.', {
+  after: duration('Delay between the `when` event and the step.', { implicitDefault: '1 tick' }),
+  times: count('Maximum number of times that `when` triggers the step.', {
     min: 1,
     max: OCCURRENCES_MAX,
     implicitDefault: 1,
@@ -31,8 +35,8 @@ export const event = map(
   'An event pattern.',
   { event: locatedText('Event kind, such as `removed` or `crashed`.') },
   {
-    node: node('Match only events on this node.'),
-    member: node('Match only events about this node.'),
+    node: node('Match only events that occur on this node.'),
+    member: node('Match only events whose `member` is this node, such as its removal by a peer.'),
     key: text('Match only events about this key.'),
   },
 );

@@ -14,30 +14,36 @@ const settings = map(
   'Storage engine.',
   {
     kind: word(
-      'Ideal storage that never loses an acknowledged write (`memory`), or a write-ahead log (WAL) with snapshots (`log`).',
+      'Type of storage engine. `memory` is an idealized store that never loses an acknowledged write, and `log` is a write-ahead log (WAL) with snapshots.',
       ['memory', 'log'],
     ),
   },
   {
     fsync: word(
-      'Sync the WAL before each acknowledgment (`always`) or by group commit (`batch`). With `never`, a power failure loses acknowledged writes.',
+      'When to fsync the WAL: before each acknowledgment (`always`), once per group commit (`batch`), or `never`. With `never`, a power failure loses acknowledged writes.',
       ['always', 'batch', 'never'],
       { builderDefault: fsync },
     ),
-    batchTime: duration('With `fsync: batch`: maximum wait before a sync.', {
-      builderDefault: BATCH_TIME,
-      field: 'batchTicks',
-    }),
-    batchRecords: count('With `fsync: batch`: number of changes that triggers a sync.', {
-      min: 1,
-      max: 100_000,
-      builderDefault: batchRecords,
-    }),
+    batchTime: duration(
+      'Maximum time that a change waits for an fsync. Applies only with `fsync: batch`.',
+      {
+        builderDefault: BATCH_TIME,
+        field: 'batchTicks',
+      },
+    ),
+    batchRecords: count(
+      'Number of unsynced changes that triggers an fsync. Applies only with `fsync: batch`.',
+      {
+        min: 1,
+        max: 100_000,
+        builderDefault: batchRecords,
+      },
+    ),
     checksum: flag('Verify checksums during WAL replay.', {
       builderDefault: checksum,
     }),
     snapshotEvery: count(
-      'Changes between snapshots; raised to half the record count if that is larger.',
+      'Minimum number of changes between snapshots. A node also waits until the number of changes reaches half the number of stored records.',
       {
         min: 1,
         max: 10_000_000,
@@ -45,7 +51,7 @@ const settings = map(
       },
     ),
     renameBeforeTruncate: flag(
-      'Install the snapshot before truncating the WAL. With `false`, a crash in between loses data.',
+      'Rename a new snapshot into place before truncating the WAL. With `false`, the WAL is truncated first, and a crash between the two steps loses data.',
       { builderDefault: renameBeforeTruncate },
     ),
   },

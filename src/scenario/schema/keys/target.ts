@@ -19,29 +19,34 @@ const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 
 /** The mutually exclusive selector keys. */
 const SELECTORS = {
-  nodes: withDescription(nodes, 'Specific nodes: `n3` or `[n1, n2]`.'),
-  random: count('Number of random live nodes.', { min: 1, max: NODES_MAX }).schema,
-  replica: word('A live replica of the key `of`, by rank.', REPLICA_RANKS).schema,
-  replicas: count('Number of random replicas of the key `of`.', { min: 1, max: REPLICAS_MAX })
-    .schema,
-  noReplicaOf: text('The lowest node that is not a replica of this key.').schema,
-  coordinatorOf: text('The coordinator of the latest operation on this key.').schema,
-  introducers: flag('The introducers.').schema,
+  nodes: withDescription(nodes, 'Selects specific nodes, such as `n3` or `[n1, n2]`.'),
+  random: count('Selects this many live nodes at random.', { min: 1, max: NODES_MAX }).schema,
+  replica: word(
+    'Selects the primary, secondary or tertiary live replica of the key given in `of`.',
+    REPLICA_RANKS,
+  ).schema,
+  replicas: count('Selects this many random replicas of the key given in `of`.', {
+    min: 1,
+    max: REPLICAS_MAX,
+  }).schema,
+  noReplicaOf: text('Selects the lowest-numbered node that is not a replica of this key.').schema,
+  coordinatorOf: text('Selects the node that coordinated the latest operation on this key.').schema,
+  introducers: flag('Selects the introducers (seed nodes).').schema,
   slots: withDescription(
     list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
       error: 'needs two slots: [from, to]',
     }),
-    'Nodes in the ring slots `[from, to]`, clockwise and inclusive.',
+    'Selects the nodes whose ring position lies in the inclusive range `[from, to]`, going clockwise.',
   ),
-  draw: word("The course's random choice: one node, or a consecutive half of the nodes.", [
-    'one',
-    'half',
-  ]).schema,
+  draw: word(
+    "Selects random nodes as the course's tests do: a single node (`one`), or half of the nodes with consecutive numbers (`half`).",
+    ['one', 'half'],
+  ).schema,
 };
 
 export const TARGET_KEYS = {
   ...SELECTORS,
-  of: text('The key for `replica` or `replicas`.').schema,
+  of: text('The stored key whose replicas are selected by `replica` or `replicas`.').schema,
 };
 
 export const ONE_TARGET: ExclusiveKeys = {

@@ -27,16 +27,20 @@ const keys = withShorthand(
     'Keys that clients use.',
     { count: count('Number of keys, named k1, k2 and so on.', { min: 1, max: KEYS_MAX }) },
     {
-      distribution: word('Key popularity; `zipf` favors the first keys.', ['uniform', 'zipf'], {
-        default: 'uniform',
-      }),
+      distribution: word(
+        'How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the others.',
+        ['uniform', 'zipf'],
+        {
+          default: 'uniform',
+        },
+      ),
     },
     { builderDefault: KEYS },
   ),
 );
 
 const shares = map(
-  'Operation mix; must add up to 100%.',
+  'Percentage of each operation type. The percentages must add up to 100%.',
   {},
   {
     read: share('Share of reads.', { default: '0%' }),
@@ -63,12 +67,18 @@ const mix: typeof shares = {
 };
 
 const clientKeys = {
-  ratePerClient: interval('Open loop: request rate of each client, independent of responses.', {
-    field: false,
-  }),
-  thinkTime: mean('Closed loop: mean pause between operations.', {
-    field: false,
-  }),
+  ratePerClient: interval(
+    'Rate at which each client sends requests, without waiting for responses (open loop).',
+    {
+      field: false,
+    },
+  ),
+  thinkTime: mean(
+    'Mean time that a client waits after a response before it sends its next request (closed loop).',
+    {
+      field: false,
+    },
+  ),
   keys,
   mix,
   ttl: duration('Time to live of written values.', {
@@ -76,7 +86,7 @@ const clientKeys = {
     field: 'ttlTicks',
   }),
   stamp: word(
-    'Source of write versions: the coordinator (one per attempt) or the client (one for all attempts).',
+    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version.',
     ['coordinator', 'client'],
     { implicitDefault: 'coordinator' },
   ),
@@ -84,11 +94,14 @@ const clientKeys = {
     default: '1s',
     field: 'timeoutTicks',
   }),
-  retries: count('Maximum retries, each on another node if possible.', {
-    max: RETRIES_MAX,
-    default: 3,
-  }),
-  backoff: duration('Delay before a retry; doubles each time.', {
+  retries: count(
+    'Maximum number of retries per operation. Each retry goes to a different node if possible.',
+    {
+      max: RETRIES_MAX,
+      default: 3,
+    },
+  ),
+  backoff: duration('Delay before the first retry. The delay doubles with each further retry.', {
     min: 0,
     default: '100ms',
     field: 'backoffTicks',
@@ -97,11 +110,11 @@ const clientKeys = {
     builderDefault: `${FROM} (0s in shorter runs)`,
     field: 'firstTick',
   }),
-  to: end('Latest start of an operation.', { field: 'lastTick' }),
+  to: end('Time after which clients start no new operations.', { field: 'lastTick' }),
 };
 
 const clientCount = count(
-  'Number of clients, named c1, c2 and so on. c1 contacts n1 first, c2 contacts n2.',
+  'Number of clients, named c1, c2 and so on. Initially, c1 sends its requests to n1, c2 to n2, and so on.',
   {
     min: 1,
     max: CLIENTS_MAX,
@@ -119,7 +132,10 @@ const settings = map(
     ...clientKeys,
     operations,
     announcements,
-    course: word("One of the course's tests; excludes all other workload keys.", COURSE_TESTS),
+    course: word(
+      "Runs the workload of one of the course's tests. Cannot be combined with other `workload` keys.",
+      COURSE_TESTS,
+    ),
   },
   {},
   [{ what: 'pace', keys: ['ratePerClient', 'thinkTime'], atLeast: 0 }],
