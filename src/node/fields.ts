@@ -154,14 +154,14 @@ export class ByteReader {
   }
 
   /** Resets the reader to the bytes from `start` to `end`, and clears any earlier error. */
-  seek(start: number, end: number): void {
+  goTo(start: number, end: number): void {
     this.position = start;
     this.end = end;
     this.isInvalid = false;
   }
 
   /** Whether the whole input has been read without errors. */
-  isFullyRead(): boolean {
+  intact(): boolean {
     return !this.isInvalid && this.position === this.end;
   }
 

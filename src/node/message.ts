@@ -154,7 +154,7 @@ export class Catalog {
     const kind = this.byNumber.get(reader.u8());
     if (kind === undefined) return undefined;
     const value = kind.read(reader);
-    return reader.isFullyRead() ? value : undefined;
+    return reader.intact() ? value : undefined;
   }
 
   private declared(name: string): DeclaredKind {

@@ -101,7 +101,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       expect(bytes.length).toBe(field.size(value));
       const reader = new ByteReader(bytes);
       expect(field.read(reader)).toEqual(value);
-      expect(reader.isFullyRead()).toBe(true);
+      expect(reader.intact()).toBe(true);
     });
     fc.assert(property, { seed: 9, numRuns: scaledTrials(600) });
   });
@@ -120,7 +120,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
       const bytes = encoded(field, value);
       const reader = new ByteReader(bytes.subarray(0, cut % bytes.length));
       field.read(reader);
-      expect(reader.isFullyRead()).toBe(false);
+      expect(reader.intact()).toBe(false);
     });
     fc.assert(property, { seed: 10, numRuns: scaledTrials(600) });
   });
@@ -135,7 +135,7 @@ describe.each(types)('%s', (_name, field, values, refused) => {
     const property = fc.property(fc.oneof(random, flipped), (bytes) => {
       const reader = new ByteReader(bytes);
       const value = field.read(reader);
-      if (reader.isFullyRead()) expect([...encoded(field, value)]).toEqual([...bytes]);
+      if (reader.intact()) expect([...encoded(field, value)]).toEqual([...bytes]);
     });
     fc.assert(property, { seed: 11, numRuns: scaledTrials(1000) });
   });
@@ -164,25 +164,20 @@ test('numbers are little-endian, and an address ends with port 0', () => {
   expect([...encoded(address as Field<unknown>, 257)]).toEqual([1, 1, 0, 0, 0, 0]);
   const reader = new ByteReader(Uint8Array.from([1, 0, 0, 0, 1, 0]));
   address.read(reader);
-  expect(reader.isFullyRead()).toBe(false);
+  expect(reader.intact()).toBe(false);
 });
 
 test('a list length that exceeds the remaining bytes yields an empty list and an invalid read', () => {
   const reader = new ByteReader(Uint8Array.from([0xff, 0xff, 1, 2, 3]));
   expect(listOf(unsigned(9), 65_535).read(reader)).toEqual([]);
-  expect(reader.isFullyRead()).toBe(false);
+  expect(reader.intact()).toBe(false);
 });
 
 test('a reader works on a subarray and detects both trailing bytes and overruns', () => {
   const bytes = Uint8Array.from([9, 9, 1, 2, 9]);
   const reader = new ByteReader(bytes.subarray(2, 4));
-  expect([reader.remaining(), reader.u8(), reader.isFullyRead()]).toEqual([2, 1, false]);
-  expect([reader.u8(), reader.isFullyRead(), reader.u8(), reader.isFullyRead()]).toEqual([
-    2,
-    true,
-    0,
-    false,
-  ]);
+  expect([reader.remaining(), reader.u8(), reader.intact()]).toEqual([2, 1, false]);
+  expect([reader.u8(), reader.intact(), reader.u8(), reader.intact()]).toEqual([2, true, 0, false]);
 });
 
 test('a writer throws if the encoded length differs from the computed size', () => {

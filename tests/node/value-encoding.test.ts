@@ -19,7 +19,7 @@ function written(value: string): Uint8Array {
 function readFrom(bytes: Uint8Array): string | undefined {
   const reader = new ByteReader(bytes);
   const value = field.read(reader);
-  return reader.isFullyRead() ? value : undefined;
+  return reader.intact() ? value : undefined;
 }
 
 const byte = fc.integer({ min: 0, max: 0xff }).map((code) => String.fromCharCode(code));

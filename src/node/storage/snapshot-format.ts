@@ -57,7 +57,7 @@ function decodeTrailer(bytes: Uint8Array, isChecked: boolean): SnapshotTrailer |
   const number = counter.read(reader);
   const count = counter.read(reader);
   const sum = checksum.read(reader);
-  if (!reader.isFullyRead() || (isChecked && sum !== crc32(bytes, 0, CHECKSUMMED_BYTES)))
+  if (!reader.intact() || (isChecked && sum !== crc32(bytes, 0, CHECKSUMMED_BYTES)))
     return undefined;
   return { number, count };
 }

@@ -110,14 +110,14 @@ export class EntryDecoder {
    * that length is impossible.
    */
   sizeAt(offset: number): number | undefined {
-    this.reader.seek(offset, this.bytes.length);
+    this.reader.goTo(offset, this.bytes.length);
     const size = FRAME_BYTES + length.read(this.reader);
     return size >= FRAME_BYTES + CONTENT_BYTES_MIN && size <= ENTRY_BYTES_MAX ? size : undefined;
   }
 
   /** Returns the sequence number of the entry at `offset`, without verifying its checksum. */
   numberAt(offset: number): number {
-    this.reader.seek(offset + FRAME_BYTES, this.bytes.length);
+    this.reader.goTo(offset + FRAME_BYTES, this.bytes.length);
     return counter.read(this.reader);
   }
 
@@ -127,7 +127,7 @@ export class EntryDecoder {
    */
   entryAt(offset: number, size: number): WalEntry | undefined {
     const { bytes, reader } = this;
-    reader.seek(offset + 4, offset + size);
+    reader.goTo(offset + 4, offset + size);
     const sum = checksum.read(reader);
     if (this.isChecked && sum !== crc32(bytes, offset + FRAME_BYTES, offset + size))
       return undefined;
@@ -135,6 +135,6 @@ export class EntryDecoder {
     const kind = change.read(reader);
     const key = storageKeyField.read(reader);
     const record = kind === 'put' ? recordField.read(reader) : undefined;
-    return reader.isFullyRead() ? { number, key, record } : undefined;
+    return reader.intact() ? { number, key, record } : undefined;
   }
 }

@@ -47,7 +47,7 @@ function findInlineLists(lines: readonly string[]): readonly FaultLines[] {
 }
 
 /** Whether `line` is a continuation line of the given step. */
-function isInside(line: string, { column, isDisabled: isDisabled }: FaultLines): boolean {
+function isInside(line: string, { column, isDisabled }: FaultLines): boolean {
   return line.startsWith(`${' '.repeat(column)}${isDisabled ? COMMENT_PREFIX : ''}  `);
 }
 
@@ -64,7 +64,7 @@ export function toggleEdits({
   first,
   last,
   column,
-  isDisabled: isDisabled,
+  isDisabled,
 }: FaultLines): readonly LineChange[] {
   return Array.from({ length: last - first + 1 }, (_, i) => ({
     line: first + i,

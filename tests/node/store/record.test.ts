@@ -129,7 +129,7 @@ describe('a record', () => {
         recordField.write(record, writer);
         const reader = new ByteReader(writer.bytes());
         expect(recordField.read(reader)).toEqual(record);
-        expect(reader.isFullyRead()).toBe(true);
+        expect(reader.intact()).toBe(true);
       }),
       { seed: 5 },
     );
