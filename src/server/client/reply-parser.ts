@@ -1,23 +1,30 @@
-/**
- * An incremental parser for RESP2 replies. It does not support arrays, because no command sent
- * through RespClient returns one.
- */
+/** An incremental parser for RESP2 replies. */
 
 import { InputBuffer } from '../resp/input-buffer';
 import { ProtocolError, VALUE_BYTES_MAX } from '../resp/request-parser';
 
 export interface RespReply {
   readonly isError: boolean;
-  /** The content of a bulk string, simple string, error or integer; undefined for a null reply. */
+  /** The content of a bulk string, simple string, error or integer; otherwise undefined. */
   readonly bytes: Buffer | undefined;
+  /** The elements, if the reply is an array. */
+  readonly items?: readonly RespReply[];
+}
+
+interface OpenArray {
+  readonly length: number;
+  readonly items: RespReply[];
 }
 
 const LINE_BYTES_MAX = 65_536;
+const ARRAY_DEPTH_MAX = 8;
 
 export class ReplyParser {
   private readonly incoming = new InputBuffer();
   /** Length of the bulk string being read, once its header has been parsed. */
   private valueBytes: number | undefined;
+  /** The arrays whose elements are being read, outermost first. */
+  private readonly arrays: OpenArray[] = [];
 
   push(chunk: Buffer): void {
     this.incoming.push(chunk);
@@ -28,6 +35,20 @@ export class ReplyParser {
    * @throws ProtocolError
    */
   next(): RespReply | undefined {
+    for (;;) {
+      const open = this.arrays.at(-1);
+      const isFilled = open !== undefined && open.items.length === open.length;
+      const element = isFilled ? this.endArray() : this.nextElement();
+      if (element === undefined) return undefined;
+      if (element === 'array') continue;
+      const parent = this.arrays.at(-1);
+      if (parent === undefined) return element;
+      parent.items.push(element);
+    }
+  }
+
+  /** Reads one value or the header of an array. Returns undefined if it is incomplete. */
+  private nextElement(): RespReply | 'array' | undefined {
     if (this.valueBytes !== undefined) return this.takeValue(this.valueBytes);
     const line = this.incoming.takeLine();
     if ((line?.length ?? this.incoming.length) > LINE_BYTES_MAX)
@@ -41,9 +62,22 @@ export class ReplyParser {
         return { isError: true, bytes: line.subarray(1) };
       case '$':
         return this.beginValue(line.toString('latin1', 1));
+      case '*':
+        return this.beginArray(line.toString('latin1', 1));
       default:
         throw new ProtocolError('unexpected reply type');
     }
+  }
+
+  private beginArray(length: string): 'array' {
+    if (!/^[0-9]{1,6}$/.test(length)) throw new ProtocolError('invalid array length');
+    if (this.arrays.length === ARRAY_DEPTH_MAX) throw new ProtocolError('arrays nested too deeply');
+    this.arrays.push({ length: Number(length), items: [] });
+    return 'array';
+  }
+
+  private endArray(): RespReply {
+    return { isError: false, bytes: undefined, items: this.arrays.pop()!.items };
   }
 
   private beginValue(length: string): RespReply | undefined {

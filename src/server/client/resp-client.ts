@@ -1,12 +1,13 @@
 /**
- * A minimal RESP client: one connection, one request at a time. The load generator uses it instead
- * of ioredis, which takes about 25% longer per request and would skew measurements.
+ * A minimal RESP client: one connection, with pipelining. The load generator uses it instead of
+ * ioredis, which takes about 25% longer per request and would skew measurements.
  */
 
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { InputError } from '../../common/input-error';
 import { type Contact, serverNameOf } from '../net/tls';
+import { Queue } from '../resp/queue';
 import { array, bulk, toByteString } from '../resp/reply';
 import { type RespReply, ReplyParser } from './reply-parser';
 
@@ -40,7 +41,7 @@ interface PendingReply {
 
 export class RespClient {
   private readonly replies = new ReplyParser();
-  private pending: PendingReply | undefined;
+  private readonly pending = new Queue<PendingReply>();
   private lost: ConnectionError | undefined;
   private readonly socket: Socket;
 
@@ -56,7 +57,7 @@ export class RespClient {
     socket.setTimeout(REPLY_TIMEOUT_MS);
     socket.on('timeout', () => {
       // An idle connection does not time out.
-      if (this.pending !== undefined)
+      if (this.pending.length > 0)
         this.disconnect(
           `no reply within ${REPLY_TIMEOUT_MS / 1000} seconds; if the node is still starting, check its log`,
         );
@@ -90,7 +91,8 @@ export class RespClient {
   }
 
   /**
-   * Sends a command. Rejects with ConnectionError if the connection is lost.
+   * Sends a command without waiting for the replies to earlier ones; the caller must limit their
+   * number. Rejects with ConnectionError if the connection is lost.
    * @param args Latin-1 strings (one character per byte)
    */
   send(...args: readonly string[]): Promise<RespReply> {
@@ -99,7 +101,8 @@ export class RespClient {
         reject(this.lost);
         return;
       }
-      this.pending = { resolve, reject };
+      if (this.pending.length > 0) this.batchWrites();
+      this.pending.push({ resolve, reject });
       this.socket.write(array(args.map(bulk)), 'latin1');
     });
   }
@@ -108,14 +111,20 @@ export class RespClient {
     this.disconnect('connection closed');
   }
 
+  /** Combines the commands that are sent in this turn of the event loop into one write. */
+  private batchWrites(): void {
+    if (this.socket.writableCorked > 0) return;
+    this.socket.cork();
+    process.nextTick(() => {
+      this.socket.uncork();
+    });
+  }
+
   private read(chunk: Buffer): void {
     this.replies.push(chunk);
     try {
-      const reply = this.replies.next();
-      if (reply === undefined) return;
-      const { pending } = this;
-      this.pending = undefined;
-      pending?.resolve(reply);
+      for (let reply; (reply = this.replies.next()) !== undefined;)
+        this.pending.shift()?.resolve(reply);
     } catch (error) {
       this.disconnect(`the server did not send a valid Redis reply: ${(error as Error).message}`);
     }
@@ -125,8 +134,7 @@ export class RespClient {
     if (this.lost !== undefined) return;
     const { host, port } = this.server;
     this.lost = new ConnectionError(`${host}:${port}`, reason);
-    this.pending?.reject(this.lost);
-    this.pending = undefined;
+    while (this.pending.length > 0) this.pending.shift()!.reject(this.lost);
     this.socket.destroy();
   }
 }

@@ -1,9 +1,14 @@
 import fc from 'fast-check';
 import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
-import { ReplyParser } from '../../../src/server/client/reply-parser';
+import { ReplyParser, type RespReply } from '../../../src/server/client/reply-parser';
 import { ProtocolError } from '../../../src/server/resp/request-parser';
 import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { scaledTrials } from '../../support/trials';
+
+function plain({ isError, bytes, items }: RespReply): unknown {
+  const text = bytes?.toString('latin1');
+  return items?.map(plain) ?? (isError ? { error: text } : text);
+}
 
 /** Every reply in the chunks, and the error that ended them, if any. */
 function repliesIn(chunks: readonly Buffer[]): unknown[] {
@@ -12,10 +17,7 @@ function repliesIn(chunks: readonly Buffer[]): unknown[] {
   try {
     for (const chunk of chunks) {
       reader.push(chunk);
-      for (let next; (next = reader.next()) !== undefined;) {
-        const text = next.bytes?.toString('latin1');
-        found.push(next.isError ? { error: text } : text);
-      }
+      for (let next; (next = reader.next()) !== undefined;) found.push(plain(next));
     }
   } catch (problem) {
     if (!(problem instanceof ProtocolError)) throw problem;
@@ -34,6 +36,8 @@ test("parses the server's replies however they are split into chunks", () => {
     fc.constantFrom(
       [simple('OK'), 'OK'],
       [nullReply(2), undefined],
+      [array([]), []],
+      [array([bulk('7'), array([bulk('a'), nullReply(2)])]), ['7', ['a', undefined]]],
       [error('ERR no'), { error: 'ERR no' }],
     ),
   );
@@ -72,7 +76,8 @@ test('arbitrary bytes give the same replies and error however they are split', (
 
 test.each([
   ['HTTP/1.1 400 Bad Request\r\n', 'unexpected reply type'],
-  [array([bulk('a')]), 'unexpected reply type'],
+  ['*x\r\n', 'invalid array length'],
+  ['*1\r\n'.repeat(9), 'arrays nested too deeply'],
   ['$x\r\n', 'invalid bulk length'],
   ['$1048577\r\n', 'bulk string of 1048577 bytes is too large'],
   [`+${'x'.repeat(65_537)}`, 'line too long'],

@@ -17,6 +17,16 @@ test('receives binary values, null replies and errors', async () => {
   });
 });
 
+test('matches pipelined replies to their commands', async () => {
+  await withServer(new InMemoryStore(), async (port) => {
+    const client = await RespClient.connect({ host, port });
+    const words = ['a', 'b', 'c'];
+    const replies = await Promise.all(words.map((word) => client.send('ECHO', word)));
+    expect(replies.map(({ bytes }) => String(bytes))).toEqual(words);
+    client.close();
+  });
+});
+
 test('requests fail once the connection is lost', async () => {
   await withStubServer(['+PONG\r\n'], async (port) => {
     const client = await RespClient.connect({ host, port });
