@@ -22,6 +22,7 @@ const MEMBERSHIP = {
   protocol: 'heartbeat',
   fanOut: 'auto',
   incarnations: 'kept',
+  heal: true,
   introducers: [1],
   periodTicks: 1,
   failTicks: 5,

@@ -56,6 +56,7 @@ export class Cluster {
       joinRetryTicks: 5,
       fanOut: 'auto' as const,
       incarnations: 'kept' as const,
+      heal: true,
     };
     const store = {
       replicas: 3,

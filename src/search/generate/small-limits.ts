@@ -83,8 +83,8 @@ function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenari
   });
   // Shorten the interval at which nodes try to reconnect to removed members. After a partition,
   // only these attempts can merge the cluster again, and the default interval is long.
-  const heal =
-    parameterOf(membership, 'heal') === true ? { healIntervalTicks: 10 * roundTripTicks } : {};
+  const hasInterval = parameterOf(membership, 'heal') === true && 'healIntervalTicks' in membership;
+  const heal = hasInterval ? { healIntervalTicks: 10 * roundTripTicks } : {};
   const fast = { ...membership, ...Object.fromEntries(times), ...heal } as MembershipOptions;
   return { ...scenario, cluster: { ...scenario.cluster, membership: fast } };
 }

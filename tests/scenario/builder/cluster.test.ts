@@ -4,12 +4,13 @@ import type { Delay } from '../../../src/simulation/network/delay';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
 import { confOf, eventsOf } from '../../support/course-runs';
 
-test('defaults match the course, except for the node order', () => {
+test('defaults match the course, except for the node order and `heal`', () => {
   const course = confOf('MAX_NNB: 10\nCRUD_TEST: READ', 'x');
   const built = cluster({
     name: 'x',
     nodes: 10,
     nodeOrder: 'falling',
+    membership: { heal: false },
     store: true,
     workload: { course: 'READ' },
   });

@@ -51,6 +51,12 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
       words: ['kept', 'clock', 'learned', 'forgotten'],
       default: 'kept',
     },
+    heal: {
+      what: 'Whether a node that has no introducer in its view contacts one removed member per period, so that the cluster merges again after a partition. Disabled for `.conf` files.',
+      kind: 'flag',
+      default: true,
+      before: false,
+    },
   },
   problem: ({ failTicks, removeTicks }) =>
     removeTicks < failTicks
@@ -61,6 +67,10 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
   // The automatic gossip fan-out is designed to tolerate 10% message loss.
   lossStood: 0.1,
   noticeTicks: ({ removeTicks, periodTicks }) => removeTicks + periodTicks,
+  // Without an introducer, a node may need one period per member to reach a live one. The standard
+  // allowance already covers `removeTicks`, the interval between attempts to reach an introducer.
+  mergeTicks: ({ heal, periodTicks, removeTicks }, nodes) =>
+    heal ? Math.max(0, nodes * periodTicks - removeTicks) : 0,
   viewBytes: (_options, nodes) => ({ objects: 1000, columns: ROW_BYTES * nodes }),
   create: (host, options, listener) => new Heartbeat(host, options, listener),
 };

@@ -6,7 +6,8 @@
  * `failTicks` is suspected and left out of gossip, so that stale rows stop spreading. Each period
  * the node also sends its own row to one suspect, which heals partitions. After `removeTicks` the
  * member is removed, but its row remains so that old gossip cannot bring it back. A node that
- * learns of its own removal rejoins with a higher incarnation.
+ * learns of its own removal rejoins with a higher incarnation. Groups that have removed each other
+ * merge through an introducer or, if no introducer is reachable, by contacting removed members.
  */
 
 import type { Address } from '../../address';
@@ -51,6 +52,8 @@ export interface HeartbeatOptions {
    * removal. `forgotten` always uses 0.
    */
   readonly incarnations: 'kept' | 'clock' | 'learned' | 'forgotten';
+  /** Whether a node contacts removed members while its view contains no introducer. */
+  readonly heal: boolean;
 }
 
 /**
@@ -155,6 +158,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     this.table.heartbeat[OWN_ROW]!++;
     if (this.peerCount > 0) this.gossip();
     if (this.suspects.length > 0) this.gossipToSuspect();
+    if (this.options.heal && this.viewSize < this.table.size) this.gossipToRemoved();
   }
 
   /** Suspects or removes members that have timed out, and rebuilds `peers` and `suspects`. */
@@ -206,7 +210,27 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    */
   private gossipToSuspect(): void {
     const row = this.suspects[this.host.random.below(this.suspects.length)]!;
-    this.sendTo(this.table.address[row]!, { kind: 'gossip', rows: this.encodeRows(0, 0) });
+    this.sendOwnRow(this.table.address[row]!);
+  }
+
+  /**
+   * Sends this node's heartbeat to one removed member, if the view contains no introducer. While an
+   * introducer is in the view this is unnecessary, because separated nodes rejoin through it.
+   */
+  private gossipToRemoved(): void {
+    const { table, host } = this;
+    const { introducers } = this.options;
+    if (this.introducers.missingFrom(this).length < introducers.length) return;
+    const removed = table.address
+      .subarray(0, table.size)
+      .filter((member, row) => table.stateOf(row) === REMOVED && !introducers.includes(member));
+    if (removed.length === 0) return;
+    // Taking turns bounds the time to reach a live member. The offset spreads the senders' targets.
+    this.sendOwnRow(removed[(this.heartbeat + host.self) % removed.length]!);
+  }
+
+  private sendOwnRow(to: Address): void {
+    this.sendTo(to, { kind: 'gossip', rows: this.encodeRows(0, 0) });
   }
 
   private fanOut(): number {

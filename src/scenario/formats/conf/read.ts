@@ -222,6 +222,8 @@ const FAILURE_TICK = 100;
 /** The first tick of message loss in a membership test, as the course assignment specifies. */
 const FIRST_LOSS_TICK = 51;
 const LAST_LOSS_TICK = 300;
+/** The course's scenarios have no partitions, so their nodes never contact removed members. */
+const COURSE_CLUSTER = { nodeOrder: 'falling', membership: { heal: false } } as const;
 
 function membershipScenario(
   name: string,
@@ -237,12 +239,12 @@ function membershipScenario(
   const rubric: Rubric = { part: 'membership', failures: single ? 'single' : 'multi', drops };
   const loss = { probability, firstTick: FIRST_LOSS_TICK, lastTick: LAST_LOSS_TICK };
   const network = drops ? { loss } : {};
-  const course = cluster({ name, nodes, nodeOrder: 'falling', network, faults: [failure] });
+  const course = cluster({ ...COURSE_CLUSTER, name, nodes, network, faults: [failure] });
   return { ...course, rubric };
 }
 
 function storeScenario(name: string, nodes: number, test: CourseTest): CourseScenario {
   const workload = { course: test };
-  const course = cluster({ name, nodes, nodeOrder: 'falling', store: true, workload });
+  const course = cluster({ ...COURSE_CLUSTER, name, nodes, store: true, workload });
   return { ...course, rubric: { part: 'store', test } };
 }

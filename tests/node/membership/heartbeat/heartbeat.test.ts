@@ -27,6 +27,7 @@ const OPTIONS: HeartbeatOptions = {
   joinRetryTicks: 5,
   fanOut: 'auto' as const,
   incarnations: 'kept' as const,
+  heal: true,
 };
 
 /** Runs the heartbeat protocol as a complete program and logs its listener calls. */
@@ -401,6 +402,46 @@ describe('the introducer', () => {
   });
 });
 
+describe('after the only introducer has crashed', () => {
+  const split = (options?: Partial<HeartbeatOptions>, seed?: string) =>
+    ten(options, seed)
+      .crash(1)
+      .cutOff(2, 3, 4)
+      .run(2 * TREMOVE);
+
+  test.seeds(5)('two groups that removed each other merge', ({ seed }) => {
+    const group = split({}, seed);
+    expect(group.view(2)).toEqual([2, 3, 4]);
+    expect(group.heal().run(TREMOVE).disagreeing).toEqual([]);
+  });
+
+  test('the groups stay separate if `heal` is disabled', () => {
+    const group = split({ heal: false }).heal();
+    expect(group.run(5 * TREMOVE).view(2)).toEqual([2, 3, 4]);
+  });
+
+  test('a member that restarts after its removal rejoins', () => {
+    const group = ten().crash(1).crash(4);
+    group.run(2 * TREMOVE).start(4);
+    expect(group.run(TREMOVE).disagreeing).toEqual([]);
+  });
+
+  test('the last two members find each other within one period per member', () => {
+    const group = ten().cutOff(2);
+    for (const node of TEN) if (node !== 2 && node !== 7) group.crash(node);
+    group.run(2 * TREMOVE).heal();
+    expect(group.run(TEN.length + 5).disagreeing).toEqual([]);
+  });
+
+  test('no extra messages are sent if the introducer is the only removed member', () => {
+    const sent = (heal: boolean) =>
+      ten({ heal })
+        .crash(1)
+        .run(3 * TREMOVE).history.length;
+    expect(sent(true)).toBe(sent(false));
+  });
+});
+
 describe('a member that leaves', () => {
   /** Makes a node leave and stop, and delivers its leave messages. */
   function leaves(group: Group, node: number): Group {
@@ -544,7 +585,7 @@ describe('suspects', () => {
     expect(fromFour).toHaveLength(3);
   });
 
-  test('nothing is sent to removed members, and nothing extra is sent without suspects', () => {
+  test('with a live introducer, nothing is sent to removed members, and nothing extra without suspects', () => {
     const group = ten()
       .crash(4)
       .run(TREMOVE + 8);
