@@ -45,7 +45,7 @@ test('describes a key when the cursor is on the key or its value', () => {
   expect(nodes).toMatch(/^Number of nodes, named n1, n2 .* from 1 to 1000000/);
   expect(descriptionAt(text, text.indexOf('5'))).toBe(nodes);
   expect(descriptionAt(text, text.indexOf('replicated'))).toMatch(
-    /^At the end, every acknowledged/,
+    /^At the end of the run, every acknowledged/,
   );
   expect(descriptionAt('network: { loss: 1% }', 11)).toMatch(/Default: 0%\./);
   expect(descriptionAt(text, text.indexOf('{'))).toBeUndefined();
