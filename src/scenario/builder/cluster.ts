@@ -1,6 +1,6 @@
 /**
  * Builds and validates a `Scenario` from options whose times are in ticks. The defaults match the
- * course assignment.
+ * course assignment, except for `nodeOrder` and `membership.heal`.
  */
 
 import type { FaultStep } from '../model/fault-plan';
