@@ -202,6 +202,21 @@ export class Node implements Program {
     return this.ring?.facts?.();
   }
 
+  /** Returns the ring version that this node currently uses. */
+  ringVersion(): RingVersion {
+    return this.ring!.current;
+  }
+
+  /** Whether this node may serve a request that carries this ring tag; see `Store.servesRing`. */
+  servesRing(tag: number): boolean {
+    return this.store!.servesRing(tag);
+  }
+
+  /** Exchanges ring versions with a peer, which updates the node that is behind. */
+  syncRingWith(peer: Address): void {
+    this.ring!.syncWith(peer);
+  }
+
   /** Returns a page of about `count` keys stored on this node, starting at a ring position. */
   keysFrom(token: number, count: number): LocalKeyPage {
     return this.store!.keysFrom(token, count);

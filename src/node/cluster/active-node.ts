@@ -53,9 +53,11 @@ export class ActiveNode {
     const { identity, peers } = identityStore;
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
+    const isLegacyPeer = (peer: Address) =>
+      peers.isConnected(peer) && peers.get(peer)!.storageId === undefined;
     const node = new Node(host, {
       ...settings,
-      isLegacyPeer: (peer) => peers.isConnected(peer) && peers.get(peer)!.storageId === undefined,
+      isLegacyPeer,
       // Use the known peers as gossip seeds, and this node itself only if there are none. A node
       // that is not a seed keeps resending its join request until a peer responds.
       membership: {
@@ -75,7 +77,10 @@ export class ActiveNode {
     this.router = new RequestRouter(host, settings.store!, node, isConnected);
     this.scan = new ClusterScan(host, settings.store!, {
       isConnected,
-      owners: () => owners().map((name) => parseAddress(name)!),
+      isLegacyPeer,
+      ringVersion: () => node.ringVersion(),
+      servesRing: (tag) => node.servesRing(tag),
+      syncRingWith: node.syncRingWith.bind(node),
       keysFrom: (point, count) => node.keysFrom(point, count),
       status: () => node.status().store!,
     });

@@ -2,13 +2,20 @@
  * Implements SCAN and DBSIZE across the cluster. For SCAN, every ring owner returns a page of its
  * keys in token order, starting at the cursor. The pages are merged up to the lowest token at which
  * one of them ends. If replicas disagree about a key, the newest version decides whether it exists.
+ *
+ * A page is a quorum read of all its keys, under the same rules as a read of one key: the owners
+ * must use the sender's ring version, and a ring change needs a quorum in both rings. The page
+ * therefore lists every key that a read would find.
  */
 
 import type { Address } from '../address';
 import { firstRequestOf } from '../client/request-numbers';
-import { counter, listOf, oneOf, struct, text, unsigned } from '../fields';
+import { counter, listOf, oneOf, optional, struct, text, unsigned } from '../fields';
 import type { Host, TimerId, TimerKind } from '../host';
 import { Catalog } from '../message';
+import type { Node } from '../node';
+import type { TokenRing } from '../ring/placement/token-ring';
+import type { RingVersion } from '../ring/ring-version';
 import { compareVersions, KEY_BYTES_MAX, versionField } from '../store/record';
 import type { ScannedKey, LocalKeyPage, StoreStatus } from '../store/store';
 
@@ -17,6 +24,8 @@ interface ScanRequest {
   readonly request: number;
   readonly from: number;
   readonly count: number;
+  /** The `requestTag` of the sender's ring version; undefined if either node runs version 0.2. */
+  readonly ring?: number | undefined;
 }
 
 interface ScanResponse extends LocalKeyPage {
@@ -27,12 +36,13 @@ interface ScanResponse extends LocalKeyPage {
 }
 
 /**
- * Sent instead of a key list by a node that is recovering or rebuilding. Its data is incomplete, so
- * it does not count toward the quorum.
+ * Sent instead of a key list by a node that is recovering or rebuilding, or that uses another ring
+ * version. The node may lack keys that the sender expects, so it does not count toward the quorum.
  */
 interface ScanDeclined {
   readonly kind: 'scanDeclined';
   readonly request: number;
+  readonly reason?: 'wrong epoch' | undefined;
 }
 
 export type ScanMessage = ScanRequest | ScanResponse | ScanDeclined;
@@ -50,6 +60,11 @@ export interface KeyPage {
 const KEYS_MAX = 1_000;
 const TIMEOUT_TICKS = 1_000;
 const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
+/** How often a page is requested again while the owners exchange ring versions. */
+const RETRIES_MAX = 7;
+/** The delay before the first retry. It doubles with each retry. */
+const BACKOFF_TICKS = 10;
+const RETRY: TimerKind = { name: 'scanRetry', layer: 'store' };
 
 const token = unsigned(0xffff_ffff);
 const storedKey = struct<ScannedKey>({
@@ -62,34 +77,59 @@ const storedKey = struct<ScannedKey>({
 export const scanMessages = Catalog.of<ScanMessage>({
   scanRequest: {
     number: 240,
-    fields: { request: counter, from: token, count: unsigned(KEYS_MAX) },
+    fields: {
+      request: counter,
+      from: token,
+      count: unsigned(KEYS_MAX),
+      ring: optional(unsigned(0xffff_ffff)),
+    },
   },
   scanResponse: {
     number: 241,
     fields: { request: counter, keys: listOf(storedKey, 0xffff), next: token, total: counter },
     isDivisible: true,
   },
-  scanDeclined: { number: 243, fields: { request: counter } },
+  scanDeclined: {
+    number: 243,
+    fields: { request: counter, reason: optional(oneOf('wrong epoch')) },
+  },
 });
 
-export interface ScanSource {
-  owners(): readonly Address[];
+export interface ScanSource extends Pick<
+  Node,
+  'ringVersion' | 'servesRing' | 'syncRingWith' | 'keysFrom'
+> {
   isConnected(peer: Address): boolean;
-  keysFrom(token: number, count: number): LocalKeyPage;
+  /** Whether a peer runs version 0.2, which cannot decode a request that has a ring tag. */
+  isLegacyPeer(peer: Address): boolean;
   status(): Pick<StoreStatus, 'keys' | 'isRecovered' | 'isRebuilding'>;
 }
 
-interface Pending {
+/** The responses of a read quorum of every key in a ring version. */
+interface Coverage {
+  readonly ring: RingVersion;
+  readonly responses: ReadonlyMap<Address, ScanResponse>;
+}
+
+interface Query {
+  readonly from: number;
+  readonly count: number;
+  readonly retries: number;
+  readonly done: (coverage: Coverage | undefined) => void;
+}
+
+interface Pending extends Coverage {
+  readonly query: Query;
   readonly awaited: Set<Address>;
-  readonly responses: ScanResponse[];
-  /** The number of responses that guarantees a read quorum for every key. */
-  readonly needed: number;
+  readonly responses: Map<Address, ScanResponse>;
   readonly timeout: TimerId;
-  readonly done: (responses: readonly ScanResponse[] | undefined) => void;
+  hasRingMismatch: boolean;
 }
 
 export class ClusterScan {
   private readonly pending = new Map<number, Pending>();
+  /** Queries that wait for a retry, by the number of the request that failed. */
+  private readonly delayed = new Map<number, Query>();
   private nextRequest: number;
 
   constructor(
@@ -105,32 +145,36 @@ export class ClusterScan {
    * respond to cover every key.
    */
   page(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
-    this.request(from, Math.min(count, KEYS_MAX), (responses) => {
-      done(responses && pageOf(responses));
-    });
+    const onCovered: Query['done'] = (coverage) => {
+      done(coverage && pageOf([...coverage.responses.values()]));
+    };
+    this.send({ from, count: Math.min(count, KEYS_MAX), retries: 0, done: onCovered });
   }
 
   /** Estimates the number of live keys. Passes undefined to `done` if too few owners respond. */
   size(done: (keys: number | undefined) => void): void {
-    this.request(0, 0, (responses) => {
-      done(responses && this.sizeOf(responses.map(({ total }) => total)));
-    });
+    const onCovered: Query['done'] = (coverage) => {
+      done(coverage && this.sizeOf(coverage));
+    };
+    this.send({ from: 0, count: 0, retries: 0, done: onCovered });
   }
 
   onMessage(from: Address, message: ScanMessage): void {
     if (message.kind === 'scanRequest') {
-      this.host.send(from, this.responseTo(message));
+      this.host.send(from, this.responseTo(from, message));
       return;
     }
     const pending = this.pending.get(message.request);
     if (pending?.awaited.delete(from) !== true) return;
-    if (message.kind === 'scanResponse') pending.responses.push(message);
-    const { awaited, responses, needed } = pending;
+    if (message.kind === 'scanResponse') pending.responses.set(from, message);
+    else if (message.reason === 'wrong epoch') pending.hasRingMismatch = true;
+    const { awaited, hasRingMismatch } = pending;
     const isReachable = (owner: Address) =>
       owner === this.host.self || this.source.isConnected(owner);
-    // Once enough owners have responded, do not wait for disconnected ones.
-    const isComplete = responses.length >= needed && ![...awaited].some(isReachable);
-    if (isComplete || awaited.size === 0) this.finish(message.request);
+    if ([...awaited].some(isReachable)) return;
+    // Wait for disconnected owners only if nothing else can complete the page.
+    if (awaited.size === 0 || hasRingMismatch || this.isCovered(pending))
+      this.finish(message.request);
   }
 
   onDisconnected(peer: Address): void {
@@ -141,43 +185,81 @@ export class ClusterScan {
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, request: number): boolean {
     if (kind === TIMEOUT) this.finish(request);
-    return kind === TIMEOUT;
+    else if (kind === RETRY) {
+      this.send(this.delayed.get(request)!);
+      this.delayed.delete(request);
+    }
+    return kind === TIMEOUT || kind === RETRY;
   }
 
-  private request(from: number, count: number, done: Pending['done']): void {
+  private send(query: Query): void {
+    const { host, source } = this;
     const request = this.nextRequest++;
-    const owners = this.source.owners();
-    const replicas = Math.min(this.options.replicas, owners.length);
-    const needed = owners.length - Math.max(0, replicas - this.options.readQuorum);
-    const timeout = this.host.setTimer(TIMEOUT_TICKS, TIMEOUT, request);
-    this.pending.set(request, { awaited: new Set(owners), responses: [], needed, timeout, done });
-    const message: ScanRequest = { kind: 'scanRequest', request, from, count };
-    for (const owner of owners) this.host.send(owner, message);
+    const ring = source.ringVersion();
+    const owners = this.ringsOf(ring).flatMap((each) => each.owners);
+    const awaited = new Set(owners.map(({ address }) => address));
+    const timeout = host.setTimer(TIMEOUT_TICKS, TIMEOUT, request);
+    const responses = new Map<Address, ScanResponse>();
+    this.pending.set(request, { query, ring, awaited, responses, timeout, hasRingMismatch: false });
+    const { from, count } = query;
+    for (const owner of awaited) {
+      const tag = source.isLegacyPeer(owner) ? undefined : ring.requestTag;
+      const message: ScanRequest = { kind: 'scanRequest', request, from, count, ring: tag };
+      host.send(owner, message);
+    }
   }
 
-  private responseTo({ request, from, count }: ScanRequest): ScanMessage {
-    const { keys: total, isRecovered, isRebuilding } = this.source.status();
-    if (!isRecovered || isRebuilding) return { kind: 'scanDeclined', request };
-    const stored = count === 0 ? { keys: [], next: 0 } : this.source.keysFrom(from, count);
+  private responseTo(sender: Address, { request, from, count, ring }: ScanRequest): ScanMessage {
+    const { source } = this;
+    const { keys: total, isRecovered, isRebuilding } = source.status();
+    if (!isRecovered) return { kind: 'scanDeclined', request };
+    if (ring !== undefined && !source.servesRing(ring)) {
+      source.syncRingWith(sender);
+      return { kind: 'scanDeclined', request, reason: 'wrong epoch' };
+    }
+    if (isRebuilding) return { kind: 'scanDeclined', request };
+    const stored = count === 0 ? { keys: [], next: 0 } : source.keysFrom(from, count);
     return { kind: 'scanResponse', request, ...stored, total };
   }
 
   private finish(request: number): void {
     const pending = this.pending.get(request);
     if (pending === undefined) return;
-    const { responses, needed, timeout, done } = pending;
+    const { query, timeout, hasRingMismatch } = pending;
     this.pending.delete(request);
     this.host.cancel(timeout);
-    done(responses.length >= needed ? responses : undefined);
+    if (this.isCovered(pending)) query.done(pending);
+    else if (hasRingMismatch && query.retries < RETRIES_MAX) {
+      this.delayed.set(request, { ...query, retries: query.retries + 1 });
+      this.host.setTimer(BACKOFF_TICKS << query.retries, RETRY, request);
+    } else query.done(undefined);
   }
 
-  private sizeOf(totals: readonly number[]): number {
-    const owners = this.source.owners().length;
+  /**
+   * Returns the rings that each need a quorum. As for reads, the next ring counts only if one of
+   * its owners replaces a replica, which cannot happen while there are fewer than N owners.
+   */
+  private ringsOf({ current, next }: RingVersion): TokenRing[] {
+    const isGrowing = current.owners.length < this.options.replicas;
+    return next === undefined || isGrowing ? [current] : [current, next];
+  }
+
+  /** Whether every key has a read quorum, even if all the missing owners are its replicas. */
+  private isCovered({ ring, responses }: Coverage): boolean {
+    const { replicas, readQuorum } = this.options;
+    return this.ringsOf(ring).every(({ owners }) => {
+      const missing = owners.filter(({ address }) => !responses.has(address));
+      return missing.length <= Math.max(0, Math.min(replicas, owners.length) - readQuorum);
+    });
+  }
+
+  private sizeOf({ ring: { owners }, responses }: Coverage): number {
+    const totals = owners.flatMap(({ address }) => responses.get(address)?.total ?? []);
     // If there are at most N owners, each one stores every key, so use the highest count. An owner
     // with a lower count has not been repaired yet.
-    if (owners <= this.options.replicas) return Math.max(...totals);
+    if (owners.length <= this.options.replicas) return Math.max(...totals);
     const mean = totals.reduce((sum, total) => sum + total, 0) / totals.length;
-    return Math.round((mean * owners) / this.options.replicas);
+    return Math.round((mean * owners.length) / this.options.replicas);
   }
 }
 

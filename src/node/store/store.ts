@@ -376,13 +376,25 @@ export class Store {
     };
   }
 
+  /**
+   * Whether this node may serve a request that was made under a ring version.
+   * @param tag the version's `requestTag`, or 0 if the sender does not check ring versions
+   */
+  servesRing(tag: number): boolean {
+    const own = this.dependencies.ring();
+    const isOtherRing = tag !== 0 && (tag !== own.requestTag || own.epoch < this.oldestEpoch);
+    return !isOtherRing && !own.isForceRemoved(this.host.self);
+  }
+
   /** Lists local keys from a token onward. A page may contain somewhat more than `count` keys. */
   keysFrom(point: number, count: number): LocalKeyPage {
     const { first, rest } = this.index.splitRanges(
       [{ first: point, last: TOKEN_COUNT - 1 }],
       count,
     );
-    const now = this.clock.wall.now();
+    const { wall } = this.clock;
+    // An unchecked clock may be ahead, so it must not hide keys that have a TTL.
+    const now = wall.isKnown() ? wall.now() : -Infinity;
     const keys = this.index.keysIn(first).map((key) => {
       const record = this.replica.get(key);
       const version = record?.version ?? NO_VERSION;
@@ -435,9 +447,7 @@ export class Store {
   private onRequest(from: Address, request: ReplicaRequest): void {
     this.clock.observe(request.version);
     const { home = 0, ring = 0 } = request.options ?? {};
-    const own = this.dependencies.ring();
-    const isOtherRing = ring !== 0 && (ring !== own.requestTag || own.epoch < this.oldestEpoch);
-    if (isOtherRing || own.isForceRemoved(this.host.self)) this.rejectWrongEpoch(from, request);
+    if (!this.servesRing(ring)) this.rejectWrongEpoch(from, request);
     else if (home === 0) {
       if (!this.isRebuildingKey(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);

@@ -4,13 +4,23 @@ import {
   type ScanMessage,
   scanMessages,
 } from '../../../src/node/router/cluster-scan';
+import { ringOf } from '../../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
+import { COURSE_RING } from '../../../src/node/ring/ring-settings';
+import { RingVersion } from '../../../src/node/ring/ring-version';
 import type { ScannedKey } from '../../../src/node/store/store';
 import { FakeHost } from '../../support/fake-host';
 
-type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding'>>;
+type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding' | 'legacy'>>;
+
+const ringOfNodes = (nodes: number[]) => ringOf(createTokenSpace(COURSE_RING), nodes);
 
 /** Scans through node 1, and counts the requests that had to time out. */
-function scanOf(stored: readonly (readonly ScannedKey[])[], faults: Faults = {}) {
+function scanOf(
+  stored: readonly (readonly ScannedKey[])[],
+  faults: Faults = {},
+  ring = new RingVersion(1, ringOfNodes(stored.map((_, i) => i + 1))),
+) {
   const hosts = stored.map((_, i) => new FakeHost(i + 1));
   const nodes = stored.map(
     (keys, i) =>
@@ -18,7 +28,10 @@ function scanOf(stored: readonly (readonly ScannedKey[])[], faults: Faults = {})
         hosts[i]!,
         { replicas: 3, readQuorum: 2 },
         {
-          owners: () => hosts.map(({ self }) => self),
+          ringVersion: () => ring,
+          servesRing: () => faults[i + 1] !== 'legacy',
+          syncRingWith: () => undefined,
+          isLegacyPeer: (peer) => faults[peer] === 'legacy',
           isConnected: (peer) => faults[peer] !== 'disconnected',
           status: () => ({
             keys: keys.length,
@@ -94,3 +107,13 @@ test.each(['silent', 'disconnected', 'rebuilding'] as const)(
     });
   },
 );
+
+test('needs a quorum of both rings during a ring change', () => {
+  const ring = new RingVersion(2, ringOfNodes([1, 2, 3]), ringOfNodes([2, 3, 4]));
+  expect(scanOf(placed(10, 4), { 4: 'silent' }, ring).keys).toHaveLength(10);
+  expect(scanOf(placed(10, 4), { 3: 'silent', 4: 'silent' }, ring).keys).toBeUndefined();
+});
+
+test('sends no ring tag to owners that run version 0.2', () => {
+  expect(scanOf(placed(10, 3), { 2: 'legacy', 3: 'legacy' }).keys).toHaveLength(10);
+});
