@@ -145,7 +145,7 @@ export class RequestRouter {
       });
       return;
     }
-    if (request.operation !== 'delete') {
+    if (request.operation !== 'delete' || request.stamped?.isBlind === true) {
       this.begin(request, done, 0);
       return;
     }

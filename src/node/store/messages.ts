@@ -64,6 +64,12 @@ export interface OperationOptions {
    * whenever this field is.
    */
   readonly expiresAt?: number | undefined;
+  /**
+   * Makes the write a blind write, which does not depend on the stored record. A replica that has a
+   * newer version keeps it and acknowledges the write, and a delete succeeds even if the key does
+   * not exist. The wire format requires `expiresAt` to be present whenever this field is.
+   */
+  readonly isBlind?: boolean | undefined;
 }
 
 /** The newest timestamp that the client has seen. */
@@ -102,6 +108,8 @@ export interface RequestOptions {
   readonly home: Address;
   /** The coordinator's ring version (`RingVersion.requestTag`); 0 disables the epoch check. */
   readonly ring: number;
+  /** Whether this is a blind write; see `OperationOptions.isBlind`. */
+  readonly isBlind?: boolean | undefined;
 }
 
 /**
@@ -318,10 +326,16 @@ export const operationOptionsField = optional(
     version: versionField,
     seenLogical: optional(unsigned(0xffff_ffff)),
     expiresAt: optional(counter),
+    isBlind: optional(boolean),
   }),
 );
 const requestOptionsField = optional(
-  struct<RequestOptions>({ expiresAt: counter, home: address, ring: unsigned(0xffff_ffff) }),
+  struct<RequestOptions>({
+    expiresAt: counter,
+    home: address,
+    ring: unsigned(0xffff_ffff),
+    isBlind: optional(boolean),
+  }),
 );
 
 const requestId = { client: clientField, request: counter };

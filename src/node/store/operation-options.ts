@@ -17,3 +17,13 @@ export function operationOptions(input: OptionsInput): OperationOptions | undefi
   if (quorum === 0 && ttlTicks === 0 && seen === 0 && version === NO_VERSION) return undefined;
   return { quorum, ttlTicks, seen, seenLogical: logical, version };
 }
+
+/**
+ * Builds the options of a blind write, which can be repeated any number of times.
+ * @param expiresAt the expiry time on the wall clock; 0 if the value never expires
+ */
+export function blindWriteOptions(version: Version, expiresAt: number): OperationOptions {
+  // `expiresAt` overrides the length of the TTL, but is ignored if `ttlTicks` is 0.
+  const ttlTicks = expiresAt === 0 ? 0 : 1;
+  return { quorum: 0, ttlTicks, seen: 0, seenLogical: 0, version, expiresAt, isBlind: true };
+}

@@ -534,7 +534,8 @@ export class Coordinator {
     const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
     const expiresAt = ttlTicks === 0 ? 0 : (options?.expiresAt ?? version.timestamp + ttlTicks);
     const ring = this.rules.epochCheck ? this.view.ring().requestTag : 0;
-    const isPlain = expiresAt === 0 && ring === 0;
+    const isBlind = options?.isBlind;
+    const isPlain = expiresAt === 0 && ring === 0 && isBlind === undefined;
     return {
       kind: 'replicaRequest',
       client,
@@ -544,7 +545,7 @@ export class Coordinator {
       value: carried,
       version,
       replicas,
-      options: isPlain ? undefined : { expiresAt, home: 0, ring },
+      options: isPlain ? undefined : { expiresAt, home: 0, ring, isBlind },
     };
   }
 
@@ -566,8 +567,8 @@ export class Coordinator {
  */
 function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
-  const { expiresAt, ring } = request.options ?? { expiresAt: 0, ring: 0 };
-  return { ...request, options: { expiresAt, ring, home: home.address } };
+  const { expiresAt = 0, ring = 0, isBlind } = request.options ?? {};
+  return { ...request, options: { expiresAt, ring, home: home.address, isBlind } };
 }
 
 /**

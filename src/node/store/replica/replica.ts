@@ -324,18 +324,20 @@ export class Replica {
     const latest = this.latest(key);
     const exists = isAlive(latest, now);
     const order = latest === undefined ? 1 : compareVersions(version, latest.version);
+    const isBlind = request.options?.isBlind === true;
     // An equal version means that this write is already stored, by a repair or before a restart. It
-    // must not be rejected as a conflict with itself.
-    const isDone = order === 0;
+    // must not be rejected as a conflict with itself. A blind write is also complete once a newer
+    // version has overwritten it.
+    const isDone = order === 0 || (isBlind && order < 0);
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
     // If the stored version is in the future, check the write's timestamp against that version
     // instead of the local clock. Otherwise every write new enough to replace it would be rejected.
     const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
     if (isTooFarAhead(version, this.options, Math.max(now, floor)))
       this.reply(coordinators, request, 'clock ahead');
-    else if (!isDone && operation !== 'put' && exists === (operation === 'create')) {
+    else if (!isDone && !isBlind && operation !== 'put' && exists === (operation === 'create')) {
       this.rejectPrecondition(coordinators, request, exists ? 'exists' : 'no such key');
-    } else if (this.options.clock === 'hybrid' && (order < 0 || isLate)) {
+    } else if (this.options.clock === 'hybrid' && ((order < 0 && !isDone) || isLate)) {
       this.reply(coordinators, request, 'stale', latest);
     } else if (!isDone && !this.hasRoomFor(request)) {
       this.reply(coordinators, request, 'out of memory');
