@@ -24,7 +24,7 @@ import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
 import { type LocalKeyPage, Store, type StoreOptions, type StoreStatus } from './store/store';
-import type { Version } from './store/record';
+import type { StoredRecord, Version } from './store/record';
 import type { ReplicaRuntimeOptions } from './store/replica/replica';
 import { storeEvents } from './store/events';
 import { type Operation, type OperationOptions, storeMessages } from './store/messages';
@@ -220,6 +220,16 @@ export class Node implements Program {
   /** Returns a page of about `count` keys stored on this node, starting at a ring position. */
   keysFrom(token: number, count: number): LocalKeyPage {
     return this.store!.keysFrom(token, count);
+  }
+
+  /** Returns a key's record on this node, which may be a tombstone or an expired value. */
+  recordOf(key: string): StoredRecord | undefined {
+    return this.store!.recordOf(key);
+  }
+
+  /** Returns the first `count` replicas of a key in the current ring. */
+  replicasOf(key: string, count: number): Address[] {
+    return this.ring!.current.preferenceList(key, count).map(({ address }) => address);
   }
 
   /** Returns the node that should coordinate writes to a key. */

@@ -10,6 +10,9 @@ import { Node, nodeMessages, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
 import { createTokenSpace } from '../ring/placement/token-space';
 import { ClusterScan, type ScanMessage, scanMessages } from '../router/cluster-scan';
+import { BlindWrites } from '../router/blind-writes';
+import { Deduplicator } from '../router/dedupe/deduplicator';
+import { type DedupeMessage, dedupeMessages } from '../router/dedupe/messages';
 import { RequestRouter } from '../router/request-router';
 import type { OperationResponse } from '../store/messages';
 import { Departures, ownersOf } from './departures';
@@ -19,7 +22,12 @@ import { type ProgressMessage, progressMessages, progressOf, withProgress } from
 import type { NodeSession } from './session';
 
 /** The catalog of all messages that running cluster nodes exchange. */
-export const peerMessages = Catalog.union(nodeMessages, scanMessages, progressMessages);
+export const peerMessages = Catalog.union(
+  nodeMessages,
+  scanMessages,
+  progressMessages,
+  dedupeMessages,
+);
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current
@@ -39,6 +47,8 @@ export class ActiveNode {
   readonly node: Node;
   readonly router: RequestRouter;
   readonly scan: ClusterScan;
+  readonly deduplicator: Deduplicator;
+  readonly writes: BlindWrites;
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
   private progress: ProgressMessage | undefined;
@@ -75,6 +85,8 @@ export class ActiveNode {
     this.host = host;
     this.node = node;
     this.router = new RequestRouter(host, settings.store!, node, isConnected);
+    this.deduplicator = new Deduplicator(host, settings.store!, node);
+    this.writes = new BlindWrites(host, settings.store!, node, this.router, this.deduplicator);
     this.scan = new ClusterScan(host, settings.store!, {
       isConnected,
       isLegacyPeer,
@@ -113,6 +125,13 @@ export class ActiveNode {
       case 'scanDeclined':
         this.scan.onMessage(from, message as ScanMessage);
         return;
+      case 'dedupePrepare':
+      case 'dedupePromise':
+      case 'dedupeAccept':
+      case 'dedupeAccepted':
+      case 'dedupeRejected':
+        this.deduplicator.onMessage(from, message as DedupeMessage);
+        return;
       case 'ringProgress':
         this.progress = message as ProgressMessage;
         return;
@@ -130,7 +149,11 @@ export class ActiveNode {
       this.ownership.update();
       this.outrankForceRemoved();
       this.markDepartures();
-    } else if (!this.router.onTimer(kind, data) && !this.scan.onTimer(kind, data)) {
+    } else if (
+      !this.router.onTimer(kind, data) &&
+      !this.scan.onTimer(kind, data) &&
+      !this.deduplicator.onTimer(kind, data)
+    ) {
       this.node.onTimer(kind, data);
     }
   }
@@ -148,6 +171,7 @@ export class ActiveNode {
   onRound(): void {
     this.ownership.onRound();
     this.router.checkTimeouts();
+    this.deduplicator.votes.expire();
     if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
     this.hasSettled = true;
     const { peers } = this.identityStore;

@@ -404,6 +404,11 @@ export class Store {
     return { keys, next: rest[0]?.first ?? 0 };
   }
 
+  /** The key's record on this node, which may be a tombstone or an expired value. */
+  recordOf(key: string): StoredRecord | undefined {
+    return this.replica.get(key);
+  }
+
   /**
    * The preferred coordinator for writes to a key: its first replica that is up. With a single
    * coordinator, all replicas receive concurrent writes in the same order, so a write is not

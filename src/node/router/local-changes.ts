@@ -1,0 +1,50 @@
+/** Lists the records on one node that an external replica lacks, one bounded page at a time. */
+
+import type { Node } from '../node';
+import {
+  mergeRanges,
+  rangesContain,
+  subtractRange,
+  type TokenRange,
+} from '../ring/placement/token-range';
+import { type StoredRecord, tombstone } from '../store/record';
+
+/** About how many keys one page examines. */
+const KEYS_MAX = 1_000;
+/** A page ends once its keys and values reach this length. */
+const CHARACTERS_MAX = 1024 * 1024;
+
+export interface ChangesPage {
+  /** The records by key. An expired value is listed as a tombstone. */
+  readonly records: ReadonlyMap<string, StoredRecord>;
+  /** The token ranges that were not examined; empty after the last page. */
+  readonly remaining: readonly TokenRange[];
+}
+
+/**
+ * Returns the first page of the local records in some token ranges, or undefined if this node is
+ * rebuilding and may therefore lack acknowledged writes.
+ * @param isWanted whether to include a record
+ */
+export function localChanges(
+  node: Pick<Node, 'keysFrom' | 'recordOf' | 'status'>,
+  ranges: readonly TokenRange[],
+  isWanted: (key: string, record: StoredRecord) => boolean,
+): ChangesPage | undefined {
+  if (node.status().store!.isRebuilding) return undefined;
+  const merged = mergeRanges(ranges);
+  const records = new Map<string, StoredRecord>();
+  const { keys, next } = node.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
+  let end = next === 0 ? Infinity : next;
+  let characters = 0;
+  for (const { key, point, holds } of keys.toSorted((a, b) => a.point - b.point)) {
+    if (point >= end) break;
+    const record = node.recordOf(key);
+    if (record === undefined || !rangesContain(merged, point) || !isWanted(key, record)) continue;
+    records.set(key, holds === 'value' ? record : tombstone(record.version));
+    characters += key.length + record.value.length;
+    // Keys with the same token stay on one page, because a range cannot separate them.
+    if (characters >= CHARACTERS_MAX) end = point + 1;
+  }
+  return { records, remaining: subtractRange(merged, { first: 0, last: end - 1 }) };
+}
