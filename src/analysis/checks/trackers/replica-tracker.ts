@@ -16,6 +16,7 @@ import type {
 } from '../../../node/store/events';
 import type { EventSink, EventView } from '../../../node/events';
 import { ReplicaPlacement } from './replica-placement';
+import { isClockFault } from './clock-fault';
 
 /** Replication state of one key. */
 export interface KeyReplication {
@@ -74,7 +75,7 @@ export class ReplicaTracker implements EventSink {
    * from its membership view and some node removes a live member.
    */
   hasDiverged = false;
-  /** True once a fault has changed the clock or disk of any node. */
+  /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
   private readonly up = new Set<Address>();
   /** TTLs of in-flight writes, by coordinator and then by client and request number. */
@@ -108,7 +109,7 @@ export class ReplicaTracker implements EventSink {
         this.onLiveNodesChanged(time);
         break;
       case 'changed':
-        this.hasClockFaults ||= node !== 0;
+        this.hasClockFaults ||= isClockFault(event);
         this.lastRecoveryAt = time;
         break;
       case 'resumed':

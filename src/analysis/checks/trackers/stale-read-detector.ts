@@ -14,6 +14,7 @@ import type { Outcome } from '../../../node/store/events';
 import type { OperationName, OperationOptions } from '../../../node/store/messages';
 import type { EventSink, EventView } from '../../../node/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
+import { isClockFault } from './clock-fault';
 
 /** A read that returned a superseded value, or one that was never written. */
 export interface StaleRead {
@@ -127,7 +128,7 @@ export class StaleReadDetector implements EventSink {
    * value expire early.
    */
   undecidedByClockFaults = 0;
-  /** True once a fault has changed the clock or disk of any node. */
+  /** True once a fault has changed the clock of any node. */
   private hasClockFaults = false;
   private readonly keys = new Map<string, KeyHistory>();
   /** Eviction queue of the values written by operations with an unknown outcome, oldest first. */
@@ -145,7 +146,7 @@ export class StaleReadDetector implements EventSink {
       return;
     }
     if (event.kind === 'changed') {
-      this.hasClockFaults ||= event.node !== 0;
+      this.hasClockFaults ||= isClockFault(event);
       return;
     }
     const payload = event.data as OperationPayload;

@@ -35,7 +35,7 @@ test.each([
     const events = [
       ['asked', 0, put],
       ['answered', 1, { ...put, outcome: 'ok' }],
-      ['changed', 2, {}],
+      ['changed', 2, { text: 'clock {}' }],
       ['asked', at, read],
       ['answered', at, { ...read, outcome: 'fail' }],
     ] as const;

@@ -102,7 +102,7 @@ test.each<[string, (story: HistoryBuilder<ReplicaTracker>) => void]>([
   [
     'a link change',
     ({ sink }) => {
-      sink.on(event('changed'));
+      sink.on({ ...event('changed'), data: { text: 'heal cut' } });
     },
   ],
 ])('%s restarts the settle time', (_, returns) => {
@@ -141,4 +141,10 @@ test('keys with a TTL are undecided after a clock fault', () => {
   expect(verdictOf(story, 150).verdict).toBe('unknown');
   story.operates(2, 'put', 'l', [1, 3]);
   expect(verdictOf(story, 200).verdict).toBe('fail');
+});
+
+test('a disk fault does not make keys with a TTL undecided', () => {
+  const story = nodes(1, 2, 3, 4).operatesFor(200, 2, 'put', 'k', [1, 3]);
+  story.sink.on({ ...event('changed'), time: 0, node: 2, data: { text: 'disk {"slowTicks":5}' } });
+  expect(verdictOf(story, 150).verdict).toBe('fail');
 });

@@ -89,7 +89,7 @@ test('a missing value with a TTL is undecided after a clock fault', () => {
   trace
     .at(2)
     .ends(trace.at(1).puts('k', 'a', 30))
-    .does('changed', 2)
+    .does('changed', 2, { text: 'clock {}' })
     .reads(5, 6, 'k', undefined);
   expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     verdict: 'unknown',

@@ -457,10 +457,14 @@ describe('a value with a TTL', () => {
     expect(stale(trace.reads(80, 90, 'k', 'old'))).toEqual(['k=old']);
   });
 
-  test('makes a read of no value undecided after a clock fault', () => {
-    const trace = put().does('changed', 0).reads(3, 4, 'k', undefined);
+  test('makes a read of no value undecided after a clock fault, and after no other fault', () => {
+    const trace = put()
+      .does('changed', 0, { text: 'heal cut' })
+      .does('changed', 2, { text: 'disk {"slowTicks":5}' })
+      .does('changed', 2, { text: 'backup taken' })
+      .reads(3, 4, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 0]);
-    trace.does('changed', 2).reads(5, 6, 'k', undefined);
+    trace.does('changed', 2, { text: 'clock {}' }).reads(5, 6, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-'], 1]);
     trace.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);
