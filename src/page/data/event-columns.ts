@@ -30,7 +30,8 @@ export interface EventColumns {
   readonly peer: Int32Array<ArrayBuffer>;
   /**
    * For a message event, the message type as an index into `types`. For the end of an operation,
-   * its outcome as an index into `OUTCOMES`, plus 1. Otherwise 0.
+   * its outcome as an index into `OUTCOMES`, plus 1. The start of an operation that never ends has
+   * the outcome `unknown`. Otherwise 0.
    */
   readonly subtype: Uint8Array<ArrayBuffer>;
   /**
@@ -121,6 +122,7 @@ export function buildColumns(history: History): EventColumns {
     i++;
   };
   history.replayInto({ kinds, on });
+  for (const start of begun.values()) columns.subtype[start] = OUTCOMES.indexOf('unknown') + 1;
   spreadWithinTicks(columns.at);
   const lastEnds = new Int32Array(Math.ceil(length / BLOCK)).map((_, block) => {
     return end.subarray(block * BLOCK, (block + 1) * BLOCK).reduce((a, b) => Math.max(a, b), -1);

@@ -10,8 +10,11 @@ export const COUNTED = [...OUTCOMES, 'suspected', 'removed'] as const;
 export type CountedKind = (typeof COUNTED)[number];
 export type TimelineCounts = Readonly<Record<CountedKind, Uint32Array>>;
 
+const OPERATION_KINDS = ['asked', 'invoked', 'answered', 'completed'];
+
 /**
- * Builds histograms over time of operation outcomes, node suspicions and node removals.
+ * Builds histograms over time of operation outcomes, node suspicions and node removals. An
+ * operation that never ends is counted as `unknown` at the time that it started.
  * @param length length of a histogram bucket in ticks
  * @param bucketCount number of buckets; the last one also counts all later events
  */
@@ -24,10 +27,10 @@ export function countByBucket(
     COUNTED.map((name) => [name, new Uint32Array(bucketCount)]),
   ) as TimelineCounts;
   const { at, kind, kinds, subtype } = columns;
-  const ends = [undefined, ...OUTCOMES.map((name) => counts[name])];
+  const outcomes = [undefined, ...OUTCOMES.map((name) => counts[name])];
   /** The histogram that each event is counted in, indexed by event kind and then by `subtype`. */
   const countsFor = kinds.map((name) => {
-    if (name === 'answered' || name === 'completed') return ends;
+    if (OPERATION_KINDS.includes(name)) return outcomes;
     return name === 'suspected' || name === 'removed' ? [counts[name]] : [];
   });
   for (let i = 0; i < kind.length; i++) {

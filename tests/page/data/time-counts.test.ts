@@ -4,6 +4,7 @@ import { Simulation } from '../../../src/experiment/simulation';
 import { buildColumns } from '../../../src/page/data/event-columns';
 import { countByBucket } from '../../../src/page/data/time-counts';
 import { cluster } from '../../../src/scenario/builder/cluster';
+import { scenarioOf } from '../../support/yaml-files';
 
 const sum = (counts: Uint32Array) => counts.reduce((total, count) => total + count);
 
@@ -40,4 +41,22 @@ test('does not count "key not found" and "already exists" as failures', () => {
   const counts = countByBucket(buildColumns(simulation.finish().events), 300, 1);
   const { ok, notFound, exists, fail } = counts;
   expect([ok, notFound, exists, fail].map(sum)).toEqual([1, 2, 1, 0]);
+});
+
+test('counts operations that never completed as unknown, as the run summary does', () => {
+  const { events, operations } = runScenario(
+    scenarioOf(`
+      duration: 7s
+      cluster: { nodes: 3, replication: {} }
+      workload:
+        clients: 1
+        ratePerClient: 10/s
+        operations: [{ at: 6s, operation: read, key: a, coordinator: n1 }]
+      faults: [{ at: 6001ms, crash: [n1, n2, n3] }]`),
+    { events: 'messages' },
+  );
+  const { unknown } = countByBucket(buildColumns(events), 1000, 7);
+  const expected = operations.filter(({ outcome }) => outcome === 'unknown').length;
+  expect(expected).toBeGreaterThan(1);
+  expect([...unknown]).toEqual([0, 0, 0, 0, 0, 0, expected]);
 });
