@@ -35,7 +35,8 @@ import type { NodeSession } from './session';
 /** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
 const KEEP_ALIVE_ROUNDS = 4;
 const CHECKPOINT_ROUNDS = 40;
-const FORK_HINT = 'To start a backup as a separate cluster, run fork on it first.';
+const FORK_HINT =
+  'To start a backup as a separate cluster, first convert it with the `fork` command.';
 
 export interface AdmissionListener {
   /**
@@ -281,7 +282,10 @@ export class Admission {
     );
     if (this.state === 'active' || this.state === 'activating') {
       if (evidence === undefined) return;
-      session.report('rolledBack', 'a peer has seen newer data from this node; restarting');
+      session.report(
+        'rolledBack',
+        'a peer reports that the data directory is an old copy; restarting',
+      );
       session.host.restart();
     }
     this.state = evidence === undefined ? 'starting' : 'rolledBack';
@@ -308,12 +312,12 @@ export class Admission {
         .map(({ id }) => id);
       session.report(
         'rolledBack',
-        `${problem}; waiting for ${silent.join(' ')} to decide whether to keep it. Start a node that has no data left on an empty directory`,
+        `${problem}; waiting for ${silent.join(', ')} to respond before deciding whether to keep or rebuild the data. If one of those nodes has lost its data, start that node with an empty data directory`,
       );
     } else if (recovery === 'restore') {
       session.report(
         'restored',
-        `${problem}, and peers cannot rebuild it; keeping it as a restored backup. Later writes may be lost and deleted keys may return`,
+        `${problem}, but the other nodes cannot rebuild the data, so this node keeps the copy. Writes made after the copy was taken may be lost, and deleted keys may reappear`,
       );
       this.identityStore.change({ restores: identity.restores + 1 });
       this.activate();
@@ -327,7 +331,7 @@ export class Admission {
       // The data directory is outdated and the node has a new address, so someone may be testing a
       // backup. Stop, to avoid replacing the original node, which may only be restarting.
       session.halt(
-        `${problem} of the ${identity.id} at ${addressOf(evidence)}. To replace that node, use an empty directory and --join. ${FORK_HINT}`,
+        `${problem} from node ${identity.id}, which last ran at ${addressOf(evidence)}. To replace that node, start with an empty data directory and --join. ${FORK_HINT}`,
       );
     }
   }

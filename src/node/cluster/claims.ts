@@ -53,5 +53,5 @@ export class Claims {
 
 export function claimedMessage(claimant: Contact): string {
   const address = addressOf(claimant);
-  return `this node belongs to the cluster of ${address}, but it started on an empty directory and accepted writes as a separate cluster. Move the data directory away and start again with --join ${address}. To read those writes, run fork on the moved directory and serve it on another port.`;
+  return `this node belongs to the cluster of ${address}, but it started with an empty data directory and accepted writes as a separate cluster. To rejoin, move the data directory aside and restart with --join ${address}. To read the writes that this node accepted, convert the moved directory with the \`fork\` command, then start it on another port.`;
 }
