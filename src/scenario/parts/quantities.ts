@@ -121,3 +121,9 @@ function shiftedText(number: string, places: number): string {
   const [mantissa = '', exponent = '0'] = number.split('e');
   return `${mantissa}e${Number(exponent) + places}`;
 }
+
+/** Parses a boolean in the spellings of YAML 1.2's core schema. */
+export function parseBoolean(text: string): boolean | undefined {
+  if (['true', 'True', 'TRUE'].includes(text)) return true;
+  return ['false', 'False', 'FALSE'].includes(text) ? false : undefined;
+}

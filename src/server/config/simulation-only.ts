@@ -2,6 +2,7 @@
 
 import { isLeaf, type Path, type Problem, type Tree } from '../../scenario/formats/yaml/document';
 import { isMap } from '../../scenario/formats/yaml/preset';
+import { parseBoolean } from '../../scenario/parts/quantities';
 
 const FIXED_NODE_LIST = 'applies only to simulations; start each real node with `serve`';
 const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
@@ -10,7 +11,7 @@ const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed on
  * The settings that only a simulation may use, each with the error to report. If an entry has a
  * third element, the setting is rejected only when it has that value.
  */
-const REJECTED: readonly (readonly [path: string, reason: string, value?: string])[] = [
+const REJECTED: readonly (readonly [path: string, reason: string, value?: string | boolean])[] = [
   ['cluster.nodes', FIXED_NODE_LIST],
   ['cluster.start', FIXED_NODE_LIST],
   ['cluster.starts', FIXED_NODE_LIST],
@@ -34,13 +35,13 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
     'memory storage loses all data on restart; use `log` storage instead',
     'memory',
   ],
-  ['cluster.storage.checksum', LOSES_DATA, 'false'],
-  ['cluster.storage.renameBeforeTruncate', LOSES_DATA, 'false'],
+  ['cluster.storage.checksum', LOSES_DATA, false],
+  ['cluster.storage.renameBeforeTruncate', LOSES_DATA, false],
   ['cluster.replication.ties', LOSES_DATA, 'arrival'],
-  ['cluster.replication.forgetUnheard', LOSES_DATA, 'true'],
-  ['cluster.replication.dedupe', LOSES_DATA, 'false'],
-  ['cluster.replication.rebalance', LOSES_DATA, 'false'],
-  ['cluster.replication.hints.countTowardW', LOSES_DATA, 'true'],
+  ['cluster.replication.forgetUnheard', LOSES_DATA, true],
+  ['cluster.replication.dedupe', LOSES_DATA, false],
+  ['cluster.replication.rebalance', LOSES_DATA, false],
+  ['cluster.replication.hints.countTowardW', LOSES_DATA, true],
 ];
 
 /**
@@ -62,11 +63,14 @@ export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
     ...REJECTED.flatMap(([name, text, value]) => {
       const path = name.split('.');
       const found = valueAt(tree, path);
-      const isRejected =
-        found !== undefined && (value === undefined || (isLeaf(found) && found() === value));
+      const isRejected = found !== undefined && (value === undefined || hasValue(found, value));
       return isRejected ? [{ path, isOfKey: value === undefined, text }] : [];
     }),
   ];
+}
+
+function hasValue(found: Tree, value: string | boolean): boolean {
+  return isLeaf(found) && (parseBoolean(found()) ?? found()) === value;
 }
 
 function valueAt(tree: Tree, path: Path): Tree {

@@ -30,6 +30,8 @@ test.each([
   ],
   ['cluster: { storage: { kind: memory } }', 'memory storage loses all data on restart'],
   ['cluster: { membership: { protocol: heartbeat, incarnations: clock } }', 'their boot count'],
+  ['cluster: { replication: { dedupe: FALSE } }', 'this value can lose acknowledged writes'],
+  ['cluster: { replication: { forgetUnheard: True } }', 'this value can lose acknowledged writes'],
   ['- cluster', 'c.yaml:1:1: '],
 ])('rejects %j with its location', (text, problem) => {
   expect(() => read(text)).toThrow(problem);

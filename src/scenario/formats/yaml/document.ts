@@ -2,7 +2,7 @@
 
 import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
 import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
-import { BracketTracker, syntaxProblem } from './syntax';
+import { BracketTracker, pasteProblem, syntaxProblem } from './syntax';
 import type { Leaf, Path, Problem, Tree } from '../../schema/core/tree';
 
 export { isLeaf, type Path, type Problem, type Tree } from '../../schema/core/tree';
@@ -42,7 +42,8 @@ export class YamlDocument {
   private values = 0;
 
   constructor(text: string) {
-    const document = this.compose(text);
+    // YAML allows a lone CR as a line break, but the parser does not. Offsets stay the same.
+    const document = this.compose(text.replace(/\r(?!\n)/g, '\n'));
     this.tree = document === undefined ? undefined : this.walk(document.contents, []);
   }
 
@@ -91,15 +92,22 @@ export class YamlDocument {
   }
 
   /**
-   * Tokenizes the text. Records an error and returns undefined if the text has too many tokens or
-   * is nested too deeply.
+   * Tokenizes the text. Records an error and returns undefined if the text has too many tokens, is
+   * nested too deeply or was damaged by pasting.
    */
   private parse(text: string) {
     const parser = new Parser(this.lines.addNewLine);
     const tokens = [];
     this.lines.addNewLine(0);
     let tokenCount = 0;
+    let isUnquoted = false;
     for (const lexeme of new Lexer().lex(text)) {
+      const pasted = isUnquoted ? pasteProblem(lexeme, parser.offset) : undefined;
+      if (pasted !== undefined) {
+        this.problems.push({ path: [], ...pasted });
+        return undefined;
+      }
+      isUnquoted = lexeme === CST.SCALAR && parser.stack.at(-1)?.type !== 'block-scalar';
       this.openings.add(lexeme, parser.offset);
       tokens.push(...parser.next(lexeme));
       if (!UNCOUNTED_TOKENS.includes(CST.tokenType(lexeme))) tokenCount++;

@@ -4,6 +4,12 @@
  */
 
 import type { ErrorCode, YAMLError } from 'yaml';
+import { describeUnusualSpace, UNUSUAL_SPACE } from '../../parts/unusual-spaces';
+
+interface SyntaxProblem {
+  readonly offset: number;
+  readonly text: string;
+}
 
 /** Clearer messages for common errors. Other codes use the parser's own message. */
 const MESSAGES: Partial<Record<ErrorCode, string>> = {
@@ -61,11 +67,33 @@ export class BracketTracker {
   }
 }
 
+/**
+ * Matches an unusual space that stands where YAML needs a real one: as indentation, after `:` or
+ * `-`, before a comment, or at the end of a line.
+ */
+const MISPLACED_SPACE = new RegExp(
+  `(?<=^-?|\\n *|:)${UNUSUAL_SPACE}|${UNUSUAL_SPACE}(?=$|[\\r\\n#])`,
+  'u',
+);
+
+/**
+ * Finds a problem in unquoted text that was caused by pasting. The parser would either report a
+ * misleading error or silently accept the text as part of a value.
+ * @param offset the offset of the text in the file
+ */
+export function pasteProblem(unquoted: string, offset: number): SyntaxProblem | undefined {
+  if (unquoted.startsWith('```'))
+    return { offset, text: 'invalid YAML: remove the Markdown code fence (```)' };
+  const space = MISPLACED_SPACE.exec(unquoted);
+  if (space === null) return undefined;
+  return { offset: offset + space.index, text: describeUnusualSpace(space[0])! };
+}
+
 /** Returns the earliest syntax error and its offset. */
 export function syntaxProblem(
   errors: readonly YAMLError[],
   unclosed: number | undefined,
-): { readonly offset: number; readonly text: string } {
+): SyntaxProblem {
   const first = errors.reduce((least, { pos }) => Math.min(least, pos[0]), Infinity);
   const there = errors.filter(({ pos }) => pos[0] === first);
   if (unclosed !== undefined && unclosed <= first) {

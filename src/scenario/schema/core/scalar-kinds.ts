@@ -5,6 +5,7 @@ import { truncateInput } from '../../../common/input-error';
 import { nearestWord } from '../../../common/nearest-word';
 import type { Leaf, Path } from './tree';
 import {
+  parseBoolean,
   parseSize,
   PATTERNS,
   type Rate,
@@ -348,14 +349,10 @@ export function word<const W extends string>(
 
 /** Declares a boolean. Unless `about` is given, its documented default is `false`. */
 export function flag(description: string, about: KeyOptions = { implicitDefault: false }) {
-  const words = new Map([
-    ['true', true],
-    ['false', false],
-  ]);
   return scalarKind<boolean, boolean>(description, about, {
     allowed: 'true or false',
     json: { type: 'boolean' },
-    read: (found) => words.get(found()),
+    read: (found) => parseBoolean(found()),
     unknown: () => false,
     ...identityConversions,
     type: 'boolean',

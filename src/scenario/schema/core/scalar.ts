@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { quoteInput } from '../../../common/input-error';
+import { describeUnusualSpace } from '../../parts/unusual-spaces';
 import { isLeaf, type Leaf, type Path } from './tree';
 import { type KeyOptions, type ValueKind, documentedDefault, type ScalarValue } from './value-kind';
 
@@ -72,7 +73,7 @@ function schemaOf<Read, Built>(
     .transform((found, context) => {
       const value = found.isStandIn === true ? unknown(found.path) : read(found);
       if (value !== undefined) return value;
-      const broken = rule?.(found());
+      const broken = describeUnusualSpace(found()) ?? rule?.(found());
       const suggestion = hint?.(found());
       const better =
         suggestion === undefined ? `expected ${allowed}` : `did you mean ${suggestion}?`;

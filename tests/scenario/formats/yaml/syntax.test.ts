@@ -72,3 +72,50 @@ test('two schema errors in valid YAML give two messages', () => {
   const text = SCENARIO.replace('60s', 'soon').replace('nodes: 5', 'nodse: 5');
   expect(said(text).map((line) => line.split(' ')[0])).toEqual(['x.yaml:2:11:', 'x.yaml:4:3:']);
 });
+
+describe('text from other editors', () => {
+  const read = (text: string) => readYaml('x.yaml', Buffer.from(text)).scenarioFor('1');
+
+  test.each([
+    ['True', true],
+    ['TRUE', true],
+    ['False', false],
+    ['FALSE', false],
+  ])('%s is a boolean', (word, value) => {
+    const withDedupe = (text: string) => read(SCENARIO.replace('w: 2', `w: 2, dedupe: ${text}`));
+    expect(withDedupe(word)).toEqual(withDedupe(String(value)));
+  });
+
+  test('a lone CR ends a line, also after a comment and in error locations', () => {
+    const text = `# A comment.\n${SCENARIO}`.replaceAll('\n', '\r');
+    expect(read(text)).toEqual(read(SCENARIO));
+    expect(said(text.replace('1%', 'x'))[0]).toMatch(/^x.yaml:9:9: network.loss/);
+  });
+
+  test('a no-break space in place of any space is ignored or named with its line', () => {
+    const text = SCENARIO.replace('name: x', 'name: x # A comment.').replace('60s', '60 s');
+    for (const { index } of text.matchAll(/ /g)) {
+      const changed = `${text.slice(0, index)}\u00a0${text.slice(index + 1)}`;
+      const [problem] = said(changed);
+      const line = text.slice(0, index).split('\n').length;
+      if (problem === undefined) expect(read(changed)).toEqual(read(text));
+      else expect(problem).toMatch(new RegExp(`^x.yaml:${line}:.*no-break space \\(U\\+00A0\\)`));
+    }
+  });
+
+  test('an invisible character after a value is named', () => {
+    expect(said(SCENARIO.replace('name: x', 'name: x\u200b'))).toEqual([
+      'x.yaml:1:8: found a Unicode space (U+200B); replace it with an ordinary space',
+    ]);
+  });
+
+  test.each(['a\u00a0b', '"\u00a0b"', '|-\n  a:\u00a0b'])('the name %j keeps its space', (name) => {
+    expect(read(SCENARIO.replace('name: x', `name: ${name}`)).name).toContain('\u00a0b');
+  });
+
+  test('a Markdown code fence is named', () => {
+    expect(said(`\`\`\`yaml\n${SCENARIO}\`\`\`\n`)).toEqual([
+      'x.yaml:1:1: invalid YAML: remove the Markdown code fence (```)',
+    ]);
+  });
+});
