@@ -21,7 +21,9 @@ export async function runForExitCode(
       return BAD_INPUT;
     }
     const message = error instanceof Error ? error.message : String(error);
-    warn(`ringsim: internal error, please report it with this command: ${message}`);
+    warn(
+      `ringsim: internal error (please report it, and include the command that you ran): ${message}`,
+    );
     return INTERNAL_ERROR;
   }
 }
@@ -35,6 +37,6 @@ function rejectUnquotableArguments(args: readonly string[]): void {
   if (word === undefined || detectShell() !== 'cmd') return;
   throw new InputError(
     word,
-    'contains control characters, which cmd.exe cannot quote: use PowerShell',
+    'the argument contains control characters, which cmd.exe cannot quote: use PowerShell',
   );
 }

@@ -164,7 +164,7 @@ const FIXED_TEXTS = [
 /**
  * Whether a key would cause false matches in the course's graders, which search whole log lines for
  * keys and times. This happens if the key is a substring of a word in `FIXED_TEXTS`, ignoring case,
- * or contains the time of a test.
+ * or if the key contains the tick number at which a course test starts, such as `150`.
  */
 function misleadsGraders(key: string): boolean {
   if (TIMES.some((time) => key.includes(time))) return true;

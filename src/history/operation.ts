@@ -23,7 +23,9 @@ export interface ClientOperation {
    * transID), and each client has its own.
    */
   readonly request: number;
+  /** The type of operation: `create`, `read`, `update`, `delete` or `put`. */
   readonly operation: OperationName;
+  /** The key that the operation reads or writes. */
   readonly key: string;
   /** The value to write or, once a read has completed, the value read. */
   readonly value: string;

@@ -3,6 +3,7 @@ import { convertTicks, formatRunLength } from '../common/time-format';
 
 /** The result of a check. */
 export interface Verdict {
+  /** The name of the check that produced this verdict. */
   readonly check: string;
   /**
    * The result. `unknown` means undecided: the run ended too early, or there was nothing to check.
@@ -33,9 +34,11 @@ export function isExplainable({ verdict, evidence }: Verdict): boolean {
 
 /** One of a scenario's expectations, with its result. */
 export interface ExpectationResult {
+  /** The check and its parameters, as declared in the scenario. */
   readonly expectation: Expectation;
   /** True if the check is listed under `expectFailure`. */
   readonly isToFail: boolean;
+  /** The check's own verdict, regardless of whether it was expected to fail. */
   readonly verdict: Verdict;
   /**
    * `pass` if the verdict is the expected one, `fail` if it is the opposite, `unknown` if

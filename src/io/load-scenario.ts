@@ -82,7 +82,7 @@ export function readScenarioFile(
 ): ParsedScenarioFile {
   if (isYaml(file)) {
     if (part !== undefined)
-      throw new InputError('--part', `applies only to .conf files, not to ${file}`);
+      throw new InputError('--part', `this flag applies only to .conf files, not to ${file}`);
     const { readYaml, YAML_BYTES_MAX } = loadYamlReader();
     return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], protocols);
   }
@@ -127,7 +127,7 @@ export function isYaml(file: string): boolean {
 export function readLimited(
   file: string,
   bytesMax: number,
-  wanted = 'a scenario: pass the files in it',
+  wanted = 'a scenario file',
 ): Uint8Array {
   let descriptor: number | undefined;
   try {

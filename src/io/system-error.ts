@@ -2,7 +2,7 @@
 
 /** Node.js decodes invalid UTF-8 in a path to this character, so the original name is lost. */
 const REPLACEMENT_CHARACTER = '\ufffd';
-const NOT_UTF8 = 'a name in the path is not valid UTF-8: rename it';
+const NOT_UTF8 = 'a file or directory name in the path is not valid UTF-8; rename it';
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',

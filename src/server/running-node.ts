@@ -130,7 +130,7 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
   if (stored.id !== id)
     throw new InputError(
       directory,
-      `belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
+      `the data directory belongs to node ${stored.id}, not ${id}; check --node-id and --data-dir`,
     );
   // Assume the default settings if `node.json` has none. Early releases supported only the defaults
   // and did not record them.

@@ -178,8 +178,12 @@ const WRONG_FLAGS: [string, string[], string][] = [
   ['a flag without its value', ['--seed'], '--seed: needs a value'],
   ['an empty seed', ['--seed', ''], '--seed: needs a value'],
   ['an empty directory name', ['--out', ''], '--out: needs a value'],
-  ['a seed with a newline', ['--seed', 'a\nb'], '--seed: must be 1 to 200 printable characters'],
-  ['a seed that is too long', ['--seed', 'a'.repeat(201)], '--seed: must be 1 to 200'],
+  [
+    'a seed with a newline',
+    ['--seed', 'a\nb'],
+    '--seed: the seed must be 1 to 200 printable characters',
+  ],
+  ['a seed that is too long', ['--seed', 'a'.repeat(201)], '--seed: the seed must be 1 to 200'],
   ['a repeated --seed', ['--seed', '1', '--seed', '2'], '--seed: given more than once'],
   ['a repeated --out', ['--out', 'a', '--out', 'b'], '--out: given more than once'],
   [
@@ -353,7 +357,7 @@ describe.each<[string, (text: string) => Buffer]>([
 const onLinux = process.platform === 'linux' ? describe : describe.skip;
 
 onLinux('a directory whose name is not valid UTF-8', () => {
-  const cause = 'a name in the path is not valid UTF-8: rename it\n';
+  const cause = 'a file or directory name in the path is not valid UTF-8; rename it\n';
   const folder = '"$(printf \'caf\\351\')"';
 
   beforeEach(() => {

@@ -124,7 +124,7 @@ test('--seeds reports the first failing seed and its check', async () => {
   const { code, lines } = await runCli(here, 'x.yaml', '--seeds', '1..2');
   expect(code).toBe(1);
   expect(lines.slice(1, -1)).toEqual([
-    'viewsAgree passed unexpectedly in 2 of 2 runs of x, first with seed 1: ' +
+    'viewsAgree passed unexpectedly in 2 of 2 runs of x (first seed: 1): ' +
       'the views of all 3 live nodes agree',
     '  Replay: ./Application run x.yaml --seed 1 --no-logs',
     'View the first failure: ./Application view x.yaml --seed 1',
@@ -199,7 +199,7 @@ test('reports every error in a file, one per line, and runs nothing', async () =
 
 test.each([
   [['grade', 'x.yaml'], 'x.yaml: only .conf scenarios can be graded: use the run command for YAML'],
-  [['x.yaml', '--part', 'store'], '--part: applies only to .conf files, not to x.yaml'],
+  [['x.yaml', '--part', 'store'], '--part: this flag applies only to .conf files, not to x.yaml'],
   [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or directory'],
 ])('%j is rejected', async (args, problem) => {
   a.here.write('x.yaml', SMALL);
@@ -248,7 +248,7 @@ test('rejects FIFOs, directories and devices without blocking', async () => {
   expect(stderr.split('\n')).toEqual([
     'pipe.yaml:1:1: not a regular file',
     'pipe.conf:1:1: not a regular file',
-    'folder.yaml:1:1: is a directory, not a scenario: pass the files in it',
+    'folder.yaml:1:1: is a directory, not a scenario file',
     '/dev/null:1:1: not a regular file',
     '',
   ]);
@@ -275,7 +275,7 @@ test('init writes a scenario that passes, and never overwrites files', async () 
   const names = ['scenario.yaml', 'scenario.test.js', 'scenario.schema.json'];
   expect(firstLine).toBe(`Writing ${names.join(', ')} in new`);
   expect(lastLine).toBe(
-    'Done. To run the scenario: ./Application run new/scenario.yaml; to run the test: npx jest',
+    'Done. Run the scenario with ./Application run new/scenario.yaml, and the test with npx jest',
   );
   expect(here.list('new').sort()).toEqual([...names].sort());
   expect((await runCli(here, 'new/scenario.yaml', '--seeds', `${scaledTrials(20)}`)).code).toBe(0);

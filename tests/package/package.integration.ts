@@ -135,7 +135,7 @@ test('scenario files load, and an invalid one throws an InputError', () => {
 
 test('the scenario and the test that init writes both pass', () => {
   expect(project.mustRun(PROGRAM, 'init').lastLine).toBe(
-    'Done. To run the scenario: npx ringsim run scenario.yaml; to run the test: npx jest',
+    'Done. Run the scenario with npx ringsim run scenario.yaml, and the test with npx jest',
   );
   project.mustRun(PROGRAM, 'run', 'scenario.yaml', '--quiet');
   const { code, stderr } = project.runJest('scenario.test.js', { transform: {} });

@@ -103,6 +103,6 @@ test('a backup is rejected beside the original, and rebuilt in its place', async
 test('a backup nested in the data directory is not mistaken for an empty node', async () => {
   cpSync(join(root, 'backup'), join(root, 'nested', 'copy'), { recursive: true });
   await expect(serve(2, { directory: join(root, 'nested') }).started).rejects.toThrow(
-    'its subdirectory copy has the data of us-1',
+    'its subdirectory copy contains the data of us-1',
   );
 });

@@ -15,6 +15,7 @@ import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
 /** A node crash and the times at which other nodes detected it. */
 export interface MeasuredFailure {
+  /** The address of the node that crashed. */
   readonly node: Address;
   /** The tick of the crash. */
   readonly at: number;

@@ -76,7 +76,10 @@ export function renderRingReport(
     const after = ringAfter(ring, change);
     return {
       title: describeChange(move),
-      lines: [...moveLines(move), 'The inner line marks the token ranges that get a new primary.'],
+      lines: [
+        ...moveLines(move),
+        'The inner circle marks the token ranges that move to a different primary node.',
+      ],
       ring: after,
       load: ringLoad(after, tokens, replicas),
       changed: changedRanges(ring, after, 1),
@@ -92,9 +95,9 @@ export function renderRingReport(
   ]);
   const body = [
     legend({
-      mark: 'share of the ring for which the node is primary (%)',
+      mark: 'primary share of the ring (%)',
       bars: 'before the change',
-      band: 'expected range for 90% of nodes with random tokens',
+      band: '90% interval for randomly placed tokens',
     }),
     states.map((state) => sectionOf(state, replicas, scale, state === now ? [] : load.loads)),
   ];
@@ -136,7 +139,7 @@ function sectionOf(
       {},
       lines.filter((line) => line !== '').map((line) => element('li', {}, line)),
     ),
-    drawRingSvg(ring, changed, `${title}: token ranges colored by primary`),
+    drawRingSvg(ring, changed, `${title}: token ranges, colored by primary node`),
     chartTable([['node', 'tokens'], LOAD_HEADS], [{ rows, scale }]),
   );
 }

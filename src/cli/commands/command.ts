@@ -91,7 +91,8 @@ export function withScenarioFlags(flags: Argv) {
     .option('part', {
       choices: PARTS,
       requiresArg: true,
-      describe: 'Part of the course to run a .conf file as; by default, inferred from its keys',
+      describe:
+        'Course assignment that a .conf file belongs to (default: inferred from the keys in the file)',
     } as const)
     .option('json', {
       type: 'boolean',

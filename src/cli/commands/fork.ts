@@ -33,18 +33,18 @@ export const fork = command({
       .option('yes', YES_FLAG)
       .example(
         '$0 fork --data-dir drill/1 --cluster-name drill',
-        'Fork a backup after asking for confirmation',
+        'Turn a backup into a new cluster, with a confirmation prompt',
       )
       .example(
         '$0 fork --data-dir drill/2 --cluster-name drill --yes',
-        'Fork a backup without asking for confirmation',
+        'Turn a backup into a new cluster, without a prompt',
       ),
   run: async ({ dataDir, clusterName, yes, _: rest }) => {
     requireNoPositionals(rest, 'fork');
     if (!CLUSTER_NAME.test(clusterName)) {
       throw new InputError(
         '--cluster-name',
-        'must be 1 to 63 letters, digits, dots, dashes or underscores',
+        'the name must be 1 to 63 letters, digits, dots, dashes or underscores',
       );
     }
     await withStoppedNode(dataDir, (identity) => forkNode(dataDir, identity, clusterName, yes));
@@ -64,17 +64,18 @@ async function forkNode(
   // is still running there, and reporting success would suggest that it is safe to start.
   if (next.cluster === identity.cluster) {
     throw new InputErrors([
-      `${directory}: already belongs to the cluster "${name}"; nothing was changed.`,
-      'To separate it from that cluster, use a different --cluster-name.',
+      `${directory}: the directory already belongs to the cluster "${name}"; nothing was changed.`,
+      'To create a separate cluster, use a different --cluster-name.',
     ]);
   }
   const original = `node.json.before-fork-${next.restores}`;
   printProse(`Forking ${id} in ${directory} into the separate cluster "${name}"`);
   await confirm(
     [
-      'The original cluster will reject this directory, so make sure it is a copy.',
-      'The fork will lack writes made after the backup, and writes stored only on',
-      'nodes that you do not fork. Deleted keys may return.',
+      'Fork only a copy: a forked directory cannot rejoin the original cluster.',
+      'The new cluster will not contain writes made after the backup was taken.',
+      'Writes stored only on nodes that you do not fork will also be missing.',
+      'Deleted keys may reappear.',
       `The original node.json will be kept as ${original}.`,
     ],
     yes,
@@ -82,7 +83,7 @@ async function forkNode(
   await runDiskTask(directory, copyDurably('node.json', original));
   const { writeIdentity } = await import('../../server/host/identity-file.js');
   await writeIdentity(directory, next);
-  printProse(`Forked. Start ${id} on an address that the original cluster does not use.`);
+  printProse(`Fork complete. Start ${id} on an address that the original cluster does not use.`);
   if (peers.every(({ hasLeft }) => hasLeft === true)) return;
   printProse(
     "Fork the other nodes' backups with the same --cluster-name, then start them with --join.",

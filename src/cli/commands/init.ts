@@ -38,7 +38,7 @@ export const init = command({
     for (const [name, text] of texts) files.write(name, text);
     files.commit();
     const again = formatCommand('run', join(directory, SCENARIO));
-    printLine(`Done. To run the scenario: ${again}; to run the test: npx jest`);
+    printLine(`Done. Run the scenario with ${again}, and the test with npx jest`);
     return 0;
   },
 });

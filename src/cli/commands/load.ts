@@ -101,16 +101,16 @@ function printReport(result: LoadResult): number {
   const rows = [rowOf('reads', reads), rowOf('writes', writes), rowOf('all', all)];
   printLine(formatTable(COLUMNS, rows));
   if (missing > 0)
-    printLine(`${missing} reads found no value, because the key had not been written yet.`);
+    printLine(`${missing} reads returned no value because their keys had not been written yet.`);
   for (const [reason, count] of failures)
     printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
-  if (skipped > 0) printLine(`${skipped} operations were skipped, because no node was reachable.`);
+  if (skipped > 0) printLine(`${skipped} operations were skipped because no node was reachable.`);
   const throughput = `${(all.count / seconds).toFixed(0)} ops/s over ${seconds.toFixed(1)} s`;
   const isGood = failures.size === 0 && skipped === 0;
   printLine(
     isGood
-      ? `All operations succeeded: ${throughput}.`
-      : `Some operations did not succeed: ${throughput}.`,
+      ? `All operations succeeded. Throughput: ${throughput}.`
+      : `Some operations did not succeed. Throughput: ${throughput}.`,
   );
   return isGood ? 0 : 1;
 }

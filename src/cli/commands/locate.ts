@@ -86,7 +86,7 @@ function requireKey(key: string): void {
   const bytes = utf8Length(key);
   if (bytes >= 1 && bytes <= KEY_BYTES_MAX) return;
   const short = key.length > SHOWN_MAX ? `${key.slice(0, SHOWN_MAX)}...` : key;
-  const problem = `is ${bytes} bytes long; keys must be 1 to ${KEY_BYTES_MAX} bytes`;
+  const problem = `the key is ${bytes} bytes long; keys must be 1 to ${KEY_BYTES_MAX} bytes`;
   throw new InputError(`key ${JSON.stringify(short)}`, problem);
 }
 
@@ -118,7 +118,7 @@ function printPlacements(
   const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
   const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';
   printLine(
-    `${count(found.length, 'key')} with ${kept}${shown}. Placement does not depend on the seed.`,
+    `${count(found.length, 'key')} with ${kept}${shown}. Replica placement is the same for every seed.`,
   );
 }
 

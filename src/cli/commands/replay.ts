@@ -54,7 +54,7 @@ export const replay = command({
   run: async ({ run: word, _: rest, protocol }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
     const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'replay runs one saved run at a time');
+    if (more.length > 0) throw new InputError(PROGRAM, 'replay takes only one saved run');
     return replayCommand(readSavedRunFile(kept!, await loadProtocols(protocol)), protocol);
   },
 });
@@ -79,8 +79,9 @@ async function replayCommand(kept: SavedRunFile, protocol: string | undefined): 
   if (edits.world || edits.plan) {
     await printEdits(saved, edits);
     printChangedVerdicts(saved, checks.finish(run));
-    const instead = `fingerprint ${run.fingerprint} instead of ${saved.fingerprint}`;
-    printLine(`The saved run was edited: ${instead}. Rerun: ${again}`);
+    printLine(
+      `The saved run was edited, so its fingerprint changed from ${saved.fingerprint} to ${run.fingerprint}. Rerun: ${again}`,
+    );
     return 0;
   }
   await printDifference(kept, run);
@@ -91,7 +92,7 @@ async function replayCommand(kept: SavedRunFile, protocol: string | undefined): 
     return NOT_DETERMINISTIC;
   }
   printLine(
-    `${color.red('The replay diverged from the saved run: this is a bug.')} Rerun: ${again}`,
+    `${color.red('The replay diverged from the saved run. This is a bug in ringsim.')} Rerun: ${again}`,
   );
   return NOT_DETERMINISTIC;
 }
@@ -109,7 +110,7 @@ async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>
   const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
   printLine(
     escapeControlCharacters(
-      `The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`,
+      `Edits to the fault plan affect ${countOf(steps.length, 'step')}: ${named}${more}.`,
     ),
   );
 }
@@ -141,7 +142,7 @@ function printChangedVerdicts(before: SavedRun, now: CheckResults): void {
     return [`${verdict.check}: ${label(verdict)} (previously ${label(was)}): ${verdict.reason}`];
   });
   for (const line of changed.slice(0, NAMED_MAX)) printLine(escapeControlCharacters(line));
-  if (changed.length === 0) printLine('Every check has the same result as before.');
+  if (changed.length === 0) printLine('No check results changed.');
 }
 
 async function printDifference({ saved, directory }: SavedRunFile, run: RunRecord): Promise<void> {
@@ -164,7 +165,7 @@ function describeDivergence({ checkPoints, scenario }: SavedRun, run: RunRecord)
     `event ${events} (${formatTime(time, scenario.tickMicros)})`;
   const last = same === undefined ? 'none' : formatCheckpoint(same);
   return differs === undefined
-    ? `All checkpoints match (last checkpoint: ${last}), but the runs end differently.`
+    ? `All checkpoints match (last checkpoint: ${last}), but the runs diverge after it.`
     : `First differing checkpoint: ${formatCheckpoint(differs)}. Last matching checkpoint: ${last}.`;
 }
 
@@ -174,7 +175,7 @@ async function describeFirstDifference(file: string, saved: SavedRun): Promise<s
     const { level, difference, end } = await compareWithSavedEvents(file, saved);
     if (difference === undefined) return [explainNoDifference(end, level, saved)];
     return [
-      `First differing event at level ${level}:`,
+      `First differing event (detail level: ${level}):`,
       `  before: ${formatEventLine(difference.before, saved)}`,
       `  now:    ${formatEventLine(difference.now, saved)}`,
     ];
@@ -192,12 +193,14 @@ function explainNoDifference(
   saved: SavedRun,
 ): string {
   if (typeof end === 'object') {
-    return `${EVENTS_FILE} is damaged, but all events before the damage match: ${end.damage}`;
+    return `${EVENTS_FILE} is damaged (${end.damage}). All events before the damage match the replay.`;
   }
-  if (end === 'cut off') return `${EVENTS_FILE} is truncated, and all events in it match.`;
-  const none = `All events in ${EVENTS_FILE} match`;
+  if (end === 'cut off')
+    return `${EVENTS_FILE} is truncated. The events that it contains match the replay.`;
+  const none = `All events in ${EVENTS_FILE} match the replay`;
   const { leftOut } = saved.events;
-  if (leftOut > 0) return `${none}, but ${leftOut} were omitted because of --max-log.`;
+  if (leftOut > 0)
+    return `${none}. The --max-log limit kept ${leftOut} more events from being saved.`;
   return level === 'messages'
     ? `${none}.`
     : `${none}. To compare in more detail, save the run with --level messages.`;

@@ -43,28 +43,28 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
   printLine(`Checking the data of ${identity.id} in ${directory}`);
   const plan = await runDiskTask(directory, diagnose(readdirSync(directory)));
   if (plan.kind === 'intact') {
-    printLine('The node can start without salvage. Nothing was changed.');
+    printLine('The data directory does not need to be salvaged. Nothing was changed.');
     return;
   }
   if (plan.kind === 'newer') {
     throw new InputError(
       join(directory, plan.file),
-      'was written by a newer version of ringsim; upgrade to read it',
+      'the file was written by a newer version of ringsim; upgrade to read it',
     );
   }
   for (const report of plan.reports) printProse(`  ${describe(report)}`);
   await confirm(
     [
       `Keys that can be recovered: ${plan.keys}`,
-      'Acknowledged writes in damaged or missing parts of the files will be lost:',
-      'keys may be missing or have older values, and deleted keys may return.',
+      'Acknowledged writes in damaged or missing parts of the files will be lost.',
+      'Keys may be missing or have stale values, and deleted keys may reappear.',
       'The original files will be kept as *.damaged-*.',
     ],
     yes,
   );
   printLine('Writing a new snapshot');
   await runDiskTask(directory, applySalvage(plan));
-  printProse(`Salvaged. Start ${identity.id} with its usual serve command.`);
+  printProse(`Salvage complete. Start ${identity.id} with its usual serve command.`);
 }
 
 /**
@@ -76,7 +76,7 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
   throw new InputErrors([
     `${directory}: ${id} has peers, but salvage works only on single-node clusters.`,
-    'Start it with its usual serve command: it will rebuild from the other replicas.',
+    'Start the node with its usual serve command to rebuild its data from the other replicas.',
     `If all other replicas are lost, fork this node into its own cluster first; see ${PROGRAM} fork --help`,
   ]);
 }

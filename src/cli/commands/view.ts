@@ -27,7 +27,8 @@ export const view = command({
     const given = collectPositionals(runs, rest, 'view');
     if (given.length > 2) throw new InputError(PROGRAM, 'view takes at most two runs');
     if (given.length > 0) return viewCommand(given, seed, out, !noOpen);
-    if (seed !== undefined) throw new InputError('--seed', 'can be used only with a scenario file');
+    if (seed !== undefined)
+      throw new InputError('--seed', 'this flag can be used only with a scenario file');
     return viewPlayground(out, !noOpen);
   },
 });
@@ -80,7 +81,10 @@ function viewCommand(
   shouldOpen: boolean,
 ): number {
   if (seed !== undefined && given.every(isSavedRunPath)) {
-    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+    throw new InputError(
+      '--seed',
+      'this flag cannot be used with a saved run, which has its own seed',
+    );
   }
   const found = given.map((each) =>
     isSavedRunPath(each) ? loadSavedRun(each) : loadScenarioRun(each, seed),
@@ -120,8 +124,10 @@ function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
   printProse(escapeControlCharacters(title));
   page.write(text);
   const isOpened = shouldOpen && openInBrowser(path);
-  const what = isOpened ? 'Opening it' : 'Open it';
-  printLine(escapeControlCharacters(`Wrote ${path}. ${what} in a browser to run the scenario.`));
+  const next = isOpened
+    ? 'Opening it in your browser.'
+    : 'Open the file in a browser to run the scenario.';
+  printLine(escapeControlCharacters(`Wrote ${path}. ${next}`));
   return 0;
 }
 
@@ -146,6 +152,7 @@ function describeDivergence(saved: SavedRun): string {
   const { world, plan } = detectEdits(saved);
   if (world || plan)
     return 'This run was edited after it was saved, so it differs from the original.';
-  if (saved.ringsim === VERSION) return 'The replay diverged from the saved run: this is a bug.';
+  if (saved.ringsim === VERSION)
+    return 'The replay diverged from the saved run. This is a bug in ringsim.';
   return `This run was saved by ringsim ${saved.ringsim} and cannot be reproduced by version ${VERSION}.`;
 }

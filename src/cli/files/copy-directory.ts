@@ -33,7 +33,7 @@ export function copyDirectory(from: string, to: string): void {
     for (const name of readdirSync(source)) {
       if (++entries > ENTRIES_MAX)
         throw new Error(
-          `exceeds the limit of ${ENTRIES_MAX} files; remove files that the build does not need`,
+          `the directory exceeds the limit of ${ENTRIES_MAX} files; remove files that the build does not need`,
         );
       const path = join(source, name);
       const stats = statSync(path, { throwIfNoEntry: false });
@@ -44,7 +44,7 @@ export function copyDirectory(from: string, to: string): void {
         bytes += stats.size;
         if (bytes > MEGABYTES_MAX * 1e6)
           throw new Error(
-            `exceeds the size limit of ${MEGABYTES_MAX} MB; remove files that the build does not need`,
+            `the directory exceeds the size limit of ${MEGABYTES_MAX} MB; remove files that the build does not need`,
           );
         copyFile(path, join(target, name), stats);
       }

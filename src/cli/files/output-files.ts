@@ -114,7 +114,7 @@ export class OutputFiles {
     if (found === undefined) return;
     throw new InputError(
       this.flag,
-      `would overwrite the input file ${found}; choose a different path`,
+      `the output would overwrite the input file ${found}; choose a different path`,
     );
   }
 

@@ -41,7 +41,10 @@ export function openRunDirectory(
   const flag = `${isSaved ? '--save' : '--out'} ${path}`;
   const kept = [EVENTS_FILE, RUN_FILE];
   if (!isSaved && kept.every((name) => existsSync(join(path, name)))) {
-    throw new InputError(flag, 'already contains a saved run: choose a different directory');
+    throw new InputError(
+      flag,
+      'the directory already contains a saved run: choose a different directory',
+    );
   }
   warnIfLogIsLarge(scenario);
   const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isSaved ? kept : [])];

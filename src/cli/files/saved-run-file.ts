@@ -47,7 +47,7 @@ function readBytes(file: string): Uint8Array {
     if (size > RUN_BYTES_MAX)
       throw new InputError(
         file,
-        `exceeds the size limit of ${RUN_BYTES_MAX} bytes for a saved run`,
+        `the file exceeds the size limit of ${RUN_BYTES_MAX} bytes for a saved run`,
       );
     const buffer = Buffer.alloc(size);
     let length = 0;
@@ -103,7 +103,7 @@ export class FileLineReader {
       if (length > LINE_BYTES_MAX) {
         throw new InputError(
           `${this.file}:${this.line + 1}`,
-          `exceeds the line length limit of ${LINE_BYTES_MAX} bytes`,
+          `the line exceeds the limit of ${LINE_BYTES_MAX} bytes`,
         );
       }
       if (found >= 0) return this.decodeLine(parts);

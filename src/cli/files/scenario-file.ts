@@ -54,7 +54,7 @@ function rejectSavedRun(file: string): void {
   if (!existsSync(join(file, RUN_FILE))) return;
   throw new InputError(
     file,
-    'is a saved run, not a scenario; pass it to the replay or explain command',
+    'this path is a saved run, not a scenario; pass it to the replay or explain command',
   );
 }
 

@@ -44,12 +44,14 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
   if (secret !== undefined && secret.length < SECRET_LENGTH_MIN) {
     throw new InputError(
       'cluster secret',
-      `must have at least ${SECRET_LENGTH_MIN} characters; generate one with: openssl rand -hex 32`,
+      `the secret must have at least ${SECRET_LENGTH_MIN} characters; generate one with: openssl rand -hex 32`,
     );
   }
   if (!LOOPBACK.includes(host) && (password === undefined || secret === undefined)) {
-    const needed = '--password-file (for clients) and --secret-file (for nodes)';
-    throw new InputError(`--host ${host}`, `is not a loopback address, so it requires ${needed}`);
+    throw new InputError(
+      `--host ${host}`,
+      'a non-loopback address requires --password-file (for clients) and --secret-file (for nodes)',
+    );
   }
   return { password, secret, certificates: readCertificates(flags) };
 }
@@ -75,16 +77,16 @@ function readSingleLine(
   const source = file === undefined ? variable : `${flag} ${file}`;
   const value = text.replace(/\r?\n$/, '');
   if (value === '') throw new InputError(source, 'is empty');
-  if (value.includes('\n')) throw new InputError(source, 'must contain only one line');
+  if (value.includes('\n')) throw new InputError(source, 'the value must contain only one line');
   if (text.length > LINE_BYTES_MAX)
-    throw new InputError(source, `is too long; the limit is ${LINE_BYTES_MAX} bytes`);
+    throw new InputError(source, `the value is too long; the limit is ${LINE_BYTES_MAX} bytes`);
   return value;
 }
 
 function readCertificates({ tlsCert, tlsKey, tlsCa }: CredentialFlags): Certificates | undefined {
   if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return undefined;
   if (tlsCert === undefined || tlsKey === undefined) {
-    throw new InputError('TLS', 'requires both --tls-cert and --tls-key');
+    throw new InputError('TLS', 'both --tls-cert and --tls-key are required');
   }
   const cert = readPem(tlsCert);
   const key = readPem(tlsKey);
@@ -103,5 +105,5 @@ function readCertificates({ tlsCert, tlsKey, tlsCa }: CredentialFlags): Certific
 export function readPem(file: string): Buffer {
   const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
   if (bytes.includes('-----BEGIN ')) return bytes;
-  throw new InputError(file, 'does not contain a PEM-encoded certificate or key');
+  throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
 }

@@ -102,7 +102,9 @@ function rejectRepeatedFlags(flags: Record<string, unknown>, declared: Declarati
     if (known?.isRepeatable === true) continue;
     // Allow positional arguments that are arrays, unless this command has a flag of the same name.
     if (known === undefined && ARRAY_POSITIONALS.includes(flag)) continue;
-    const problem = Array.isArray(value) ? 'given more than once' : 'does not support dot notation';
+    const problem = Array.isArray(value)
+      ? 'given more than once'
+      : 'this flag does not support dot notation';
     throw new InputError(`--${known?.name ?? flag}`, problem);
   }
   return true;

@@ -11,7 +11,7 @@ export function parseSeed(text: string): string {
   // eslint-disable-next-line no-control-regex -- a seed must be printable on one line
   const printable = text.length > 0 && !/[\u0000-\u001f\u007f]/.test(text);
   if (printable && text.length <= SEED_LENGTH_MAX) return text;
-  throw new InputError('--seed', `must be 1 to ${SEED_LENGTH_MAX} printable characters`);
+  throw new InputError('--seed', `the seed must be 1 to ${SEED_LENGTH_MAX} printable characters`);
 }
 
 /** Parses an inclusive range such as `1..200`. A count such as `200` means `1..200`. */
@@ -21,8 +21,10 @@ export function parseSeeds(text: string): string[] {
   const last = Number(match?.[2]);
   const count = last - first + 1;
   if (match === null || !(count >= 1 && count <= SEEDS_MAX)) {
-    const allowed = `a count such as 200 or a range such as 1..200 (at most ${SEEDS_MAX} seeds)`;
-    throw new InputError('--seeds', `invalid value ${JSON.stringify(text)}: expected ${allowed}`);
+    throw new InputError(
+      '--seeds',
+      `invalid value ${JSON.stringify(text)}: expected a count such as 200 or a range such as 1..200 (at most ${SEEDS_MAX} seeds)`,
+    );
   }
   return Array.from({ length: count }, (_, i) => String(first + i));
 }

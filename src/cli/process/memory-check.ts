@@ -36,17 +36,15 @@ export function requireMemory(
   const has = `this machine has ${formatGigabytes(memory.all)}`;
   if (wanted.total > memory.all) refuse(wanted.total, `; ${has}`);
   if (wanted.objects > memory.objects) {
-    const limit = `more than the Node.js heap limit (${formatGigabytes(memory.objects)})`;
+    const limit = `the Node.js heap limit is ${formatGigabytes(memory.objects)}`;
     const megabytes = Math.ceil(wanted.objects / 1e6);
     const help = `set NODE_OPTIONS=--max-old-space-size=${megabytes}`;
-    refuse(wanted.objects, `, ${limit}: ${help}`);
+    refuse(wanted.objects, `, but ${limit}; ${help}`);
   }
   if (wanted.total * concurrentRuns > memory.all) {
     const fewer = Math.floor(memory.all / wanted.total);
-    refuse(
-      wanted.total,
-      ` per run, with ${concurrentRuns} runs in parallel; ${has}: use --workers ${fewer}`,
-    );
+    const limit = `${concurrentRuns} parallel runs do not fit in memory (${has}); use --workers ${fewer}`;
+    refuse(wanted.total, ` per run; ${limit}`);
   }
 }
 

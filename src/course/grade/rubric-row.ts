@@ -2,8 +2,11 @@ import { type LogLines, LineSample, sanitizeLine } from './line-sample';
 
 /** The result of one test in a rubric. */
 export interface RubricRow {
+  /** The name of the test in the rubric. */
   readonly test: string;
+  /** The points earned for this test. */
   readonly points: number;
+  /** The maximum points for this test. */
   readonly of: number;
   /** A description of what earns full points. */
   readonly expected: string;

@@ -7,7 +7,7 @@ import type { Address } from '../address';
 import type { Boot, Contact, Peer } from './identity';
 import type { SharedSettings } from './shared-settings';
 
-/** Interval between connection attempts to a node that is not connected, in milliseconds. */
+/** Ticks between attempts to connect to a disconnected peer. On a real node, a tick is 1 ms. */
 export const ROUND_TICKS = 250;
 /** How long a starting node waits for unresponsive peers before it continues without them. */
 export const STARTUP_WAIT_TICKS = 3 * ROUND_TICKS;

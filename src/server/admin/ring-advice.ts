@@ -67,7 +67,7 @@ function ringHealth({ state }: RingFacts, problems: readonly DiagnosedProblem[])
 function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: ListIds): Advice {
   const ids = list(nodes);
   const first = list(nodes.slice(0, 1));
-  const restart = `Restart ${ids}. If a node is running but shown as down, check its log. If it cannot be restarted, run:`;
+  const restart = `Restart ${ids}. If a node is running but shown as down, check its log. If a node is permanently lost, run:`;
   const outage = (effect: string): Advice => [
     `Down: ${ids}. ${effect}`,
     restart,
@@ -75,20 +75,20 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
   ];
   switch (cause) {
     case 'noMajority':
-      return outage('The ring cannot change, because no majority of the owners can vote.');
+      return outage('The ring cannot change, because no quorum of ring owners is available.');
     case 'noQuorum':
       return outage(
         `${formatPercent(unavailableFraction(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
       );
     case 'movementStuck':
       return outage(
-        'The ring change cannot finish, because it streams keys to a node that is down.',
+        'The ring change cannot finish, because a node that must receive data is down.',
       );
     case 'rebuildStuck':
-      return outage('A rebuild cannot finish, because it needs keys from a node that is down.');
+      return outage('A node cannot finish rebuilding its data, because a source replica is down.');
     case 'joinerDown':
       return [
-        `Down: ${ids}. The node cannot finish joining the ring while it is down.`,
+        `Down: ${ids}. A joining node must be up to finish joining the ring.`,
         restart,
         `owners remove ${ids}`,
       ];
@@ -102,35 +102,38 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return [`Down: ${ids}. Every key still has a quorum.`, 'Wait for the ring change to finish.'];
     case 'votesLost':
       return [
-        `Cannot vote after losing the data directory: ${ids}. The ring cannot change, because no majority of the owners can vote.`,
+        `These owners lost their data directories and cannot vote on ring changes: ${ids}. The ring cannot change, because no quorum of ring owners is available.`,
         'Run:',
         'owners reset-votes',
       ];
     case 'noVote':
       return [
-        `Cannot vote after losing the data directory: ${ids}.`,
-        'An owner regains its vote once a majority of the other owners can vote.',
+        `These owners lost their data directories and cannot vote on ring changes: ${ids}.`,
+        'An owner can vote on ring changes again once a quorum of the other owners is available.',
       ];
     case 'diskFull':
-      return [`Cannot store the ring state: ${ids}.`, `Free disk space on ${ids}.`];
+      return [`The ring state cannot be written to disk on ${ids}.`, `Free disk space on ${ids}.`];
     case 'memoryFull':
       return [
-        `Over the memory limit: ${ids}. Ring changes and rebuilds that stream keys to these nodes may not finish.`,
-        `Delete keys, or restart ${ids} with a higher limit.`,
+        `These nodes are over their memory limit: ${ids}. Ring changes and rebuilds that stream keys to these nodes may not finish.`,
+        `Delete keys, or restart ${ids} with a higher memory limit.`,
       ];
     case 'rebuilding':
       if (participantsOf(facts.state).length === 1) {
         return [
-          `Damaged or missing data: ${ids}. There is no other owner to rebuild it from.`,
+          `Data on ${ids} is damaged or missing, and there is no other replica to rebuild it from.`,
           `Stop ${ids} and run salvage on its data directory.`,
         ];
       }
-      return [`Rebuilding from other replicas: ${ids}.`, 'Keep the other owners up and wait.'];
+      return [
+        `Rebuilding from other replicas: ${ids}.`,
+        'Keep the other nodes running until the rebuild finishes.',
+      ];
     case 'tooFewOwners':
       return [`Each key has only ${nodes.length} of ${facts.replicas} replicas.`, ADD_NODES];
     case 'removedNodeUp':
       return [
-        `Force-removed but still running: ${ids}. The cluster ignores the data on these nodes.`,
+        `These nodes were force-removed but are still running: ${ids}. The cluster ignores their data.`,
         `Stop ${ids}. Alternatively, to discard a node's data and add it back to the ring, run:`,
         `owners add ${first}`,
       ];
@@ -157,18 +160,20 @@ export function forceWarnings(
   return [
     `This removes ${ids} from the ring without copying the data stored there. Remaining owners: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
-    ...(canceled.length > 0 ? [`Pending ring changes are canceled for: ${list(canceled)}.`] : []),
+    ...(canceled.length > 0
+      ? [`The pending ring changes of these nodes will be canceled: ${list(canceled)}.`]
+      : []),
     ...(remaining.length < replicas
       ? [`Each key will have only ${remaining.length} of ${replicas} replicas. ${ADD_NODES}`]
       : []),
-    `Make sure that ${ids} cannot run. A node that is only partitioned may keep accepting writes, and those writes will be lost.`,
+    `Shut down ${ids} and prevent any automatic restart. A node that is partitioned rather than stopped may keep accepting writes, and those writes will be lost.`,
   ];
 }
 
 const RESET_WARNINGS = [
-  'This lets owners that lost their data directories vote again. No keys or files are deleted.',
-  'Any ring change recorded only in the lost directories is discarded, along with the keys that it moved. Before you continue, start every node that may have become an owner.',
-  'Writes that were stored only in the lost directories are not recovered.',
+  'This command lets ring owners that lost their data directories vote on ring changes again. No keys or files are deleted.',
+  'If a ring change was recorded only in the lost data directories, the change and the keys that it moved will be discarded. Before you continue, start every node that may have joined the ring.',
+  'Writes that were stored only in the lost data directories will not be recovered.',
 ];
 
 function lossWarnings(facts: RingFacts): string[] {
@@ -182,7 +187,7 @@ function lossWarnings(facts: RingFacts): string[] {
   if (lost === 0) return [stale];
   return [
     stale,
-    `All keys may be lost in ${formatPercent(lost)} of the key space, which has no intact replica.`,
+    `${formatPercent(lost)} of the key space has no intact replica, so all keys in those token ranges may be lost.`,
   ];
 }
 

@@ -45,19 +45,18 @@ const DECISION_TIMEOUT_MS = 5_000;
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
-  'the owners have not agreed on the ring change yet; it stays pending while this node is running. Run "owners" or RING STATUS to see the cause';
+  'the owners have not agreed on the ring change yet; the change remains pending unless this node stops. Run "owners" or RING STATUS to see the cause';
 
 /**
- * Error messages for rejected forced ring changes. Each is printed after the ID of the node that
- * caused the rejection.
+ * Error messages for rejected forced ring changes. Each takes the ID of the node that caused the
+ * rejection.
  */
-const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, string>> = {
-  'it is up':
-    'is up, and only nodes that every owner sees as down can be force-removed; use "owners remove" instead',
-  'it is down and was not named':
-    'is down; start it, or add it to the "owners force-remove" command',
-  'it did not agree in time':
-    'did not confirm the ring change in time; check that it is reachable, has free disk space and runs this version',
+const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, (id: string) => string>> = {
+  'it is up': (id) => `${id} is up and cannot be force-removed; use "owners remove" instead`,
+  'it is down and was not named': (id) =>
+    `${id} is down; start it, or add it to the "owners force-remove" command`,
+  'it did not agree in time': (id) =>
+    `${id} did not confirm the ring change in time; check that it is reachable, has free disk space and runs the same ringsim version`,
 };
 
 export class RingOperator implements RingControl {
@@ -185,7 +184,7 @@ export class RingOperator implements RingControl {
 
   private validateForce(ids: readonly string[]): string | undefined {
     if ([...this.pending].some(({ command }) => command.kind === 'forceRemove')) {
-      return 'another forced change is in progress; wait for it to finish';
+      return 'another force-remove or reset-votes is in progress; wait for it to finish';
     }
     const unknown = checkUnknownIds(ids, this.idsWithOwners());
     if (unknown !== undefined) return unknown;
@@ -193,13 +192,16 @@ export class RingOperator implements RingControl {
     const refused = validateForcedChange(facts.state, this.addressesOf(ids), facts.isUp);
     if (refused !== undefined) return this.forceRejection(refused);
     const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
-    return isNeeded ? undefined : 'no reset is needed, because a majority of the owners can vote';
+    return isNeeded
+      ? undefined
+      : 'reset-votes is not needed, because a quorum of ring owners can still vote';
   }
 
   private forceRejection({ member, reason }: RejectedChange): string {
     if (reason === 'too few owners would be left')
-      return 'no owners would remain; restore one from a backup first';
-    return `${this.list([member])} ${FORCE_REJECTIONS[reason] ?? 'is not an owner'}`;
+      return 'no ring owners would remain; restore a node from a backup first';
+    const id = this.list([member]);
+    return FORCE_REJECTIONS[reason]?.(id) ?? `${id} is not an owner`;
   }
 
   /** Reports success for each pending operator request whose ring change has started. */

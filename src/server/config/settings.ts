@@ -27,7 +27,7 @@ export function defaultSettings(): ClusterSettings {
 export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([
-      `${file}:1:1: exceeds the size limit of ${YAML_BYTES_MAX} bytes for a config file`,
+      `${file}:1:1: the config file exceeds the size limit of ${YAML_BYTES_MAX} bytes`,
     ]);
   }
   const yaml = new YamlDocument(decodeText(file, bytes));

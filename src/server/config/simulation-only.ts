@@ -4,7 +4,8 @@ import { isLeaf, type Path, type Problem, type Tree } from '../../scenario/forma
 import { isMap } from '../../scenario/formats/yaml/preset';
 import { parseBoolean } from '../../scenario/parts/quantities';
 
-const FIXED_NODE_LIST = 'applies only to simulations; start each real node with `serve`';
+const FIXED_NODE_LIST =
+  'this setting applies only to simulations; start each real node with `serve`';
 const LOSES_DATA = 'this value can lose acknowledged writes, so it is allowed only in simulations';
 
 /**
@@ -18,17 +19,26 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ['cluster.later', FIXED_NODE_LIST],
   [
     'cluster.coordinator',
-    'applies only to simulations; the node that receives a request coordinates it',
+    'this setting applies only to simulations; in a real cluster, the node that receives a request is its coordinator',
   ],
-  ['cluster.order', 'applies only to simulations; remove it'],
-  ['cluster.membership.introducers', 'applies only to simulations; use `serve --join`'],
+  ['cluster.order', 'this setting applies only to simulations; remove it'],
+  [
+    'cluster.membership.introducers',
+    'this setting applies only to simulations; use `serve --join`',
+  ],
   [
     'cluster.membership.incarnations',
-    'applies only to simulations; real nodes derive this value from their boot count',
+    'this setting applies only to simulations; real nodes derive incarnation numbers from their boot count',
     'clock',
   ],
-  ['cluster.ring.policy', 'applies only to simulations; real nodes become owners when they join'],
-  ['cluster.ring.preset', 'applies only to simulations; configure each ring setting individually'],
+  [
+    'cluster.ring.policy',
+    'this setting applies only to simulations; real nodes become owners when they join',
+  ],
+  [
+    'cluster.ring.preset',
+    'this setting applies only to simulations; configure each ring setting individually',
+  ],
   ['cluster.ring.ties', LOSES_DATA, 'arrival'],
   [
     'cluster.storage.kind',
@@ -55,10 +65,15 @@ export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
     ...others.map((key) => ({
       path: [key],
       isOfKey: true,
-      text: 'is not allowed in a config file; the only top-level key is `cluster`',
+      text: 'this key is not allowed in a config file; the only top-level key is `cluster`',
     })),
     ...(isLeaf(ring)
-      ? [{ path: ['cluster', 'ring'], text: 'must be a map of the ring settings to override' }]
+      ? [
+          {
+            path: ['cluster', 'ring'],
+            text: 'the value must be a map of the ring settings to override',
+          },
+        ]
       : []),
     ...REJECTED.flatMap(([name, text, value]) => {
       const path = name.split('.');

@@ -56,10 +56,13 @@ export async function lockDirectory(directory: string): Promise<Server> {
   } catch (error) {
     throw new InputError(
       directory,
-      `cannot be used as a data directory: ${(error as Error).message}`,
+      `this path cannot be used as a data directory: ${(error as Error).message}`,
     );
   }
-  throw new InputError(directory, 'is locked by another process; stop that process first');
+  throw new InputError(
+    directory,
+    'the data directory is locked by another process; stop that process first',
+  );
 }
 
 /**

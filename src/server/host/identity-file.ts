@@ -23,14 +23,14 @@ export function readStoredIdentity(directory: string): StoredIdentity | undefine
   if (typeof format === 'number' && format > FORMAT) {
     throw new InputError(
       path,
-      `uses format version ${format}, but the newest supported version is ${FORMAT}. Upgrade ringsim.`,
+      `the file uses format version ${format}, but the newest supported version is ${FORMAT}. Upgrade ringsim.`,
     );
   }
   const { data } = (format === 1 ? legacyIdentitySchema : identitySchema).safeParse(json);
   if (data !== undefined) return data;
   throw new InputError(
     path,
-    'is damaged. Restore it from a backup, or rejoin with an empty data directory.',
+    'the file is damaged. Restore it from a backup, or rejoin with an empty data directory.',
   );
 }
 
@@ -51,7 +51,7 @@ export function rejectNestedCopy(directory: string, id: string): void {
   if (nested === undefined) return;
   throw new InputError(
     directory,
-    `has no data, but its subdirectory ${nested} has the data of ${id}. To use that data, move its files into this directory; to start empty, move the subdirectory elsewhere.`,
+    `the data directory has no data files, but its subdirectory ${nested} contains the data of ${id}. To use that data, move the files up one level; to start empty, move the subdirectory elsewhere.`,
   );
 }
 

@@ -116,7 +116,7 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
   const isTrusted = clock === undefined || clock.state === 'ok';
   gauge(
     'ringsim_clock_trusted',
-    'Whether the local clock is trusted (1) or not (0); writes and key expiry are suspended while it is 0.',
+    'Whether the local clock is in sync with the cluster (1) or not (0). While 0, the node rejects writes and does not expire keys.',
     isTrusted,
   );
   const offset = (clock?.offsetTicks ?? 0) / 1000;

@@ -43,7 +43,7 @@ export function toLegacyWelcome(peer: Profile, reply: GreetingReply, isAdmitted:
   }
   if (peer.member !== undefined && !isAdmitted) {
     throw new HandshakeError(
-      `the data directory of ${peer.id} is an old copy; restart the node with an empty data directory`,
+      `the data directory of ${peer.id} is a stale copy or backup; restart the node with an empty data directory`,
     );
   }
   return { cluster: sender.member.cluster, founder: founders[0], peers };

@@ -285,7 +285,8 @@ export class EmulNet {
   }
 
   /**
-   * Decides from the link's settings whether a message is lost, dropped, queued or scheduled for
+   * Applies the link's settings to a sent message. The message is discarded if packet loss hits it
+   * or the link is cut or full, buffered if the link is on hold, and otherwise scheduled for
    * delivery.
    */
   private accept(from: number, to: number, parcel: Parcel, sentId: number): void {

@@ -36,7 +36,7 @@ test.each<[string, string[], RegExp]>([
   [
     'an input file',
     ['--svg', 'x.yaml'],
-    /^--svg x.yaml: would overwrite the input file x.yaml; choose a different path$/,
+    /^--svg x.yaml: the output would overwrite the input file x.yaml; choose a different path$/,
   ],
   ['a directory', ['--svg', '.'], /^--svg \.: cannot be written: \. is a directory$/],
   [
@@ -108,7 +108,7 @@ describe('a saved run', () => {
     [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
     [
       ['kept', '--event', '7', '--seed', '1'],
-      '--seed: cannot be used with a saved run, which has its own seed',
+      '--seed: this flag cannot be used with a saved run, which has its own seed',
     ],
     [
       ['kept', '--check', 'x'],

@@ -26,7 +26,7 @@ test('fork needs confirmation and a new valid name, and keeps the data and the o
   const original = a.here.read('data/node.json');
   const { cluster } = readIdentity(a.here.at('data'))!;
   const { code, stdout } = await fork('');
-  expect([code, stdout]).toEqual([2, expect.stringContaining('will lack writes')]);
+  expect([code, stdout]).toEqual([2, expect.stringContaining('will not contain writes')]);
   expect((await fork('/x --yes')).stderr).toMatch(/^--cluster-name/);
   expect(a.here.list('data')).toEqual(files);
 

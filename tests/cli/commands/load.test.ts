@@ -31,7 +31,9 @@ test('reports counts and throughput for reads and writes', async () => {
       ['all', '500'],
     ]);
     expect(writes).toBeGreaterThan(0);
-    expect(lastLine).toMatch(/^All operations succeeded: [0-9]+ ops\/s over [0-9.]+ s\.$/);
+    expect(lastLine).toMatch(
+      /^All operations succeeded\. Throughput: [0-9]+ ops\/s over [0-9.]+ s\.$/,
+    );
   });
 });
 

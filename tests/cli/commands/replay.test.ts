@@ -50,7 +50,9 @@ describe('a saved .conf run', () => {
       /First differing checkpoint: event 3072 \(tick \d+\)\. Last matching checkpoint: event 2048/,
     );
     expect(stdout).toMatch(/ {2}before: .*n77.*\(event 3000\)\n {2}now: {4}.*\(event 3000\)\n/);
-    expect(lastLine).toMatch(/^The replay diverged from the saved run: this is a bug\. Rerun:/);
+    expect(lastLine).toMatch(
+      /^The replay diverged from the saved run\. This is a bug in ringsim\. Rerun:/,
+    );
   });
 
   test('that diverges in a newer version is reported, and explained from its saved events', async () => {
@@ -85,11 +87,11 @@ describe('a saved .conf run', () => {
     const { code, stdout, lastLine } = await runCli(here, 'replay', 'kept');
     expect(code).toBe(0);
     expect(stdout).toContain(
-      'The fault plan was edited in 2 steps: T3 secondary removed; T2 tertiary changed.\n',
+      'Edits to the fault plan affect 2 steps: T3 secondary removed; T2 tertiary changed.\n',
     );
-    expect(stdout).toContain('Every check has the same result as before.\n');
+    expect(stdout).toContain('No check results changed.\n');
     expect(lastLine).toMatch(
-      /^The saved run was edited: fingerprint [0-9a-f]{16} instead of [0-9a-f]{16}\./,
+      /^The saved run was edited, so its fingerprint changed from [0-9a-f]{16} to [0-9a-f]{16}\./,
     );
   });
 
@@ -141,11 +143,11 @@ describe('a saved .conf run', () => {
       'testcases/read.conf: not a saved run: pass a directory written by run --save, or its run.json\n',
     );
     expect((await runCli(here, 'kept')).stderr).toBe(
-      'kept: is a saved run, not a scenario; pass it to the replay or explain command\n',
+      'kept: this path is a saved run, not a scenario; pass it to the replay or explain command\n',
     );
     writeFileSync(here.at('big.json'), Buffer.alloc((32 << 20) + 1, ' '));
     expect((await runCli(here, 'replay', 'big.json')).stderr).toBe(
-      'big.json: exceeds the size limit of 33554432 bytes for a saved run\n',
+      'big.json: the file exceeds the size limit of 33554432 bytes for a saved run\n',
     );
     symlinkSync('/nowhere', here.at('dangling'));
     expect((await runCli(here, 'replay', 'dangling')).stderr).toMatch(
@@ -160,8 +162,8 @@ describe('a saved .conf run', () => {
     here.write('kept/events.ndjson', [...lines.slice(0, 9), '{"kind":"sent"}'].join('\n'));
     const { code, stdout, stderr } = await runCli(here, 'replay', 'kept');
     expect(stdout).toContain(
-      'events.ndjson is damaged, but all events before the damage match: ' +
-        'kept/events.ndjson:10: expected an event or the footer with the event counts\n',
+      'events.ndjson is damaged (' +
+        'kept/events.ndjson:10: expected an event or the footer with the event counts). All events before the damage match the replay.\n',
     );
     expect({ code, stderr }).toEqual({ code: 4, stderr: '' });
   });
@@ -189,7 +191,9 @@ describe('a diverging replay exits with 4, whatever the state of the events file
     edit(a.here, (run) => (run.fingerprint = WRONG));
     const { code, stdout, stderr, lastLine } = await runCli(a.here, 'replay', 'kept');
     expect({ code, stderr }).toEqual({ code: 4, stderr: '' });
-    expect(lastLine).toMatch(/^The replay diverged from the saved run: this is a bug\. Rerun: /);
+    expect(lastLine).toMatch(
+      /^The replay diverged from the saved run\. This is a bug in ringsim\. Rerun: /,
+    );
     return stdout;
   };
   const lines = () => a.here.read('kept', 'events.ndjson').split('\n');
@@ -217,12 +221,14 @@ describe('a diverging replay exits with 4, whatever the state of the events file
     const all = lines();
     write(...all.slice(0, 20), '');
     const stdout = await replayed();
-    expect(stdout).toContain('events.ndjson is truncated, and all events in it match.\n');
+    expect(stdout).toContain(
+      'events.ndjson is truncated. The events that it contains match the replay.\n',
+    );
     expect(stdout).not.toContain('All events in events.ndjson match');
     write(...all.slice(0, 20), all[20]!.slice(0, 9));
     expect(await replayed()).toContain(
-      'events.ndjson is damaged, but all events before the damage match: ' +
-        'kept/events.ndjson:21: invalid JSON\n',
+      'events.ndjson is damaged (' +
+        'kept/events.ndjson:21: invalid JSON). All events before the damage match the replay.\n',
     );
   });
 
@@ -247,25 +253,25 @@ describe('a diverging replay exits with 4, whatever the state of the events file
     await saveRun();
     const all = lines();
     write(...all.slice(0, 20), all[20]!.replace(/"time":\d+/, '"time":77'), '{');
-    expect(await replayed()).toContain('First differing event at level outcomes:\n');
+    expect(await replayed()).toContain('First differing event (detail level: outcomes):\n');
   });
 
   test('complete and matching: suggests a higher level', async () => {
     await saveRun();
     expect(await replayed()).toContain(
-      'All events in events.ndjson match. To compare in more detail, save the run with --level messages.\n',
+      'All events in events.ndjson match the replay. To compare in more detail, save the run with --level messages.\n',
     );
   });
 
   test('complete and matching at the highest level: suggests nothing', async () => {
     await saveRun('--level', 'messages');
-    expect(await replayed()).toContain('All events in events.ndjson match.\n');
+    expect(await replayed()).toContain('All events in events.ndjson match the replay.\n');
   });
 
   test('limited by --max-log: reports the number of omitted events', async () => {
     await saveRun('--max-log', '10');
     expect(await replayed()).toMatch(
-      /All events in events\.ndjson match, but \d+ were omitted because of --max-log\.\n/,
+      /All events in events\.ndjson match the replay\. The --max-log limit kept \d+ more events from being saved\.\n/,
     );
   });
 });
@@ -309,6 +315,6 @@ test('a step can be added to the saved fault plan', async () => {
   });
   const { stdout, stderr, code } = await runCli(a.here, 'replay', 'kept');
   expect(stderr).toBe('');
-  expect(stdout).toContain('The fault plan was edited in 1 step: mine added.\n');
+  expect(stdout).toContain('Edits to the fault plan affect 1 step: mine added.\n');
   expect(code).toBe(0);
 });

@@ -17,7 +17,7 @@ test('view writes one self-contained HTML file in the current directory', async 
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(lines).toEqual([
     'x: 3 nodes, membership and store, seed 7',
-    'Wrote x.run.html. Open it in a browser to run the scenario.',
+    'Wrote x.run.html. Open the file in a browser to run the scenario.',
   ]);
   expect(here.list()).toEqual(['x.conf', 'x.run.html']);
   const page = here.read('x.run.html');
@@ -47,7 +47,7 @@ test('view opens a browser if there is a terminal and a display', async () => {
   process.env['DISPLAY'] = ':0';
   try {
     const { lastLine } = await runCliOnTerminal(80, here, 'view', 'x.conf');
-    expect(lastLine).toBe('Wrote x.run.html. Opening it in a browser to run the scenario.');
+    expect(lastLine).toBe('Wrote x.run.html. Opening it in your browser.');
     const path = expect.stringMatching(/x\.run\.html$/) as string;
     expect(spawn).toHaveBeenCalledWith(expect.any(String), [path], expect.anything());
     await runCliOnTerminal(80, here, 'view', 'x.conf', '--no-open');
@@ -55,7 +55,7 @@ test('view opens a browser if there is a terminal and a display', async () => {
     // Node.js leaves `pid` undefined if the program does not exist.
     browser.pid = undefined;
     expect((await runCliOnTerminal(80, here, 'view', 'x.conf')).lastLine).toContain(
-      'Open it in a browser',
+      'Open the file in a browser',
     );
   } finally {
     spawn.mockRestore();
@@ -100,7 +100,7 @@ test('a failed run prints the view command, unless --page writes the page', asyn
 });
 
 test.each([
-  [['view', '--seed', '7'], /--seed: can be used only with a scenario file/],
+  [['view', '--seed', '7'], /--seed: this flag can be used only with a scenario file/],
   [['view', 'x.conf', 'x.conf', 'x.conf'], /at most two runs/],
   [['view', 'x.conf', '--out', 'x.conf'], /would overwrite the input file x.conf/],
   [['view', 'x.conf', '--out', 'testcases'], /testcases is a directory/],
@@ -118,7 +118,7 @@ test.each([
   ],
   [
     ['run', 'x.conf', '--page', 'x.html', '--seeds', '2'],
-    /--page: can be used only with a single run/,
+    /--page: this flag can be used only with a single run/,
   ],
 ])('%j is rejected in one line', async (args, why) => {
   const { here } = a;

@@ -51,5 +51,5 @@ test('files reached through repeated links count toward the file limit', () => {
     symlinkSync('nowhere', here.at('many', `${i}`));
     symlinkSync('../many', here.at('from', `${i}`));
   }
-  expect(copied).toThrow('exceeds the limit of 10000 files');
+  expect(copied).toThrow('the directory exceeds the limit of 10000 files');
 });

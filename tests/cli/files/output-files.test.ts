@@ -114,7 +114,9 @@ test('--out rejects a directory that contains a saved run', async () => {
   await runCli(here, 'x.conf', '--save', 'kept');
   const kept = here.read('kept', 'dbg.log');
   const { code, stderr } = await runCli(here, 'testcases/read.conf', '--out', 'kept');
-  expect(stderr).toBe('--out kept: already contains a saved run: choose a different directory\n');
+  expect(stderr).toBe(
+    '--out kept: the directory already contains a saved run: choose a different directory\n',
+  );
   expect(code).toBe(2);
   expect(here.read('kept', 'dbg.log')).toBe(kept);
 });
@@ -168,44 +170,49 @@ test.each<[what: string, scenario: string, flags: readonly string[], expected: s
     '--events',
     'x.conf',
     ['--events', 'x.conf'],
-    '--events x.conf: would overwrite the input file x.conf',
+    '--events x.conf: the output would overwrite the input file x.conf',
   ],
   [
     '--events with a different path to the scenario',
     'x.conf',
     ['--events', './sub/../x.conf'],
-    '--events ./sub/../x.conf: would overwrite the input file x.conf',
+    '--events ./sub/../x.conf: the output would overwrite the input file x.conf',
   ],
   [
     '--events with a symlink to the scenario',
     'x.conf',
     ['--events', 'link.conf'],
-    '--events link.conf: would overwrite the input file link.conf',
+    '--events link.conf: the output would overwrite the input file link.conf',
   ],
   [
     '--events with the target of a symlinked scenario',
     'link.conf',
     ['--events', 'x.conf'],
-    '--events x.conf: would overwrite the input file x.conf',
+    '--events x.conf: the output would overwrite the input file x.conf',
   ],
   [
     '--events through a symlinked directory',
     'x.conf',
     ['--events', 'here/x.conf'],
-    '--events here/x.conf: would overwrite the input file here/x.conf',
+    '--events here/x.conf: the output would overwrite the input file here/x.conf',
   ],
   [
     '--out',
     'sub/dbg.log',
     ['--out', 'sub'],
-    '--out sub: would overwrite the input file sub/dbg.log',
+    '--out sub: the output would overwrite the input file sub/dbg.log',
   ],
-  ['a default log file', 'stats.log', [], '--out .: would overwrite the input file stats.log'],
+  [
+    'a default log file',
+    'stats.log',
+    [],
+    '--out .: the output would overwrite the input file stats.log',
+  ],
   [
     '--save',
     'sub/run.json',
     ['--save', 'sub'],
-    '--save sub: would overwrite the input file sub/run.json',
+    '--save sub: the output would overwrite the input file sub/run.json',
   ],
 ])('%s never overwrites a scenario', async (_, scenario, flags, expected) => {
   const { here } = a;
@@ -229,7 +236,7 @@ test('the logs of one scenario never overwrite another scenario', async () => {
   here.write('x/stats.log', QUICK);
   const { code, stderr } = await runCli(here, 'run', 'x.conf', 'x/stats.log');
   expect(stderr).toBe(
-    '--out x: would overwrite the input file x/stats.log; choose a different path\n',
+    '--out x: the output would overwrite the input file x/stats.log; choose a different path\n',
   );
   expect(code).toBe(2);
   expect(here.read('x/stats.log')).toBe(QUICK);
@@ -241,7 +248,7 @@ test('--events cannot point to a log file through a symlink', async () => {
   symlinkSync('.', here.at('here'));
   const { code, stderr } = await runCli(here, 'run', 'x.conf', '--events', 'here/dbg.log');
   expect(stderr).toBe(
-    '--events here/dbg.log: is also used for another output of this run; choose a different path\n',
+    '--events here/dbg.log: this path is also used for another output of this run; choose a different path\n',
   );
   expect(code).toBe(2);
 });

@@ -74,7 +74,7 @@ test('--seeds runs each seed, writes no logs, ends with totals', async () => {
   const { lines, code, stderr } = await runCli(here, 'x.conf', '--seeds', '3..12');
   expect(lines).toEqual([
     'x: 10 seeds, 3 to 12; no logs are written',
-    'All 10 runs earned every point. Rerun: ./Application run x.conf --seeds 3..12',
+    'All 10 runs earned full points. Rerun: ./Application run x.conf --seeds 3..12',
   ]);
   expect(stderr).toBe('');
   expect(code).toBe(0);
@@ -98,7 +98,7 @@ test('--seeds reports each test that lost points once, with a replay command', a
     '2',
   );
   expect(code).toBe(1);
-  const first = 'lost points in 2 of 2 runs of short, first with seed 1: 0 of';
+  const first = 'lost points in 2 of 2 runs of short \\(first seed: 1\\): 0 of';
   expect(lines.slice(1, -3)).toEqual(
     [`T3 part 2 ${first} 10`, `T4 ${first} 6`, `T5 ${first} 3`].flatMap((line) => [
       expect.stringMatching(`^${line} points: .*; found [01]$`) as string,

@@ -23,13 +23,13 @@ test('the loss of two of three owners blocks the ring, and force-remove warns of
   expect(diagnosisFields(facts, list)).toMatchObject({
     ring_health: 'blocked',
     down: 'n2 n3',
-    problem_1: expect.stringContaining('no majority of the owners can vote') as string,
+    problem_1: expect.stringContaining('no quorum of ring owners is available') as string,
     command_1: 'owners force-remove n2 n3',
   });
   expect(forceWarnings(facts, [2, 3], list)).toEqual([
     expect.stringContaining('Remaining owners: n1.'),
     expect.stringContaining('writes and deletes may be lost in 100% of the key space'),
     expect.stringContaining('only 1 of 3 replicas'),
-    expect.stringContaining('Make sure that n2 n3 cannot run.'),
+    expect.stringContaining('Shut down n2 n3 and prevent any automatic restart.'),
   ]);
 });

@@ -17,9 +17,9 @@ test('a config file overrides only the settings that it names', () => {
 test.each([
   ['cluster:\n  replication: { qourum: strict }', 'c.yaml:2:18: cluster.replication.qourum: unkn'],
   ['cluster: { replication: { r: 1 } }', 'c.yaml:1:25: cluster.replication.quorum: strict needs R'],
-  ['cluster: { nodes: 3 }', 'c.yaml:1:12: cluster.nodes: applies only to simulations'],
-  ['duration: 1s', 'c.yaml:1:1: duration: is not allowed in a config file'],
-  ['cluster: { ring: auto }', 'c.yaml:1:18: cluster.ring: must be a map'],
+  ['cluster: { nodes: 3 }', 'c.yaml:1:12: cluster.nodes: this setting applies only to simulations'],
+  ['duration: 1s', 'c.yaml:1:1: duration: this key is not allowed in a config file'],
+  ['cluster: { ring: auto }', 'c.yaml:1:18: cluster.ring: the value must be a map'],
   [
     'cluster: { replication: { dedupe: false } }',
     'cluster.replication.dedupe: this value can lose acknowledged writes',
@@ -39,6 +39,6 @@ test.each([
 
 test('rejects a file larger than 1 MiB', () => {
   expect(() => read(' '.repeat(1_048_577))).toThrow(
-    'c.yaml:1:1: exceeds the size limit of 1048576 bytes',
+    'c.yaml:1:1: the config file exceeds the size limit of 1048576 bytes',
   );
 });

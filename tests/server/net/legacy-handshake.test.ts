@@ -29,7 +29,7 @@ test.each<[string, Partial<GreetingReply>, boolean]>([
   ['upgrade node2', { founders: [1, 3] }, true],
   ['upgrade node2', { peers: [{ ...ONE, id: 'alpha' }] }, true],
   ['another node with the ID node2 is running', { duplicate: ONE }, false],
-  ['is an old copy', {}, false],
+  ['is a stale copy or backup', {}, false],
 ])('rejects an old node with "%s"', (reason, change, isAdmitted) => {
   expect(() => toLegacyWelcome(sender, { ...reply, ...change }, isAdmitted)).toThrow(reason);
 });

@@ -56,7 +56,9 @@ function formatNodeCount(count: number): string {
  */
 function describeFaultTolerance(count: number): string {
   if (count === 1) return 'Data is not replicated.';
-  return count === 2 ? 'Both nodes must stay up.' : 'The cluster tolerates one node failure.';
+  return count === 2
+    ? 'A two-node cluster cannot tolerate a node failure.'
+    : 'The cluster tolerates one node failure.';
 }
 
 /** @throws InputError if the port is unavailable */

@@ -56,7 +56,7 @@ function compareFlags(flags: Argv) {
       requiresArg: true,
       nargs: 1,
       describe:
-        'Setting to vary and its values, as PATH=VALUE,VALUE; repeat the flag to run every combination of several settings',
+        'Setting to vary, in the form PATH=VALUE,VALUE; repeat the flag to run every combination of several settings',
     } as const)
     .option('seeds', {
       type: 'string',
@@ -127,7 +127,7 @@ async function runComparison(
   if (page !== undefined && combinations.length > SHOWN_MAX) {
     throw new InputError(
       '--page',
-      `can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}; use fewer --vary values`,
+      `the page can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}; use fewer --vary values`,
     );
   }
   const threads = chooseThreadCount(count, parseWorkers(flags.workers));
@@ -287,10 +287,10 @@ function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => s
   const [short, unknown] = [countOf('short'), countOf('unknown')];
   if (short + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
-    const all = isExpected
-      ? 'met their expectations'
-      : 'completed; the scenario has no expectations';
-    return { isGood: true, text: `All ${runs.length} runs ${all}.`, next: '' };
+    const text = isExpected
+      ? `All ${runs.length} runs met their expectations.`
+      : `All ${runs.length} runs completed; the scenario has no expectations.`;
+    return { isGood: true, text, next: '' };
   }
   const first = results.indexOf(short > 0 ? 'short' : 'unknown');
   const text = describeFailedRuns(short, unknown, runs.length);

@@ -34,7 +34,10 @@ export function createCompletionCommand(
       );
       const known = COMPLETION_SHELLS.find((each) => each === name);
       if (known === undefined || more.length > 0) {
-        throw new InputError(PROGRAM, `completion takes one shell, bash or zsh: ${example}`);
+        throw new InputError(
+          PROGRAM,
+          `completion takes one argument, bash or zsh; for example: ${example}`,
+        );
       }
       const commands = (await loadGroups()).flatMap((group) => group.commands);
       process.stdout.write(completionScript(known, commands));

@@ -78,13 +78,16 @@ export const explain = command({
     const again = `${formatCommand('explain', file!)}${flags}${formatProtocolFlag(protocol)}`;
     const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, protocols) : undefined;
     if (kept !== undefined && seed !== undefined) {
-      throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+      throw new InputError(
+        '--seed',
+        'this flag cannot be used with a saved run, which has its own seed',
+      );
     }
     if (kept !== undefined && !(await isReproducible(kept.saved))) {
       if (svg !== undefined) {
         throw new InputError(
           '--svg',
-          'needs a saved run that this version of ringsim can reproduce',
+          'this flag needs a saved run that this version of ringsim can reproduce',
         );
       }
       explainFromSavedEvents(kept, file!, { event, check }, again);
@@ -154,8 +157,8 @@ function explainFromSavedEvents(
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined) throw new InputError(PROGRAM, 'explain needs --event or --check');
   printTitle(what, file, toSeededScenario(kept));
-  const then = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}`;
-  printProse(escapeControlCharacters(`${then}, so the explanation uses only the saved events.`));
+  const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
+  printProse(escapeControlCharacters(notice));
   const lines =
     event === undefined
       ? describeSavedCheck(kept, check!)

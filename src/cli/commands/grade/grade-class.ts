@@ -39,12 +39,12 @@ export async function gradeClass(
     const color = await loadColors();
     const verdict =
       bad.length === 0
-        ? color.green(`All ${what} earned every point.`)
-        : color.red(`${bad.length} of ${what} did not earn every point.`);
+        ? color.green(`All ${what} earned full points.`)
+        : color.red(`${bad.length} of ${what} did not earn full points.`);
     printLine('');
     const lacking = bad.find((log) => 'grade' in log);
     if (lacking !== undefined)
-      printLine(`Details of the first log that lost points: ${again(lacking.log)}`);
+      printLine(`To see why the first of these logs lost points, run: ${again(lacking.log)}`);
     printLine(`${verdict} Rerun: ${again(directory)}`);
   }
   return bad.length === 0 ? 0 : 1;
@@ -108,7 +108,8 @@ const COLUMNS: readonly Column[] = [
 function buildRows(students: readonly StudentReport[], directory: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
-    const note = several === '' ? '' : `multiple logs for ${several}: the lowest score counts`;
+    const note =
+      several === '' ? '' : `multiple logs were found for ${several}; the lowest score is used`;
     return [
       ...logs.map((report) => [student, ...buildCells(report, relative(directory, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {

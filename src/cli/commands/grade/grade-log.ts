@@ -125,12 +125,12 @@ function formatNotes({ grade, outOfForm, tooLong }: GradedLog): string[] {
     notes.push(PLACEHOLDER_LEGEND);
   }
   const sorts: [string, LineCount][] = [
-    ['not in the format " ADDRESS [tick] TEXT"', outOfForm],
-    ['skipped because they are too long', tooLong],
+    ['Malformed lines (expected " ADDRESS [tick] TEXT")', outOfForm],
+    ['Overlong lines skipped', tooLong],
   ];
   for (const [what, { count, first }] of sorts) {
     if (first === undefined) continue;
-    notes.push(`Lines ${what}: ${count}, starting at line ${first}`);
+    notes.push(`${what}: ${count}, starting at line ${first}`);
   }
   return notes;
 }

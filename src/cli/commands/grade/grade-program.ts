@@ -97,6 +97,6 @@ function findScenarios(directory: string, given: Part | undefined): ProgramScena
   const files = wanted.map((name) => `${name}.conf`).join(', ');
   throw new InputError(
     join(directory, 'testcases'),
-    `contains none of the course's scenario files (${files})`,
+    `the directory contains none of the course's scenario files (${files})`,
   );
 }

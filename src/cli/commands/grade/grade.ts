@@ -29,14 +29,16 @@ export const grade = command({
       rejectFlagsWithProgram(flags);
       return gradeProgramCommand({ program, runs, part, json });
     }
-    if (runs !== undefined) throw new InputError('--runs', 'can be used only with --program');
+    if (runs !== undefined)
+      throw new InputError('--runs', 'this flag can be used only with --program');
     if (log !== undefined) {
       rejectFlagsWithLog(flags);
       const format = json ? 'json' : csv ? 'csv' : 'text';
       return gradeLogCommand({ log, scenario, part, format });
     }
-    if (scenario !== undefined) throw new InputError('--scenario', 'can be used only with --log');
-    if (csv) throw new InputError('--csv', 'can be used only with --log');
+    if (scenario !== undefined)
+      throw new InputError('--scenario', 'this flag can be used only with --log');
+    if (csv) throw new InputError('--csv', 'this flag can be used only with --log');
     return gradeCommand({
       files: requireScenarioFiles(flags, 'grade'),
       seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
@@ -111,14 +113,14 @@ function rejectFlagsWithProgram({
   if (word !== undefined) {
     throw new InputError(
       word,
-      'cannot be combined with --program, which runs the scenarios in its own testcases directory',
+      'this argument cannot be combined with --program, which runs the scenarios in its own testcases directory',
     );
   }
   for (const name of ['log', 'seeds', 'scenario'] as const) {
     if (flags[name] === undefined) continue;
-    throw new InputError(`--${name}`, 'cannot be combined with --program');
+    throw new InputError(`--${name}`, 'this flag cannot be combined with --program');
   }
-  if (flags.csv) throw new InputError('--csv', 'can be used only with --log');
+  if (flags.csv) throw new InputError('--csv', 'this flag can be used only with --log');
 }
 
 function rejectFlagsWithLog({
@@ -131,19 +133,22 @@ function rejectFlagsWithLog({
   csv,
 }: GradeModeFlags): void {
   if (seeds !== undefined) {
-    throw new InputError('--seeds', 'cannot be combined with --log, which grades an existing log');
+    throw new InputError(
+      '--seeds',
+      'this flag cannot be combined with --log, which grades an existing log',
+    );
   }
   const [word] = collectPositionals(files, rest, 'grade');
   if (word !== undefined) {
     throw new InputError(
       word,
-      "cannot be combined with --log: use --scenario to name the log's scenario",
+      "this argument cannot be combined with --log: use --scenario to name the log's scenario",
     );
   }
   if (part !== undefined && scenario === undefined) {
-    throw new InputError('--part', 'needs --scenario when used with --log');
+    throw new InputError('--part', 'this flag needs --scenario when used with --log');
   }
-  if (json && csv) throw new InputError('--csv', 'cannot be combined with --json');
+  if (json && csv) throw new InputError('--csv', 'this flag cannot be combined with --json');
 }
 
 export interface GradeFlags {
@@ -259,11 +264,12 @@ async function printGrades(
     printLine(`  replay   ${replay}`);
   }
   const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
-  if (failed > lost.length) printLine(`\n${failed - lost.length} more failed tests are not shown`);
+  if (failed > lost.length)
+    printLine(`\n${failed - lost.length} additional failed tests are not shown`);
   const color = await loadColors();
   printLine('');
   if (passed === runs) {
-    printLine(`${color.green(`${formatAllRuns(runs)} earned every point.`)} Rerun: ${again}`);
+    printLine(`${color.green(`${formatAllRuns(runs)} earned full points.`)} Rerun: ${again}`);
   } else {
     const verdict = color.red(`${runs - passed} of ${runs} runs lost points.`);
     printLine(`${verdict} Replay the first: ${lost[0]?.replay ?? ''}`);

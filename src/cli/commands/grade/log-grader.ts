@@ -98,7 +98,10 @@ function openLog(log: string): number {
     const stats = fstatSync(descriptor);
     if (!stats.isFile()) throw new InputError(log, 'not a regular file');
     if (stats.size > LOG_BYTES_MAX) {
-      throw new InputError(log, `exceeds the size limit of ${LOG_BYTES_MAX} bytes for a log file`);
+      throw new InputError(
+        log,
+        `the file exceeds the size limit of ${LOG_BYTES_MAX} bytes for a log file`,
+      );
     }
     return descriptor;
   } catch (error) {

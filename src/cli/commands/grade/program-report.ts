@@ -181,5 +181,6 @@ function printWorst(scenario: string, of: number, worst: WorstReport): void {
     printLine(`${row.test}: ${row.of - row.points} points lost`);
     for (const line of formatLostPoints(row)) printLine(line);
   }
-  if (again !== undefined) printLine(`The log of this run was saved. To regrade it: ${again}`);
+  if (again !== undefined)
+    printLine(`The log of this run was saved. To grade it again, run: ${again}`);
 }

@@ -72,7 +72,7 @@ export class ScenarioRuns {
       return await gradeLog(log, this.conf, yieldToEventLoop);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      return { grade: nothing, problem: 'wrote a dbg.log that cannot be read' };
+      return { grade: nothing, problem: 'wrote an unreadable dbg.log' };
     }
   }
 }

@@ -31,8 +31,10 @@ export interface Student {
 export function findStudents(directory: string): Student[] {
   const students = listStudents(directory);
   if (students.some(({ logs }) => logs.some(({ path }) => isLog(path)))) return students;
-  const wanted = 'dbg.log files, or with one subdirectory of logs per student';
-  throw new InputError(directory, `contains no logs: pass a directory with ${wanted}`);
+  throw new InputError(
+    directory,
+    'no logs found; pass a directory that contains dbg.log files or one subdirectory of logs per student',
+  );
 }
 
 function listStudents(directory: string): Student[] {
@@ -111,7 +113,7 @@ class DirectoryLister {
       for (let entry = open.readSync(); entry !== null; entry = open.readSync()) {
         if (--this.left < 0)
           throw new Error(
-            `exceeds the limit of ${ENTRIES_MAX} files; pass a directory that contains only logs`,
+            `the directory exceeds the limit of ${ENTRIES_MAX} files; pass a directory that contains only logs`,
           );
         if (!entry.name.startsWith('.')) entries.push(entry);
       }

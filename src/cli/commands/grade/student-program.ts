@@ -116,7 +116,8 @@ export class StudentProgram {
     const ended = await runInProcessGroup(command, this.copy, this.errors, process.env, limits);
     this.lastSecond = secondNow();
     if (ended.code === NOT_EXECUTABLE) {
-      const help = 'make it executable, or set TMPDIR to a directory that allows execution';
+      const help =
+        'make the file executable, or set TMPDIR to a directory that is not mounted noexec';
       throw new InputError(this.original, `cannot execute Application: ${help}`);
     }
     const hasLog = existsSync(log);
@@ -150,7 +151,7 @@ function describeFailure(
   limits: ProcessLimits,
 ): string | undefined {
   if (isTimedOut) return `timed out after ${limits.seconds} s`;
-  if (signal === 'SIGXFSZ') return `wrote a file larger than ${limits.megabytes} MB`;
+  if (signal === 'SIGXFSZ') return `exceeded the ${limits.megabytes} MB file size limit`;
   if (signal !== null) return `crashed (${signal})`;
   return code !== null && code > CODE_MAX ? `crashed (exit code ${code})` : undefined;
 }

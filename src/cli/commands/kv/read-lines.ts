@@ -21,7 +21,10 @@ export async function* readLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<
     incoming.push(chunk);
     for (let bytes; (bytes = incoming.takeLine()) !== undefined;) yield textOf(bytes);
     if (incoming.length > LINE_BYTES_MAX) {
-      throw new InputError(`line ${line + 1}`, `exceeds the limit of ${LINE_BYTES_MAX} bytes`);
+      throw new InputError(
+        `line ${line + 1}`,
+        `the line exceeds the limit of ${LINE_BYTES_MAX} bytes`,
+      );
     }
   }
   if (incoming.length > 0) yield textOf(incoming.take(incoming.length)!);

@@ -16,7 +16,7 @@ export function resolveLogPath(given: string): string {
   const stats = statsOf(path);
   // Reject devices, which may never reach end of file.
   if (stats.isFile() || stats.isFIFO()) return path;
-  throw new InputError(path, 'must be a regular file or a pipe');
+  throw new InputError(path, 'the log must be a regular file or a pipe');
 }
 
 function statsOf(path: string): Stats {

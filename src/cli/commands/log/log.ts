@@ -26,7 +26,7 @@ export const log = command({
   run: ({ log: word, _: rest, ...flags }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'log');
     const [path, ...more] = requirePositionals(given, 'log', `${PROGRAM} log dbg.log`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'log reads one log at a time');
+    if (more.length > 0) throw new InputError(PROGRAM, 'the log command takes only one log file');
     const filter = parseFilter(flags);
     return logCommand(resolveLogPath(path!), filter, flags.all);
   },
@@ -84,8 +84,10 @@ interface FilterFlags {
 function parseFilter({ node: name, key, from: first, to: last, grep }: FilterFlags): LogFilter {
   const node = name === undefined ? undefined : parseLoggedAddress(name);
   if (name !== undefined && node === undefined) {
-    const allowed = 'a node such as n3, 3:0 or 3.0.0.0:0';
-    throw new InputError('--node', `invalid value ${JSON.stringify(name)}: expected ${allowed}`);
+    throw new InputError(
+      '--node',
+      `invalid value ${JSON.stringify(name)}: expected a node such as n3, 3:0 or 3.0.0.0:0`,
+    );
   }
   const from = parseTick('--from', first);
   const to = parseTick('--to', last);

@@ -45,7 +45,7 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
   add: {
     usage: 'add NODE',
     nodes: 1,
-    startMessage: (id) => `Adding ${id} to the ring and streaming its token ranges to it.`,
+    startMessage: (id) => `Adding ${id} to the ring and streaming data for its new token ranges.`,
     isDone: (all, id) => all.includes(id),
     doneMessage: (id) => `${id} is now an owner.`,
   },
@@ -62,7 +62,7 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
     usage: 'replace OLD NEW',
     nodes: 2,
     startMessage: (old, id) =>
-      `Replacing ${old} with ${id} and streaming the token ranges to ${id}.`,
+      `Replacing ${old} with ${id} and streaming the data of ${old} to ${id}.`,
     isDone: (all, old, id) => all.includes(id) && !all.includes(old),
     doneMessage: (old, id) =>
       `${id} has replaced ${old}. You can stop ${old} and delete its data directory.`,
@@ -80,7 +80,7 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
     nodes: 0,
     isForced: true,
     isDone: () => true,
-    doneMessage: () => 'All owners can vote again.',
+    doneMessage: () => 'All ring owners can vote on ring changes again.',
   },
 };
 
@@ -93,7 +93,7 @@ export const owners = command({
     const [name, ...ids] = collectPositionals(words, rest, 'owners');
     const change = name === undefined ? undefined : parseSubcommand(name, ids);
     if (yes && change?.isForced !== true) {
-      throw new InputError('--yes', 'applies only to force-remove and reset-votes');
+      throw new InputError('--yes', 'this flag applies only to force-remove and reset-votes');
     }
     const server = { host, port: parseIntegerFlag('--port', port, 1, 65_535) };
     const access = readClientCredentials({ passwordFile, tlsCa });
@@ -213,7 +213,7 @@ async function followChange(
 }
 
 function exitOnInterrupt(): never {
-  printLine(`The ring change continues. To check its progress: ${PROGRAM} owners`);
+  printLine(`The ring change is still in progress. To check its status, run: ${PROGRAM} owners`);
   process.exit(INTERRUPTED);
 }
 
@@ -244,7 +244,7 @@ async function pollUntilDone(
     if (!(error instanceof ConnectionError)) throw error;
     throw new InputError(
       error.place,
-      `${error.problem}; the ring change continues, so check its progress on another node`,
+      `${error.problem}; the ring change is still in progress; check its status on another node`,
     );
   }
 }

@@ -128,13 +128,12 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
   const nodes = loads.length;
   const [low, high] = theory.ofNode;
   const within = loads.filter(({ primary }) => nodes * primary >= low && nodes * primary <= high);
-  const normal = `the expected 90% range (${band(theory.ofNode)} times the mean)`;
   const expected = theory.meanOfLargest === null ? '' : `expected ${times(theory.meanOfLargest)}, `;
   const held = Math.min(found.replicas, nodes);
   return [
-    `${within.length} of ${count(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within ${normal}.`,
+    `${within.length} of ${count(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within the expected 90% range (${band(theory.ofNode)} times the mean).`,
     '',
-    'Compared with random rings of this size:',
+    'Load balance compared with random token placement:',
     `  largest share       ${times(peakToMean)} x mean; ${expected}90% within ${band(theory.ofLargest)}`,
     `  standard deviation  ${times(deviation)} x mean; expected ${times(theory.deviation)}`,
     `  largest load        ${times(copiesPeakToMean)} x mean, over ${count(held, 'replica')}`,
@@ -160,7 +159,7 @@ export function moveLines({
   const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
   const partOf = (share: number, mean: number, moving: number) =>
     `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
-  const none = `none, because each key now has only ${count(copies, 'replica')}`;
+  const none = `no data is copied, because each key now has only ${count(copies, 'replica')}`;
   return [
     `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
     `  new replica  ${copied === 0 ? none : partOf(copied, expected.copied, keys.copied)}`,
@@ -172,7 +171,7 @@ export function moveLines({
  * JSON output.
  */
 function jsonHint(found: ScenarioRing): string {
-  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; use --json to list them all' : '';
+  return countListedReplicas(found) <= LISTED_REPLICAS_MAX ? '; use --json for the full list' : '';
 }
 
 function percent(share: number): string {

@@ -34,7 +34,7 @@ interface Target {
 }
 
 const DIVERGED_MESSAGE =
-  'The run in the browser diverged from the command-line run: this is a bug.';
+  'The run in the browser diverged from the command-line run. This is a bug in ringsim.';
 
 export class RunSaver {
   readonly sinks: readonly EventSink[];
@@ -140,7 +140,7 @@ export class RunSaver {
     if (this.directory.has(path) || this.eventsFile?.has(path) === true) {
       throw new InputError(
         given,
-        'is also used for another output of this run; choose a different path',
+        'this path is also used for another output of this run; choose a different path',
       );
     }
     return new OutputFiles(dirname(path), [basename(path)], given, inputs);

@@ -157,7 +157,7 @@ function parseSaveOptions({ events, save, page, level, maxLog }: SaveFlags): Sav
   if (events === undefined && save === undefined && (level ?? maxLog) !== undefined) {
     throw new InputError(
       '--level and --max-log',
-      'can be used only with --events FILE or --save DIR',
+      'this flag can be used only with --events FILE or --save DIR',
     );
   }
   const limit =
@@ -191,14 +191,14 @@ export async function runCommand(flags: RunFlags): Promise<number> {
   if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
     throw new InputError(
       '--page',
-      'can be used only with a single run; pass one scenario and omit --seeds',
+      'this flag can be used only with a single run; pass one scenario and omit --seeds',
     );
   }
   if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
   if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
     throw new InputError(
       '--events',
-      'can be used only with one scenario; to record the events of several, use --save',
+      'this flag can be used only with one scenario; to record the events of several scenarios, use --save',
     );
   }
   const { out, saveOptions } = flags;

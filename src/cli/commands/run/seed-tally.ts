@@ -65,7 +65,7 @@ export class SeedTally {
     const more = printed.length - PRINTED_MAX;
     return [
       ...printed.slice(0, PRINTED_MAX).flatMap((tallied) => this.formatTally(tallied, isBrief)),
-      ...(more > 0 ? [`... and ${more} more; use --json to list them all`] : []),
+      ...(more > 0 ? [`... and ${more} more; use --json for the full list`] : []),
       ...this.idleLines(),
     ];
   }
@@ -74,7 +74,7 @@ export class SeedTally {
     const { name, verb, reason } = shortfall;
     const where = `${runs} of ${this.runs.get(first.file)} runs of ${first.name}`;
     const line = escapeControlCharacters(
-      `${name} ${verb} in ${where}, first with seed ${first.seed}: ${reason}`,
+      `${name} ${verb} in ${where} (first seed: ${first.seed}): ${reason}`,
     );
     const explain = first.explain(shortfall);
     const why = explain === undefined ? [] : [`  Explain: ${explain}`];

@@ -54,7 +54,7 @@ export async function sweep(
   const runs = results.length;
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
   const [passed, short, unknown] = [countOf('good'), countOf('short'), countOf('unknown')];
-  const all = isGraded ? 'earned every point' : 'met the expectations';
+  const all = isGraded ? 'earned full points' : 'met the expectations';
   if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
   if (flags.json) {
     printLine(formatJson({ runs, passed, unknown, failing, idleSteps: tally.idleSteps() }));

@@ -32,7 +32,7 @@ export function readSearchFile(path: string): SavedSearch {
   if (bytes.length > BYTES_MAX) {
     throw new InputError(
       file,
-      `exceeds the size limit of ${BYTES_MAX} bytes for a search result file`,
+      `the file exceeds the size limit of ${BYTES_MAX} bytes for a search result file`,
     );
   }
   return readSearch(file, decodeText(file, bytes));
@@ -52,6 +52,6 @@ export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
   if (digestOfFile(file, bytes) === digest) return bytes;
   throw new InputError(
     file,
-    'has changed since the search started: restore it or start a new search',
+    'the scenario file has changed since the search started: restore it or start a new search',
   );
 }

@@ -89,13 +89,15 @@ export async function printSearch(
       printLine(line);
   }
   const more = failures.length - PRINTED_MAX;
-  if (more > 0) printLine(`... and ${more} more; use --json to list them all`);
+  if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
   for (const goal of goals) printLine(escapeControlCharacters(goalLine(goal, runs)));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   const verdict = [
     ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
     ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
-    ...(isMissed ? ['A "sometimes" check failed: its event did not occur in any run.'] : []),
+    ...(isMissed
+      ? ['A "sometimes" check failed because the event that it expects never occurred in any run.']
+      : []),
   ];
   const color = await loadColors();
   const paint = verdict.length + missing.length > 0 ? color.red : color.green;
@@ -137,7 +139,7 @@ export function formatSeedRange(range: SeedRange): string {
 
 function formatFailure(failure: FailureGroup, commands: Commands, all: number): string[] {
   const { check, reason, runs, seed } = failure;
-  const where = `in ${formatShare(runs, all)}, first with seed ${seed}`;
+  const where = `in ${formatShare(runs, all)} (first seed: ${seed})`;
   const { replay, explain, view, shrink } = commands;
   return [
     escapeControlCharacters(`${check}, ${where}: ${reason}`),

@@ -41,7 +41,7 @@ import { parseIntegerFlag } from '../../flags/integer-flag';
 export const search = command({
   name: 'search',
   words: '[files..]',
-  describe: 'Run many seeds to find failures',
+  describe: 'Run a scenario with many seeds to find failures',
   flags: searchFlags,
   run: searchCommand,
 });
@@ -56,7 +56,7 @@ function searchFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'YAML scenario file to run; with --merge, the result files to combine',
+      describe: 'YAML scenario file to run, or result files to combine if --merge is given',
     } as const)
     .option('seeds', {
       type: 'string',
@@ -85,7 +85,7 @@ function searchFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       describe:
-        'File (.json) or directory for the results; a directory also receives a minimal scenario for each failure',
+        'Write the results to this .json file or directory; with a directory, also write a minimal scenario for each failure',
     } as const)
     .option('resume', {
       type: 'string',
@@ -104,10 +104,7 @@ function searchFlags(flags: Argv) {
       describe: 'Print the results as one JSON document',
     } as const)
     .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
-    .example(
-      '$0 search x.yaml --shard 3/10 --out 3.json',
-      'Run the third of ten shards and save its results',
-    )
+    .example('$0 search x.yaml --shard 3/10 --out 3.json', 'Run shard 3 of 10 and save its results')
     .example('$0 search --merge *.json', 'Report the combined results of all shards');
 }
 
@@ -171,8 +168,10 @@ function selectShard({ first, last }: SeedRange, shard: string): SeedRange {
   const [k, n] = [Number(number), Number(of)];
   const count = last - first + 1;
   if (!(k >= 1 && k <= n && n <= count)) {
-    const allowed = `a shard such as 3/10, with no more shards than seeds (${count})`;
-    throw new InputError('--shard', `invalid value ${quoteInput(shard)}: expected ${allowed}`);
+    throw new InputError(
+      '--shard',
+      `invalid value ${quoteInput(shard)}: expected INDEX/TOTAL, such as 3/10; TOTAL must not exceed the number of seeds (${count})`,
+    );
   }
   const startOf = (part: number) => first + Math.floor((count * part) / n);
   return { first: startOf(k - 1), last: startOf(k) - 1 };
@@ -188,7 +187,7 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
   if (words.length > 0)
     throw new InputError(
       words[0]!,
-      'cannot be combined with --resume, which uses the scenario of the saved search',
+      'this argument cannot be combined with --resume, which uses the scenario of the saved search',
     );
   const saved = readSearchFile(path);
   // Also accept searches saved by version 0.2.0, which generates the same faults as this version.

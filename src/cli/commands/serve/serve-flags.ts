@@ -65,8 +65,7 @@ export function serveFlags(flags: Argv) {
         choices: LOG_FORMATS,
         default: 'text',
         requiresArg: true,
-        describe:
-          'Log format: plain text, or one JSON object per line ("words" is an alias of "text")',
+        describe: 'Log format: "text" (alias: "words"), or "json" for one JSON object per line',
       } as const)
       .example('$0 serve --node-id n1 --port 7001 --data-dir d1', 'Start a new cluster')
       .example('redis-cli -p 7001 set greeting hello', 'Write a key with a Redis client'),

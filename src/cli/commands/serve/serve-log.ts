@@ -91,7 +91,7 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
-    storageDamaged: ({ file }) => `${String(file)} is damaged and was set aside`,
+    storageDamaged: ({ file }) => `${String(file)} is damaged and was moved aside`,
     storageNewer: ({ file }) => `${String(file)} was written by a newer version of ringsim`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),

@@ -30,7 +30,7 @@ export const serve = command({
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
         '--spare',
-        'requires --join, because the first node of a cluster must be an owner',
+        'this flag requires --join, because the first node of a cluster must be an owner',
       );
     }
     const advertise = parseAdvertiseAddress(host, flags.advertise);
@@ -115,7 +115,7 @@ function requireNodeId(id: string): void {
   if (id.length <= 253 && /^[^\s\p{C}]+$|[1-9][0-9]*$/u.test(id)) return;
   throw new InputError(
     '--node-id',
-    'must be 1 to 253 characters without spaces, such as a hostname',
+    'the node ID must be 1 to 253 characters without spaces, such as a hostname',
   );
 }
 
@@ -130,10 +130,10 @@ function parseBootstrapExpect(
   if (isSpare)
     throw new InputError(
       flag,
-      'cannot be combined with --spare, because founding nodes are owners',
+      'this flag cannot be combined with --spare, because founding nodes are owners',
     );
   if (count > 1 && join.length === 0)
-    throw new InputError(flag, 'requires --join with the address of every founding node');
+    throw new InputError(flag, 'this flag requires --join with the address of every founding node');
   return count;
 }
 
@@ -142,7 +142,7 @@ function parseAdvertiseAddress(host: string, text: string | undefined): Contact 
   if (!WILDCARD_HOSTS.includes(host)) return undefined;
   throw new InputError(
     `--host ${host}`,
-    'is a wildcard address; add --advertise host:port so that other nodes can reach this node',
+    'the host is a wildcard address; add --advertise host:port so that other nodes can reach this node',
   );
 }
 

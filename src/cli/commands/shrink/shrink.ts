@@ -51,7 +51,8 @@ export const shrink = command({
         type: 'string',
         requiresArg: true,
         default: DEFAULT_OUT,
-        describe: 'Directory for the shrunk scenario, its explanation and a regression test',
+        describe:
+          'Output directory for the minimal scenario, its explanation and a regression test',
       } as const)
       .example('$0 shrink saved', 'Shrink a saved run')
       .example(
@@ -95,7 +96,10 @@ function loadSavedInput(
   protocols: Protocols,
 ): ShrinkInput {
   if (seed !== undefined)
-    throw new InputError('--seed', 'cannot be used with a saved run, which has its own seed');
+    throw new InputError(
+      '--seed',
+      'this flag cannot be used with a saved run, which has its own seed',
+    );
   const { file, directory, saved } = readSavedRunFile(given, protocols);
   const seeded = { scenario: replayScenario(saved), seed: saved.seed };
   return { seeded, inputs: [file, join(directory, EVENTS_FILE)] };
@@ -112,7 +116,7 @@ async function shrinkAndReport(
   if (failure === undefined) {
     throw new InputError(
       file,
-      `does not fail with seed ${seed}: use search to find a failing seed`,
+      `the scenario does not fail with seed ${seed}: use search to find a failing seed`,
     );
   }
   const signal = interceptNextSignal();

@@ -29,7 +29,10 @@ interface Limits extends KeyOptions {
 }
 
 interface TimeLimits extends Limits {
-  /** The default in ticks for scenarios with `tick: course`, whose ticks have no real duration. */
+  /**
+   * Default value, in ticks, for scenarios that set `tick: course`. Those scenarios have no tick
+   * length, so a default such as `5s` cannot be converted to ticks.
+   */
   readonly inCourse?: number;
 }
 

@@ -73,13 +73,15 @@ export function multiWriteError(
   const parts = [
     ...(unknown.length === 0
       ? []
-      : [`may or may not have taken effect for ${formatKeys(unknown)}`]),
-    ...(failed.length === 0 ? [] : [`had no effect for ${formatKeys(failed)}`]),
-    ...(unknown.length + failed.length === keys.length ? [] : ['took effect for all others']),
+      : [`the write may or may not have taken effect for ${formatKeys(unknown)}`]),
+    ...(failed.length === 0 ? [] : [`the write had no effect for ${formatKeys(failed)}`]),
+    ...(unknown.length + failed.length === keys.length
+      ? []
+      : ['the write succeeded for all other keys']),
   ];
   const certainCode = failed.length === keys.length ? failureCode(problem.reason) : 'PARTIAL';
   const code = unknown.length > 0 ? 'UNKNOWN' : certainCode;
-  return error(`${code} the write ${parts.join(', ')}: ${withAdvice(problem.reason)}`);
+  return error(`${code} ${parts.join('; ')}. Cause: ${withAdvice(problem.reason)}`);
 }
 
 function formatKeys(keys: readonly string[]): string {

@@ -206,7 +206,7 @@ export const KEY_COMMANDS: readonly RespCommand[] = [
   {
     name: 'scan',
     arity: -2,
-    summary: 'Returns a page of keys and the cursor for the next page.',
+    summary: 'Iterates over the keys; returns a batch of keys and the next cursor.',
     group: 'generic',
     run: scan,
   },

@@ -1,11 +1,11 @@
 /** The Redis commands that this server does not support, with the reason for each. */
 
 const READ_MODIFY_WRITE =
-  'it needs an atomic read-modify-write, which quorum replication cannot provide';
+  'the command requires an atomic read-modify-write, which quorum replication cannot provide';
 const MULTI_KEY_ATOMICITY =
   'keys are stored on different replicas, so multi-key operations cannot be atomic';
 const ONLY_STRINGS = 'only string values are stored, not lists, hashes, sets or streams';
-const CHANNELS = 'this server has no Pub/Sub';
+const CHANNELS = 'this server does not implement Pub/Sub';
 const SCRIPTS = 'scripts must run atomically, which quorum replication cannot provide';
 const ADMINISTRATION = 'Redis administration commands do not apply to this server';
 
@@ -42,13 +42,13 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
       'role save shutdown slaveof slowlog sync wait waitaof replconf client|kill client|pause client|unblock ' +
       'client|unpause config|resetstat config|rewrite config|set',
   ],
-  ['it would read every key at once; SCAN reads them in pages', 'keys'],
+  ['listing all keys in one reply is too expensive; use SCAN to iterate over the keys', 'keys'],
   [
     'use GET to read the whole value',
     'bitcount bitpos bitfield_ro digest dump getbit getrange lcs substr',
   ],
   ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object touch'],
-  ['keys cannot be sampled; use SCAN', 'randomkey'],
+  ['this server cannot select a random key; use SCAN', 'randomkey'],
   [
     'every node serves every key; connect in standalone mode, not cluster mode',
     'asking readonly readwrite restore-asking',
@@ -57,7 +57,7 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
     'client-side caching is not supported',
     'client|caching client|getredir client|tracking client|trackinginfo',
   ],
-  ['without replies, a client cannot know which writes took effect', 'client|reply'],
+  ['replies cannot be disabled, because clients need them to detect failed writes', 'client|reply'],
   [
     'use COMMAND INFO or COMMAND DOCS',
     'client|help command|getkeys command|getkeysandflags command|help command|list config|help',

@@ -161,11 +161,11 @@ test.each([
   [[...VARY, '--csv', '--json'], /json.*csv|csv.*json/],
   [
     [...VARY, '--page', 'five.yaml'],
-    /^--page five\.yaml: would overwrite the input file five\.yaml; choose a different path\n$/,
+    /^--page five\.yaml: the output would overwrite the input file five\.yaml; choose a different path\n$/,
   ],
   [
     [...VARY, ...MANY, '--page', 'x.html'],
-    /^--page: can show at most 100 combinations of settings, but there are 102; use fewer --vary values\n$/,
+    /^--page: the page can show at most 100 combinations of settings, but there are 102; use fewer --vary values\n$/,
   ],
   [
     ['more.yaml', ...VARY],

@@ -110,7 +110,10 @@ test.each(['bash', 'zsh'])('the %s script lists every command and flag', async (
 test.each([
   [[], /^\.\/Application: no shell given; see --help, or try \.\/Application completion bash\n$/],
   [['fish'], /^shell: invalid value "fish": expected one of bash, zsh\n$/],
-  [['bash', 'zsh'], /^\.\/Application: completion takes one shell, bash or zsh: [^\n]+\n$/],
+  [
+    ['bash', 'zsh'],
+    /^\.\/Application: completion takes one argument, bash or zsh; for example: [^\n]+\n$/,
+  ],
 ])('rejects %j', async (args, expected) => {
   const { code, stdout, stderr } = await runCli(a.here, 'completion', ...args);
   expect(stderr).toMatch(expected);

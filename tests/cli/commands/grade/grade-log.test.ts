@@ -177,8 +177,8 @@ T2: 9 points lost
     const lines = log.split('\n').length;
     expect(code).toBe(0);
     expect(stdout).toContain(
-      `Lines not in the format " ADDRESS [tick] TEXT": 2, starting at line ${lines - 2}\n` +
-        `Lines skipped because they are too long: 1, starting at line ${lines - 1}\n`,
+      `Malformed lines (expected " ADDRESS [tick] TEXT"): 2, starting at line ${lines - 2}\n` +
+        `Overlong lines skipped: 1, starting at line ${lines - 1}\n`,
     );
   });
 
@@ -281,7 +281,7 @@ describe('invalid input is rejected with a one-line error', () => {
     a.here.write('dbg.log', '');
     truncateSync(a.here.at('dbg.log'), 2 ** 40);
     expect(await refused('--log', 'dbg.log')).toContain(
-      'dbg.log: exceeds the size limit of 4294967296 bytes',
+      'dbg.log: the file exceeds the size limit of 4294967296 bytes',
     );
   });
 
@@ -290,20 +290,26 @@ describe('invalid input is rejected with a one-line error', () => {
     put(a.here, 'class/bob/stats.log', '');
     put(a.here, 'class/bob/msgcount.log', '');
     expect(await refused('--log', 'class')).toMatch(
-      /^class: contains no logs: pass a directory with/,
+      /^class: no logs found; pass a directory that contains/,
     );
   });
 
   test.each<[string[], string]>([
-    [['--log', 'x.log', '--seeds', '3'], '--seeds: cannot be combined with --log'],
+    [['--log', 'x.log', '--seeds', '3'], '--seeds: this flag cannot be combined with --log'],
     [
       ['testcases/read.conf', '--log', 'x.log'],
-      'testcases/read.conf: cannot be combined with --log',
+      'testcases/read.conf: this argument cannot be combined with --log',
     ],
-    [['--log', 'x.log', '--part', 'store'], '--part: needs --scenario when used with --log'],
-    [['--log', 'x.log', '--json', '--csv'], '--csv: cannot be combined with --json'],
-    [['--csv', 'testcases/read.conf'], '--csv: can be used only with --log'],
-    [['--scenario', 'x.conf', 'testcases/read.conf'], '--scenario: can be used only with --log'],
+    [
+      ['--log', 'x.log', '--part', 'store'],
+      '--part: this flag needs --scenario when used with --log',
+    ],
+    [['--log', 'x.log', '--json', '--csv'], '--csv: this flag cannot be combined with --json'],
+    [['--csv', 'testcases/read.conf'], '--csv: this flag can be used only with --log'],
+    [
+      ['--scenario', 'x.conf', 'testcases/read.conf'],
+      '--scenario: this flag can be used only with --log',
+    ],
     [['--log'], 'log'],
     [['--log', 'a', '--log', 'b'], '--log: given more than once'],
     [['--log', 'testcases/read.conf', '--scenario', 'missing.conf'], 'missing.conf:1:1: cannot be'],
@@ -342,9 +348,9 @@ describe('a directory', () => {
       ['bob', 'total', '34', '43'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
-    expect(result.lines.at(-2)).toBe(`Details of the first log that lost points: ${why}`);
+    expect(result.lines.at(-2)).toBe(`To see why the first of these logs lost points, run: ${why}`);
     expect(result.lastLine).toBe(
-      '1 of 4 logs from 2 students did not earn every point. Rerun: ./Application grade --log class',
+      '1 of 4 logs from 2 students did not earn full points. Rerun: ./Application grade --log class',
     );
     expect((await runCliCommand(here, why)).stdout).toContain('T2: 9 points lost');
   });
@@ -362,7 +368,7 @@ describe('a directory', () => {
       expect(cells(lines.at(-3))).toEqual([name, 'total', '10', '10']);
     }
     expect((await runCli(here, 'grade', '--log', 'bob')).lastLine).toBe(
-      'All 2 logs from 1 student earned every point. Rerun: ./Application grade --log bob',
+      'All 2 logs from 1 student earned full points. Rerun: ./Application grade --log bob',
     );
   });
 
@@ -428,7 +434,7 @@ describe('a directory', () => {
     put(here, 'ann/2.log', fileOf(MINIMAL_LOGS.read.lines.slice(0, -1).map(({ text }) => text)));
     put(here, 'ann/3.log', fullMarks('read'));
     const { lines } = await runCli(here, 'grade', '--log', 'ann');
-    const note = 'multiple logs for read: the lowest score counts';
+    const note = 'multiple logs were found for read; the lowest score is used';
     expect(cells(lines.at(-4))).toEqual(['ann', 'total', '37', '40', note]);
   });
 
@@ -506,12 +512,12 @@ describe('a directory', () => {
     expect(lines.map(cells)).toContainEqual([
       'bob',
       'bob',
-      'exceeds the limit of 10000 files; pass a directory that contains only logs',
+      'the directory exceeds the limit of 10000 files; pass a directory that contains only logs',
     ]);
     const own: Result = await runCli(here, 'grade', '--log', 'class/bob');
     expect(own.code).toBe(2);
     expect(own.stderr).toBe(
-      'class/bob: cannot be read: exceeds the limit of 10000 files; pass a directory that contains only logs\n',
+      'class/bob: cannot be read: the directory exceeds the limit of 10000 files; pass a directory that contains only logs\n',
     );
   });
 });

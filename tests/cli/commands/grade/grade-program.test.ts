@@ -120,7 +120,7 @@ test('keeps the log of the worst run and lists its missing lines', async () => {
   const { code, stdout } = await runCli(here, 'grade', '--program', 'mp', '--runs', '2');
   expect(code).toBe(1);
   const [, again = ''] =
-    /^The log of this run was saved\. To regrade it: (.*)$/m.exec(stdout) ?? [];
+    /^The log of this run was saved\. To grade it again, run: (.*)$/m.exec(stdout) ?? [];
   const graded = await runCliCommand(here, again);
   expect(graded.lastLine).toContain('Earned 31 of 40 points.');
   const lost = /^T2: 9 points lost\n( .*\n)+/m.exec(graded.stdout)![0];
@@ -182,9 +182,9 @@ describe('a failed run scores zero regardless of its log', () => {
   test.each([
     ['cp $log dbg.log; exit 139', 'crashed (exit code 139)'],
     ['cp $log dbg.log; exec sleep 100', 'timed out after 0.2 s'],
-    ['cp $log dbg.log; exec cat /dev/zero > more', 'wrote a file larger than 1 MB'],
+    ['cp $log dbg.log; exec cat /dev/zero > more', 'exceeded the 1 MB file size limit'],
     ['exit 0', 'did not write dbg.log'],
-    ['mkdir dbg.log', 'wrote a dbg.log that cannot be read'],
+    ['mkdir dbg.log', 'wrote an unreadable dbg.log'],
   ])('%s', async (script, failure) => {
     const { here } = a;
     put(here, ['create'], script);
@@ -283,17 +283,20 @@ describe('invalid input is rejected', () => {
   test.each<[string[], string]>([
     [['--runs', '0'], '--runs: must be an integer from 1 to 1000, got "0"'],
     [['--runs', '1', '--runs', '2'], '--runs: given more than once'],
-    [['--log', 'x'], '--log: cannot be combined with --program'],
-    [['--seeds', '3'], '--seeds: cannot be combined with --program'],
-    [['--csv'], '--csv: can be used only with --log'],
-    [['testcases/create.conf'], 'testcases/create.conf: cannot be combined with --program'],
+    [['--log', 'x'], '--log: this flag cannot be combined with --program'],
+    [['--seeds', '3'], '--seeds: this flag cannot be combined with --program'],
+    [['--csv'], '--csv: this flag can be used only with --log'],
+    [
+      ['testcases/create.conf'],
+      'testcases/create.conf: this argument cannot be combined with --program',
+    ],
   ])('%j', async (args, problem) => {
     expect(await refused('--program', 'mp', ...args)).toContain(problem);
   });
 
   test('--runs without a program', async () => {
     expect(await refused('testcases/create.conf', '--runs', '3')).toContain(
-      '--runs: can be used only with --program',
+      '--runs: this flag can be used only with --program',
     );
   });
 });

@@ -49,7 +49,7 @@ test('gives points for each test of each scenario, and the pass rate', async () 
   const of = rows.reduce((sum, row) => sum + Number(row[3]), 0);
   expect(of).toBe(2 * (90 + 90));
   expect(lastLine).toMatch(
-    /^All 14 runs earned every point\. Rerun: \.\/Application grade testcases\/create\.conf .* --seeds 1\.\.2$/,
+    /^All 14 runs earned full points\. Rerun: \.\/Application grade testcases\/create\.conf .* --seeds 1\.\.2$/,
   );
   expect(stderr).toBe('');
   expect(code).toBe(0);

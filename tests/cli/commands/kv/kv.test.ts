@@ -149,7 +149,7 @@ test('piped commands run in order, and the exit code reflects the worst result',
     expect(await piped(port, endless)).toEqual([
       2,
       '',
-      'line 1: exceeds the limit of 2097152 bytes\n',
+      'line 1: the line exceeds the limit of 2097152 bytes\n',
     ]);
   });
 });

@@ -160,7 +160,7 @@ test.each([
 
 test.each([
   [[], /^\.\/Application: no log given; see --help, or try \.\/Application log dbg\.log\n$/],
-  [['a', 'b'], /log reads one log at a time\n$/],
+  [['a', 'b'], /the log command takes only one log file\n$/],
   [['missing'], /^missing: cannot be read: no such file or directory\n$/],
   [['missing/dbg.log'], /^missing\/dbg\.log: cannot be read: no such file or directory\n$/],
   [['testcases'], /^testcases[/\\]dbg\.log: cannot be read: no such file or directory\n$/],
@@ -186,6 +186,6 @@ test('rejects a device file in one line', async () => {
   expect({ code, stdout, stderr }).toEqual({
     code: 2,
     stdout: '',
-    stderr: '/dev/zero: must be a regular file or a pipe\n',
+    stderr: '/dev/zero: the log must be a regular file or a pipe\n',
   });
 });

@@ -114,7 +114,7 @@ test('two of five owners are dead', async () => {
   await createCluster(5);
   await expectOwners('force-remove node4 --yes', 2, 'node4 is up');
   await expectOwners('force-remove node9 --yes', 2, 'unknown node node9');
-  await expectOwners('reset-votes --yes', 2, 'no reset is needed');
+  await expectOwners('reset-votes --yes', 2, 'reset-votes is not needed');
   await stop(4, 5);
   for (const node of [1, 2, 3]) {
     await until(async () => (await redis(node, 'RING', 'STATUS')).includes('down:node4 node5'));
@@ -142,12 +142,12 @@ test('only a backup of one of three owners survives, and the other two return la
   rmSync(folderOf(1), { recursive: true });
   cpSync(a.here.at('backup'), folderOf(1), { recursive: true });
   await start(1);
-  expect((await owners()).text).toContain('no majority of the owners can vote');
+  expect((await owners()).text).toContain('no quorum of ring owners is available');
   await expectOwners('force-remove node2 node3 --yes', 0, 'only 1 of 3 replicas');
   await expectAllKeys(1);
   expect(await redis(1, 'SET', 'key1', 'later')).toBe('OK');
   await start(2, 3);
-  await untilStatus('Force-removed but still running: node2 node3.');
+  await untilStatus('force-removed but are still running: node2 node3.');
   expect(await redis(1, 'GET', 'key1')).toBe('later');
   expect(copies()).toBe(3);
   await stop(3);
@@ -166,7 +166,7 @@ test('two of three owners were wiped and lost their votes', async () => {
   await until(() => copies() === 3);
   await untilStatus('owners reset-votes');
   await expectOwners('reset-votes', 2, 'not confirmed');
-  await expectOwners('reset-votes --yes', 0, 'All owners can vote again.');
+  await expectOwners('reset-votes --yes', 0, 'All ring owners can vote on ring changes again.');
   await untilStatus(HEALTHY);
   await expectAllKeys(2);
   await start(4);

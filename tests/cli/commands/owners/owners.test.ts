@@ -130,7 +130,7 @@ test.each([
     'force-remove: wrong number of node IDs; usage: ./Application owners force-remove NODE...',
   ],
   [['reset-votes', 'node1'], 'reset-votes: takes no node IDs'],
-  [['remove', 'node1', '--yes'], '--yes: applies only to force-remove and reset-votes'],
+  [['remove', 'node1', '--yes'], '--yes: this flag applies only to force-remove and reset-votes'],
   [
     ['replace', 'node1'],
     'replace: wrong number of node IDs; usage: ./Application owners replace OLD NEW',

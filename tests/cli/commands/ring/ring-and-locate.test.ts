@@ -27,7 +27,7 @@ test("shows the token ranges and load of the course's ring, and the effect of th
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
-test('shows only the largest of many token ranges; use --json to list them all', async () => {
+test('shows only the largest of many token ranges; use --json for the full list', async () => {
   const { here } = a;
   here.write('v.yaml', VNODES);
   const { lines, stdout } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
@@ -35,7 +35,7 @@ test('shows only the largest of many token ranges; use --json to list them all',
     'virtual nodes: 4 nodes with 40 tokens each, ring size 4294967296, murmur3 hash',
   );
   expect(stdout).toContain(
-    'Showing the 16 largest of 161 token ranges; use --json to list them all.',
+    'Showing the 16 largest of 161 token ranges; use --json for the full list.',
   );
   expect(stdout).not.toContain('joins');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
@@ -111,7 +111,9 @@ test('a leave creates no new replica if fewer nodes than replicas remain', async
   const { lines } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n2');
   const left = lines.indexOf('When n2 leaves:');
   expect(lines[left + 1]).toMatch(/ [1-9][0-9]* of 10000 keys$/);
-  expect(lines[left + 2]).toBe('  new replica  none, because each key now has only 2 replicas');
+  expect(lines[left + 2]).toBe(
+    '  new replica  no data is copied, because each key now has only 2 replicas',
+  );
   const { moves } = (await runCli(here, 'ring', 'v.yaml', '--leave', 'n2', '--json')).json() as {
     moves: object[];
   };
@@ -201,7 +203,7 @@ test.each<[string[], RegExp]>([
   [['--keys', '1e3'], /^--keys: must be an integer .*, got "1e3"/],
   [
     ['--page', 'v.yaml'],
-    /^--page v\.yaml: would overwrite the input file v\.yaml; choose a different path\n$/,
+    /^--page v\.yaml: the output would overwrite the input file v\.yaml; choose a different path\n$/,
   ],
 ])('%j is rejected in one line', async (words, problem) => {
   const { here } = a;
@@ -240,7 +242,7 @@ describe('locate', () => {
       ['7', '34', '4:0', '5:0', '1:0'],
     ]);
     expect(lines.at(-1)).toBe(
-      '4 keys with 3 replicas each. Placement does not depend on the seed.',
+      '4 keys with 3 replicas each. Replica placement is the same for every seed.',
     );
   });
 
@@ -267,7 +269,7 @@ describe('locate', () => {
     const two = await runCli(here, 'locate', 'abcde', '--scenario', 'two.conf');
     expect(cells(two.lines[2])).toEqual(['abcde', '305', '1:0', '2:0', '-']);
     expect(two.lastLine).toBe(
-      '1 key with 2 of 3 replicas (one per node). Placement does not depend on the seed.',
+      '1 key with 2 of 3 replicas (one per node). Replica placement is the same for every seed.',
     );
     expect(two.firstLine).toBe('2 nodes on a ring of 512 positions: the placement of two');
     const one = await runCli(here, 'locate', 'abcde', '--scenario', 'one.conf', '--json');
@@ -284,7 +286,7 @@ describe('locate', () => {
     a.here.write('x.yaml', `duration: 9s\ncluster: { nodes: 6, ${setting} }\n`);
     const { lines, lastLine } = await runCli(a.here, 'locate', 'k', '--scenario', 'x.yaml');
     expect(lines[2]!.trimEnd()).toMatch(row);
-    expect(lastLine).toBe(`1 key with ${replicas}. Placement does not depend on the seed.`);
+    expect(lastLine).toBe(`1 key with ${replicas}. Replica placement is the same for every seed.`);
   });
 
   test('accepts any text as a key, including a leading dash after --', async () => {
@@ -308,8 +310,12 @@ describe('locate', () => {
 
   test.each([
     ['no key', [], /^\.\/Application: no key given; see --help, or try .* locate user:7\n$/],
-    ['an empty key', ['x', ''], /^key "": is 0 bytes long; keys must be 1 to 1024 bytes\n$/],
-    ['a key that is too long', ['é'.repeat(513)], /^key "é{40}\.\.\.": is 1026 bytes long/],
+    [
+      'an empty key',
+      ['x', ''],
+      /^key "": the key is 0 bytes long; keys must be 1 to 1024 bytes\n$/,
+    ],
+    ['a key that is too long', ['é'.repeat(513)], /^key "é{40}\.\.\.": the key is 1026 bytes long/],
     ['a missing scenario', ['x', '--scenario', 'no.conf'], /^no\.conf:1:1: cannot be read/],
     [
       'two scenarios',

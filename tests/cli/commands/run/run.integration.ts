@@ -30,7 +30,7 @@ test('a .conf run does not load the YAML libraries', () => {
 const onLinux = process.platform === 'linux' ? describe : describe.skip;
 
 onLinux('a directory whose name is not valid UTF-8', () => {
-  const cause = 'a name in the path is not valid UTF-8: rename it\n';
+  const cause = 'a file or directory name in the path is not valid UTF-8; rename it\n';
   const folder = '"$(printf \'caf\\351\')"';
 
   beforeEach(() => {
@@ -45,7 +45,7 @@ onLinux('a directory whose name is not valid UTF-8', () => {
     expect(code).toBe(1);
     expect(lines.filter((line) => line.includes(cause.trim()))).toHaveLength(1);
     // No command can read that directory, so none is suggested.
-    expect(lines.join()).not.toContain('Details of the first log');
+    expect(lines.join()).not.toContain('To see why the first of these logs');
   });
 
   test('can be the working directory', () => {

@@ -460,11 +460,11 @@ describe('--save and --events', () => {
     ],
     [
       ['--events', 'dbg.log'],
-      '--events dbg.log: is also used for another output of this run; choose a different path',
+      '--events dbg.log: this path is also used for another output of this run; choose a different path',
     ],
     [
       ['--save', 'k', '--events', 'k/run.json'],
-      '--events k/run.json: is also used for another output of this run; choose a different path',
+      '--events k/run.json: this path is also used for another output of this run; choose a different path',
     ],
     [
       ['--save', 'x.conf'],
@@ -472,11 +472,11 @@ describe('--save and --events', () => {
     ],
     [
       ['x.conf', '--events', 'e'],
-      '--events: can be used only with one scenario; to record the events of several, use --save',
+      '--events: this flag can be used only with one scenario; to record the events of several scenarios, use --save',
     ],
     [
       ['--level', 'messages'],
-      '--level and --max-log: can be used only with --events FILE or --save DIR',
+      '--level and --max-log: this flag can be used only with --events FILE or --save DIR',
     ],
     [
       ['--events', 'e', '--max-log', '-1'],

@@ -48,17 +48,17 @@ test("reports each check's failure count, first failing seed and commands", () =
     runOf('4', {}),
   );
   expect(tally.lines(false)).toEqual([
-    'a failed in 2 of 4 runs of x, first with seed 2: seen with 2',
+    'a failed in 2 of 4 runs of x (first seed: 2): seen with 2',
     '  Replay: run 2',
     '  Explain: explain 2 a',
-    'b failed in 1 of 4 runs of x, first with seed 3: seen with 3',
+    'b failed in 1 of 4 runs of x (first seed: 3): seen with 3',
     '  Replay: run 3',
     '  Explain: explain 3 b',
-    'c is undecided in 1 of 4 runs of x, first with seed 1: seen with 1',
+    'c is undecided in 1 of 4 runs of x (first seed: 1): seen with 1',
     '  Replay: run 1',
   ]);
   expect(tally.lines(true)).toEqual([
-    'c is undecided in 1 of 4 runs of x, first with seed 1: seen with 1',
+    'c is undecided in 1 of 4 runs of x (first seed: 1): seen with 1',
   ]);
 });
 
@@ -69,9 +69,9 @@ test('counts each scenario separately, and failed checks separately from undecid
     runOf('2', { file: 'y', open: ['a'] }),
   );
   expect(tally.lines(false).filter((line) => !line.startsWith(' '))).toEqual([
-    'a failed in 1 of 1 runs of x, first with seed 1: seen with 1',
-    'a failed in 1 of 2 runs of y, first with seed 1: seen with 1',
-    'a is undecided in 1 of 2 runs of y, first with seed 2: seen with 2',
+    'a failed in 1 of 1 runs of x (first seed: 1): seen with 1',
+    'a failed in 1 of 2 runs of y (first seed: 1): seen with 1',
+    'a is undecided in 1 of 2 runs of y (first seed: 2): seen with 2',
   ]);
 });
 
@@ -79,7 +79,7 @@ test('lists at most 20 checks and counts the rest', () => {
   const fails = Array.from({ length: 23 }, (_, i) => String.fromCharCode(97 + i));
   const lines = tallyOf(runOf('1', { fails })).lines(false);
   expect(lines).toHaveLength(61);
-  expect(lines.at(-1)).toBe('... and 3 more; use --json to list them all');
+  expect(lines.at(-1)).toBe('... and 3 more; use --json for the full list');
 });
 
 test('lists idle steps, with a run count unless they were idle in every run', () => {

@@ -28,7 +28,7 @@ test('groups identical failures and prints commands for the first seed of each',
   const [line = '', ...more] = lines.filter((each) => each.startsWith('noFalseRemovals'));
   expect(more).toEqual([]);
   const [, runs, seed = ''] =
-    /^noFalseRemovals, in (\d+) of 12 runs \(.+%\), first with seed (\d+): … removed the live node … at …$/.exec(
+    /^noFalseRemovals, in (\d+) of 12 runs \(.+%\) \(first seed: (\d+)\): … removed the live node … at …$/.exec(
       line,
     ) ?? [];
   expect(lastLine).toMatch(`${runs} of 12 runs failed.`);
@@ -83,7 +83,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
     'crashed never happened',
     'joined on n2 happened in 3 of 3 runs (100%)',
     expect.stringMatching(
-      /^A "sometimes" check failed: its event did not occur in any run\. Rerun: /,
+      /^A "sometimes" check failed because the event that it expects never occurred in any run\. Rerun: /,
     ),
   ]);
   expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
@@ -146,16 +146,14 @@ test('an exception in a node is reported as a failure', async () => {
   here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
   const { code, stdout } = await search('mine.yaml', '--seeds', '3', '--protocol', './mine.js');
   expect(code).toBe(1);
-  expect(stdout).toMatch(
-    /^crash, in 3 of 3 runs \(100%\), first with seed 1: Error: seen … times/m,
-  );
+  expect(stdout).toMatch(/^crash, in 3 of 3 runs \(100%\) \(first seed: 1\): Error: seen … times/m);
   expect(stdout).not.toContain('Explain');
 });
 
 test.each([
   [
     ['flaky.yaml', '--shard', '4/3'],
-    '--shard: invalid value "4/3": expected a shard such as 3/10, with no more shards than seeds',
+    '--shard: invalid value "4/3": expected INDEX/TOTAL, such as 3/10; TOTAL must not exceed the number of seeds',
   ],
   [['flaky.yaml', '--jobs', '0'], '--jobs: must be an integer from 1 to 256, got "0"'],
   [['testcases/read.conf'], 'testcases/read.conf: search supports only .yaml scenarios'],
@@ -180,7 +178,7 @@ test('--merge and --resume reject results if the scenario has changed', async ()
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr:
-        'flaky.yaml: has changed since the search started: restore it or start a new search\n',
+        'flaky.yaml: the scenario file has changed since the search started: restore it or start a new search\n',
     });
   }
 });

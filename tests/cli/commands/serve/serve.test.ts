@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 
 test.each([
-  ['--host 0.0.0.0 --advertise a:1', 'is not a loopback address, so it requires --password-file'],
+  ['--host 0.0.0.0 --advertise a:1', 'a non-loopback address requires --password-file'],
   [
     '--host 10.0.0.1 --password-file password',
     'requires --password-file (for clients) and --secret-file (for nodes)',
@@ -30,14 +30,17 @@ test.each([
   ['--join localhost:99999', '--join: must be an integer from 1 to 65535, got "99999"'],
   ['--password-file empty', '--password-file empty: is empty'],
   ['--password-file nothing', 'nothing:1:1: cannot be read'],
-  ['--secret-file short', 'cluster secret: must have at least 16 characters'],
-  ['--tls-cert cert.pem', 'TLS: requires both --tls-cert and --tls-key'],
+  ['--secret-file short', 'cluster secret: the secret must have at least 16 characters'],
+  ['--tls-cert cert.pem', 'TLS: both --tls-cert and --tls-key are required'],
   ['--tls-cert cert.pem --tls-key key.pem', 'cannot be used: '],
   [
     '--tls-cert cert.pem --tls-key secret',
-    'secret: does not contain a PEM-encoded certificate or key',
+    'secret: the file does not contain a PEM-encoded certificate or key',
   ],
-  ['--config nodes.yaml', 'nodes.yaml:1:12: cluster.nodes: applies only to simulations'],
+  [
+    '--config nodes.yaml',
+    'nodes.yaml:1:12: cluster.nodes: this setting applies only to simulations',
+  ],
   ['--bootstrap-expect 3', 'requires --join with the address of every founding node'],
   ['--bootstrap-expect three', 'must be an integer from 1 to 999'],
   ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
@@ -53,7 +56,7 @@ test.each([
 test('rejects an id with a space before it creates the directory', async () => {
   const { code, stdout, stderr } = await runCli(a.here, ...NODE.with(2, 'far west'));
   expect(stderr).toBe(
-    '--node-id: must be 1 to 253 characters without spaces, such as a hostname\n',
+    '--node-id: the node ID must be 1 to 253 characters without spaces, such as a hostname\n',
   );
   expect([code, stdout]).toEqual([2, '']);
   expect(a.here.list()).not.toContain('data');

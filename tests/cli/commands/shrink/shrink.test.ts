@@ -39,7 +39,7 @@ test('shrink removes a stale diagram if the new failure has none', async () => {
 });
 
 test.each<[string, string[], RegExp]>([
-  ['a scenario that passes', ['good.yaml'], /^good.yaml: does not fail with seed 1: /],
+  ['a scenario that passes', ['good.yaml'], /^good.yaml: the scenario does not fail with seed 1: /],
   [
     'a .conf file',
     ['testcases/read.conf'],

@@ -14,7 +14,7 @@ async function answers(lines: readonly string[], store = new InMemoryStore()): P
 }
 
 const READ_MODIFY_WRITE =
-  'it needs an atomic read-modify-write, which quorum replication cannot provide';
+  'the command requires an atomic read-modify-write, which quorum replication cannot provide';
 
 describe('replies match Redis', () => {
   test.each<[string[], string]>([
@@ -235,16 +235,16 @@ describe('errors say whether a write took effect', () => {
     ['TTL failed', 'UNAVAILABLE the value could not be read: too few replicas'],
     [
       'DEL a unknown1 b failed1 unknown2',
-      'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2", had no effect for "failed1", ' +
-        'took effect for all others: too few replicas',
+      'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2"; the write had no effect for "failed1"; ' +
+        'the write succeeded for all other keys. Cause: too few replicas',
     ],
     [
       'MSET a 1 failed1 2',
-      'PARTIAL the write had no effect for "failed1", took effect for all others: too few replicas',
+      'PARTIAL the write had no effect for "failed1"; the write succeeded for all other keys. Cause: too few replicas',
     ],
     [
       'MSET failed1 1 failed2 2',
-      'UNAVAILABLE the write had no effect for "failed1" "failed2": too few replicas',
+      'UNAVAILABLE the write had no effect for "failed1" "failed2". Cause: too few replicas',
     ],
   ])('%s', async (line, expected) => {
     expect(await answers([line], new FailingStore())).toBe(`-${expected}\r\n`);

@@ -28,5 +28,5 @@ test('clock skew points to /healthz', () => {
 test('an error names at most 1,000 keys', () => {
   const keys = Array.from({ length: 1005 }, (_, i) => `key${i}`);
   const answers = keys.map(() => FULL);
-  expect(multiWriteError(keys, answers)).toContain('"key999" and 5 more:');
+  expect(multiWriteError(keys, answers)).toContain('"key999" and 5 more. Cause:');
 });
