@@ -3,7 +3,7 @@
 import { type DiskTask, RESUME } from '../src/node/storage/disk-task';
 import { encodeHeader } from '../src/node/storage/file-header';
 import { encodeEntries, concatBytes, type WalEntry } from '../src/node/storage/wal-format';
-import { openFiles, Recovery } from '../src/node/storage/recovery';
+import { openFiles, recoverRecords } from '../src/node/storage/recovery';
 
 const ENTRIES = 100_000;
 const ROUNDS = 7;
@@ -54,7 +54,7 @@ export function recoveryLines(): RecoveryLine[] {
   const log = concatBytes([encodeHeader(), encodeEntries(entries, true)]);
   const text = entries.map((entry) => JSON.stringify(entry)).join('\n');
   const ours = seconds(() => {
-    const found = readFrom(log, new Recovery(readFrom(log, openFiles()), true).run());
+    const found = readFrom(log, recoverRecords(readFrom(log, openFiles()), true));
     return 'records' in found ? found.records.size : 0;
   });
   const json = seconds(() => {

@@ -5,14 +5,19 @@
 
 import { HashTrie } from '../hash-trie';
 import type { FileOperation } from '../host';
-import { IDENTITY_KEY, MARKER_DATA_MISSING, MARKER_INTACT } from '../store/identity-record';
+import {
+  IDENTITY_KEY,
+  isDataComplete,
+  MARKER_DATA_MISSING,
+  MARKER_INTACT,
+} from '../store/identity-record';
 import { INTERNAL_KEY_PREFIX, newest, NO_VERSION, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
 import { generationsOf, nextSuffix } from './generations';
 import { RECORD_FILES } from './file-names';
-import { findNewerFormat, openFiles, Recovery } from './recovery';
+import { findNewerFormat, openFiles, recoverRecords } from './recovery';
 import { type FileReport, SalvageReader } from './salvage-reader';
 import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './compaction';
 
@@ -51,7 +56,8 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
     }
     // Skip these files if they contain no client keys and were written while the node was missing
     // its data. A node creates such files when it starts empty after detecting damage.
-    if (!isComplete(reader.records) && countKeys(reader.records) === 0) continue;
+    if (!isDataComplete(reader.records.get(IDENTITY_KEY)) && countKeys(reader.records) === 0)
+      continue;
     for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
     // Read older files only if the node was still rebuilding when it wrote these ones. Otherwise
     // the older files are obsolete, and merging them could resurrect deleted keys.
@@ -82,12 +88,8 @@ export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolea
 function* isIntact(): DiskTask<boolean> {
   const files = yield* openFiles();
   if (findNewerFormat(files) !== undefined) return false;
-  const found = yield* new Recovery(files, true).run();
-  return 'records' in found && isComplete(found.records);
-}
-
-function isComplete(records: Records): boolean {
-  return (records.get(IDENTITY_KEY)?.value ?? MARKER_DATA_MISSING) !== MARKER_DATA_MISSING;
+  const found = yield* recoverRecords(files, true);
+  return 'records' in found && isDataComplete(found.records.get(IDENTITY_KEY));
 }
 
 function countKeys(records: Records): number {

@@ -16,16 +16,8 @@ import { encodeHeader } from './file-header';
 import { DAMAGED, OLD_WAL, RECORD_FILES } from './file-names';
 import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
 import { rewriteWal } from './wal-rewrite';
-import {
-  apply,
-  type FileDamage,
-  ENTRIES_PER_BATCH,
-  type RecoveredState,
-  findNewerFormat,
-  openFiles,
-  Recovery,
-  type StoredFiles,
-} from './recovery';
+import { apply, type RecoveredState, findNewerFormat, openFiles, recoverRecords } from './recovery';
+import { ENTRIES_PER_BATCH, type FileDamage, type StoredFiles } from './replay';
 import { compact } from './compaction';
 import type { Storage, StorageListener, StorageToken } from './storage';
 import type { StorageEvent } from './storage-events';
@@ -150,7 +142,7 @@ export class WalStorage implements Storage {
       this.record({ kind: 'storageNewer', ...newer });
       this.host.abort();
     }
-    this.disk.start(new Recovery(files, this.options.checksum).run(), (found) => {
+    this.disk.start(recoverRecords(files, this.options.checksum), (found) => {
       if ('file' in found) this.setAside(found);
       else this.onReplayed(found, files);
     });

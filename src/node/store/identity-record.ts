@@ -20,6 +20,11 @@ export const MARKER_INTACT = 'whole';
 /** The value of the data loss marker while the node needs a rebuild. */
 export const MARKER_DATA_MISSING = 'lacking';
 
+/** Whether a node with this stored data loss marker can serve requests without a rebuild. */
+export function isDataComplete(marker: StoredRecord | undefined): boolean {
+  return marker !== undefined && marker.value !== MARKER_DATA_MISSING;
+}
+
 /** Timer to retry writing the data loss marker after the disk was full. */
 const RETRY_WRITE: TimerKind = { name: 'identify', layer: 'store' };
 

@@ -6,12 +6,8 @@ import { ChunkedFile } from '../../../src/node/storage/chunked-file';
 import { encodeHeader } from '../../../src/node/storage/file-header';
 import { encodeEntries, concatBytes, type WalEntry } from '../../../src/node/storage/wal-format';
 import { WalReader, type WalTail } from '../../../src/node/storage/wal-reader';
-import {
-  type FileDamage,
-  type RecoveredState,
-  openFiles,
-  Recovery,
-} from '../../../src/node/storage/recovery';
+import { type RecoveredState, openFiles, recoverRecords } from '../../../src/node/storage/recovery';
+import type { FileDamage } from '../../../src/node/storage/replay';
 import { encodeTrailer } from '../../../src/node/storage/snapshot-format';
 import type { StoredRecord } from '../../../src/node/store/record';
 import { SimulatedDisk } from '../../../src/simulation/disk';
@@ -82,6 +78,6 @@ export function recover(
   oldLog?: Uint8Array,
 ): Whole | FileDamage {
   const disk = diskWith({ snapshot, 'log.old': oldLog, log });
-  const found = runTask(disk, new Recovery(runTask(disk, openFiles()), isChecked).run());
+  const found = runTask(disk, recoverRecords(runTask(disk, openFiles()), isChecked));
   return 'records' in found ? { ...found, records: new Map(found.records) } : found;
 }
