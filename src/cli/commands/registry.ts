@@ -33,6 +33,8 @@ const GROUPS: Readonly<Record<string, Loaders>> = {
     kv: async () => (await import('./kv/kv.js')).kv,
     owners: async () => (await import('./owners/owners.js')).owners,
     load: async () => (await import('./load.js')).load,
+    dump: async () => (await import('./dump/dump.js')).dump,
+    restore: async () => (await import('./dump/restore.js')).restore,
     salvage: async () => (await import('./salvage.js')).salvage,
     fork: async () => (await import('./fork.js')).fork,
   },

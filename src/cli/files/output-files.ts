@@ -7,6 +7,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  fsyncSync,
   mkdirSync,
   openSync,
   realpathSync,
@@ -102,6 +103,19 @@ export class OutputFiles {
     });
   }
 
+  /** Like `commit`, but syncs the files first, so that a power failure cannot leave partial ones. */
+  commitDurably(): void {
+    const files = [...this.files.values()];
+    this.attempt(() => {
+      for (const file of files) {
+        this.flush(file);
+        fsyncSync(file.descriptor);
+      }
+      this.commit();
+      for (const { path } of files) syncDirectory(dirname(path));
+    });
+  }
+
   /** Removes the temporary files. Does nothing after `commit`. */
   discard(): void {
     if (!unfinished.delete(this)) return;
@@ -139,6 +153,17 @@ export class OutputFiles {
       if (error instanceof InputError) throw error;
       throw new InputError(this.flag, `cannot be written: ${describeSystemError(error)}`);
     }
+  }
+}
+
+function syncDirectory(directory: string): void {
+  // Windows cannot sync a directory.
+  if (process.platform === 'win32') return;
+  const descriptor = openSync(directory, 'r');
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
   }
 }
 

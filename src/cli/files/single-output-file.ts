@@ -27,7 +27,16 @@ export class SingleOutputFile {
     this.files.commit();
   }
 
-  /** Removes the temporary file. Does nothing after `write`. */
+  /** Adds to the content, which stays in a temporary file until `commitDurably`. */
+  append(text: string): void {
+    this.files.write(this.name, text);
+  }
+
+  commitDurably(): void {
+    this.files.commitDurably();
+  }
+
+  /** Removes the temporary file. Does nothing after a commit. */
   discard(): void {
     this.files.discard();
   }

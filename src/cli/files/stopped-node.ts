@@ -7,17 +7,17 @@ import { InputError } from '../../common/input-error';
  * Runs an action while holding the directory's lock.
  * @throws InputError if it is not a data directory, or its node is running
  */
-export async function withStoppedNode(
+export async function withStoppedNode<T>(
   directory: string,
-  action: (identity: Identity) => Promise<void>,
-): Promise<void> {
+  action: (identity: Identity) => Promise<T>,
+): Promise<T> {
   // Validate the directory before locking it, because locking creates the directory if the path is
   // mistyped.
   await requireIdentity(directory);
   const { lockDirectory } = await import('../../server/host/directory-lock.js');
   const lock = await lockDirectory(directory);
   try {
-    await action(await requireIdentity(directory));
+    return await action(await requireIdentity(directory));
   } finally {
     lock.close();
   }

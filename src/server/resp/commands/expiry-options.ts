@@ -16,9 +16,9 @@ export function isExpiryOption(arg: string): arg is ExpiryOption {
 export function parseExpiry(option: ExpiryOption, arg: Buffer, command: string): number {
   const isInSeconds = option === 'ex' || option === 'exat';
   const given = parseInteger(arg) * (isInSeconds ? 1000 : 1);
-  const now = Date.now();
-  if (given <= 0 || given > Number.MAX_SAFE_INTEGER - now) {
+  const base = option === 'ex' || option === 'px' ? Date.now() : 0;
+  if (given <= 0 || given > Number.MAX_SAFE_INTEGER - base) {
     throw new CommandError(`ERR invalid expire time in '${command}' command`);
   }
-  return option === 'ex' || option === 'px' ? now + given : given;
+  return base + given;
 }

@@ -33,6 +33,14 @@ function get({ args, protocol, store, respond }: CommandCall): void {
   });
 }
 
+/** Returns a value and its expiry time from one read, so that both belong to the same write. */
+function getRecord({ args, protocol, store, respond }: CommandCall): void {
+  store.read(parseKey(args[1]!), (found) => {
+    if (found.outcome === 'ok') respond(array([bulk(found.value), integer(found.expiresAt ?? -1)]));
+    else respond(valueReply(found, protocol));
+  });
+}
+
 function strlen({ args, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
     const length = found.outcome === 'ok' ? found.value.length : 0;
@@ -127,6 +135,14 @@ export const STRING_COMMANDS: readonly RespCommand[] = [
     group: 'string',
     keys: [1, 1, 1],
     run: get,
+  },
+  {
+    name: 'getrecord',
+    arity: 2,
+    summary: 'Returns the value of a key and its expiry time in Unix milliseconds, or -1.',
+    group: 'string',
+    keys: [1, 1, 1],
+    run: getRecord,
   },
   {
     name: 'set',

@@ -39,6 +39,10 @@ describe('replies match Redis', () => {
     [['SET a 1 EX 9223372036854775808'], '-ERR value is not an integer or out of range'],
     [['SCAN 4294967295', 'SCAN 4294967296'], '*2 $1 0 *0 -ERR invalid cursor'],
     [['SETEX a -1 x'], "-ERR invalid expire time in 'setex' command"],
+    [
+      ['SET a 1', 'SET b 2 PXAT 9007199254740991', 'GETRECORD a', 'GETRECORD b', 'GETRECORD c'],
+      '+OK +OK *2 $1 1 :-1 *2 $1 2 :9007199254740991 $-1',
+    ],
     [['SET a 1 EX x'], '-ERR value is not an integer or out of range'],
     [['SET a 1 EX', 'SET a 1 EX 1 PX 1', 'SET a 1 FOO 1'], '-ERR syntax error '.repeat(3).trim()],
     [

@@ -1,0 +1,120 @@
+/**
+ * The dump format: JSON Lines with a header, one line per key, and a trailer that holds the number
+ * of keys. A file without the trailer is incomplete.
+ *
+ * Unknown header fields are ignored, so they can be added without a new version. Unknown fields of
+ * an entry are rejected, because ignoring them would lose data; adding one needs a new version.
+ */
+
+import { isUtf8 } from 'node:buffer';
+import { quoteInput } from '../../../common/input-error';
+import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../../node/store/record';
+
+const FORMAT = 'ringsim-dump';
+const VERSION = 1;
+
+/** The longest line of a dump. JSON needs up to six bytes for each byte of a key or value. */
+export const LINE_BYTES_MAX = 7 * VALUE_BYTES_MAX;
+
+export interface DumpEntry {
+  readonly key: string;
+  readonly value: Buffer;
+  /** The expiry time in Unix milliseconds; undefined if the key has no TTL. */
+  readonly expiresAt?: number | undefined;
+}
+
+/** Invalid content in a file. The reader adds the file name and the line number. */
+export class FormatError extends Error {}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** @param source `cluster` for all keys, or `node` for the keys that one node stores */
+export function formatHeader(source: 'cluster' | 'node', startedAt: Date): string {
+  return toLine({ format: FORMAT, version: VERSION, source, startedAt });
+}
+
+export function formatEntry({ key, value, expiresAt }: DumpEntry): string {
+  return isUtf8(value)
+    ? toLine({ key, value: value.toString(), expiresAt })
+    : toLine({ key, valueBase64: value.toString('base64'), expiresAt });
+}
+
+export function formatTrailer(keys: number): string {
+  return toLine({ end: true, keys });
+}
+
+function toLine(fields: Fields): string {
+  return `${JSON.stringify(fields)}\n`;
+}
+
+/**
+ * Whether a line is the header of a dump.
+ * @throws FormatError if the dump has a version that this program cannot read
+ */
+export function isHeader(line: string): boolean {
+  const { format, version } = parseObject(line) ?? {};
+  if (format !== FORMAT || typeof version !== 'number') return false;
+  if (version === VERSION) return true;
+  throw new FormatError(
+    `the dump has format version ${version}, but this release reads only version ${VERSION}; upgrade ringsim`,
+  );
+}
+
+/** Parses a line after the header. Returns an entry, or the number of keys in the trailer. */
+export function parseLine(line: string): DumpEntry | number {
+  const fields = parseObject(line);
+  if (fields === undefined)
+    throw new FormatError('the line is not a JSON object; the file is truncated or damaged');
+  const { end, keys } = fields;
+  return end === true && typeof keys === 'number' ? keys : parseEntry(fields);
+}
+
+/** Validates the fields of an entry against the limits of the store. */
+export function parseEntry({ key, value, valueBase64, expiresAt, ...others }: Fields): DumpEntry {
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) {
+    throw new FormatError(
+      `unknown field ${quoteInput(unknown)}; expected key, value, valueBase64 or expiresAt`,
+    );
+  }
+  requireKey(key);
+  const bytes = decodeValue(value, valueBase64);
+  if (bytes.length > VALUE_BYTES_MAX)
+    throw new FormatError(`the value has ${bytes.length} bytes; the limit is ${VALUE_BYTES_MAX}`);
+  if (expiresAt === undefined) return { key, value: bytes };
+  if (typeof expiresAt === 'number' && Number.isSafeInteger(expiresAt) && expiresAt > 0)
+    return { key, value: bytes, expiresAt };
+  throw new FormatError('"expiresAt" must be a Unix time in whole milliseconds');
+}
+
+function requireKey(key: unknown): asserts key is string {
+  if (typeof key !== 'string') throw new FormatError('"key" must be a string');
+  const { length } = encodeText(key);
+  if (length === 0 || length > KEY_BYTES_MAX)
+    throw new FormatError(`the key has ${length} bytes; it must have 1 to ${KEY_BYTES_MAX}`);
+  if (key.startsWith(INTERNAL_KEY_PREFIX))
+    throw new FormatError('the key must not start with U+0000');
+}
+
+function decodeValue(text: unknown, base64: unknown): Buffer {
+  if (typeof text === 'string' && base64 === undefined) return encodeText(text);
+  if (typeof base64 !== 'string' || text !== undefined)
+    throw new FormatError('exactly one of "value" and "valueBase64" must be given, as a string');
+  const bytes = Buffer.from(base64, 'base64');
+  // Node.js skips invalid characters when it decodes, so compare with the canonical encoding.
+  if (bytes.toString('base64') === base64) return bytes;
+  throw new FormatError('"valueBase64" is not valid padded Base64');
+}
+
+function encodeText(text: string): Buffer {
+  if (!/\p{Surrogate}/u.test(text)) return Buffer.from(text);
+  throw new FormatError('a string has an unpaired surrogate, which UTF-8 cannot represent');
+}
+
+function parseObject(line: string): Fields | undefined {
+  try {
+    return line.startsWith('{') ? (JSON.parse(line) as Fields) : undefined;
+  } catch {
+    return undefined;
+  }
+}

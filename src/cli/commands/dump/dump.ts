@@ -1,0 +1,136 @@
+/** `dump`: writes the keys of a live cluster, or of one stopped node, to a JSON Lines file. */
+
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { InputError } from '../../../common/input-error';
+import type { Identity } from '../../../node/cluster/identity';
+import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
+import { isAlive } from '../../../node/store/record';
+import { runDiskTask } from '../../files/run-disk-task';
+import { SingleOutputFile } from '../../files/single-output-file';
+import { withStoppedNode } from '../../files/stopped-node';
+import {
+  readClientCredentials,
+  withCredentialFlags,
+  withHostFlag,
+} from '../../flags/connection-flags';
+import { parsePort } from '../../flags/host-port';
+import { PROGRAM } from '../../process/program-name';
+import { printLine, printProse, Progress } from '../../terminal/terminal';
+import { command, requireNoPositionals } from '../command';
+import { ClusterConnection } from './cluster-connection';
+import { type DumpEntry, formatEntry, formatHeader, formatTrailer } from './dump-format';
+import { formatKeyCount, reportFailure } from './report';
+
+export const dump = command({
+  name: 'dump',
+  words: '',
+  describe: 'Back up a live cluster or a stopped node as JSON Lines',
+  flags: (flags) =>
+    withCredentialFlags(
+      withHostFlag(flags)
+        .option('port', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Port of any node of the live cluster',
+        } as const)
+        .option('data-dir', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Data directory of a stopped node, to read instead of a live cluster',
+        } as const)
+        .option('out', {
+          type: 'string',
+          demandOption: true,
+          requiresArg: true,
+          describe: 'File to write; it is replaced only when the dump is complete',
+        } as const),
+    )
+      .example('$0 dump --port 7001 --out backup.jsonl', 'Back up a live cluster')
+      .example('$0 dump --data-dir data/1 --out node1.jsonl', 'Export the keys of a stopped node'),
+  run: async ({ host, port, dataDir, out, _: rest, ...flags }) => {
+    requireNoPositionals(rest, 'dump');
+    if ((port === undefined) === (dataDir === undefined)) {
+      throw new InputError(
+        'dump',
+        'requires either --port (a live cluster) or --data-dir (a stopped node)',
+      );
+    }
+    if (dataDir !== undefined)
+      return withStoppedNode(dataDir, (identity) => dumpNode(dataDir, identity, out));
+    const node = { host, port: parsePort('--port', port!) };
+    const cluster = await ClusterConnection.open(node, readClientCredentials(flags));
+    return dumpCluster(cluster, out).finally(() => {
+      cluster.close();
+    });
+  },
+});
+
+async function dumpCluster(cluster: ClusterConnection, out: string): Promise<number> {
+  const file = new SingleOutputFile('--out', out, []);
+  printLine(`Dumping the cluster of ${cluster.address}`);
+  return writeDump(file, 'cluster', async (write) => {
+    const estimate = await cluster.estimateKeys();
+    const progress = new Progress(estimate, 'keys', true);
+    let keys = 0;
+    const onEntry = (entry: DumpEntry) => {
+      write(entry);
+      keys++;
+    };
+    try {
+      await cluster.readAll(onEntry, () => progress.update(Math.min(keys, estimate)));
+    } finally {
+      progress.stop();
+    }
+  });
+}
+
+function dumpNode(directory: string, { id, peers }: Identity, out: string): Promise<number> {
+  const inputs = readdirSync(directory).map((name) => join(directory, name));
+  const file = new SingleOutputFile('--out', out, inputs);
+  printLine(`Dumping ${id} from ${directory}`);
+  if (peers.some(({ hasLeft }) => hasLeft !== true))
+    printProse(`${id} has peers, so it may lack keys and recent writes of its cluster.`);
+  return writeDump(file, 'node', async (write) => {
+    const now = Date.now();
+    const reading = readStoredRecords((key, record) => {
+      if (isAlive(record, now))
+        write({ key, value: Buffer.from(record.value, 'latin1'), expiresAt: record.expiresAt });
+    });
+    const problem = await runDiskTask(directory, reading);
+    if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
+  });
+}
+
+const REPAIR = `start the node to rebuild it from its peers, or run ${PROGRAM} salvage if it has none`;
+const PROBLEMS: Readonly<Record<StoredRecordsProblem, string>> = {
+  newer: 'was written by a newer version of ringsim; upgrade to read it',
+  damaged: `has a damaged file; ${REPAIR}`,
+  incomplete: `is missing data; ${REPAIR}`,
+};
+
+/**
+ * Writes the entries that `produce` provides, and returns the exit code. Leaves the target
+ * unchanged if anything fails.
+ */
+async function writeDump(
+  file: SingleOutputFile,
+  source: 'cluster' | 'node',
+  produce: (write: (entry: DumpEntry) => void) => Promise<void>,
+): Promise<number> {
+  let keys = 0;
+  try {
+    file.append(formatHeader(source, new Date()));
+    await produce((entry) => {
+      file.append(formatEntry(entry));
+      keys++;
+    });
+    file.append(formatTrailer(keys));
+  } catch (error) {
+    file.discard();
+    return reportFailure(error, `The dump failed, so ${file.path} was not written.`);
+  }
+  file.commitDurably();
+  printLine(`Dumped ${formatKeyCount(keys)} to ${file.path}`);
+  return 0;
+}

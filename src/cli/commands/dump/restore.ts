@@ -1,0 +1,146 @@
+/** `restore`: validates a dump or a plain JSON object, then writes its keys to a live cluster. */
+
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { InputError } from '../../../common/input-error';
+import { describeSystemError } from '../../../io/system-error';
+import {
+  readClientCredentials,
+  withCredentialFlags,
+  withHostFlag,
+} from '../../flags/connection-flags';
+import { parsePort } from '../../flags/host-port';
+import { PROGRAM } from '../../process/program-name';
+import { printLine, printProse, Progress } from '../../terminal/terminal';
+import { collectPositionals, command, requirePositionals } from '../command';
+import { ClusterConnection } from './cluster-connection';
+import type { DumpEntry } from './dump-format';
+import { formatKeyCount, reportFailure } from './report';
+import { readEntries } from './read-entries';
+import type { ReadAt } from './text-scanner';
+
+/** Limits on the writes in flight, which also bound memory use. */
+const BATCH_KEYS = 1_000;
+const BATCH_BYTES = 4 * 1024 * 1024;
+const MIB = 1024 * 1024;
+
+export const restore = command({
+  name: 'restore',
+  words: '[file]',
+  describe: 'Load a dump or a JSON object into a live cluster',
+  flags: (flags) =>
+    withCredentialFlags(
+      withHostFlag(flags)
+        .positional('file', {
+          type: 'string',
+          describe: 'File written by "dump", or a JSON object of keys and values',
+        } as const)
+        .option('port', {
+          type: 'string',
+          demandOption: true,
+          requiresArg: true,
+          describe: 'Port of any node; existing keys with the same names are overwritten',
+        } as const),
+    )
+      .example('$0 restore backup.jsonl --port 7001', 'Restore a dump')
+      .example('$0 restore data.json --port 7001', 'Import a {"key": "value"} file'),
+  run: async ({ file, host, port, _: rest, ...flags }) => {
+    const words = collectPositionals(file === undefined ? [] : [file], rest, 'restore');
+    const example = `${PROGRAM} restore backup.jsonl --port 7001`;
+    const [path, extra] = requirePositionals(words, 'file', example) as [string, string?];
+    if (extra !== undefined) throw new InputError(extra, 'restore takes only one file');
+    const node = { host, port: parsePort('--port', port) };
+    const credentials = readClientCredentials(flags);
+    // Both passes use one descriptor, so a new dump that replaces the file does not affect them.
+    const { descriptor, size } = openInput(path);
+    const read: ReadAt = (into, position) =>
+      reading(path, () => readSync(descriptor, into, 0, into.length, position));
+    try {
+      printLine(`Checking ${path}`);
+      const keys = await validate(path, read, size);
+      const cluster = await ClusterConnection.open(node, credentials);
+      return await load(cluster, readEntries(path, read), keys).finally(() => {
+        cluster.close();
+      });
+    } finally {
+      closeSync(descriptor);
+    }
+  },
+});
+
+function openInput(path: string): { descriptor: number; size: number } {
+  const stats = reading(path, () => statSync(path));
+  if (!stats.isFile())
+    throw new InputError(path, 'must be a regular file, because it is checked before it is loaded');
+  return { descriptor: reading(path, () => openSync(path, 'r')), size: stats.size };
+}
+
+function reading<T>(path: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw new InputError(path, `cannot be read: ${describeSystemError(error)}`);
+  }
+}
+
+/** Reads the whole file and returns the number of its entries. */
+async function validate(path: string, read: ReadAt, size: number): Promise<number> {
+  const progress = new Progress(Math.ceil(size / MIB), 'MiB checked', true);
+  let offset = 0;
+  let keys = 0;
+  try {
+    const entries = readEntries(path, (into, position) => read(into, (offset = position)));
+    for (const batch of batchesOf(entries)) {
+      keys += batch.length;
+      await progress.update(Math.floor(offset / MIB));
+    }
+    return keys;
+  } finally {
+    progress.stop();
+  }
+}
+
+/** Writes the entries to the cluster, and returns the exit code. */
+async function load(
+  cluster: ClusterConnection,
+  entries: Iterable<DumpEntry>,
+  total: number,
+): Promise<number> {
+  printLine(`Restoring ${formatKeyCount(total)} to the cluster of ${cluster.address}`);
+  const progress = new Progress(total, 'keys', true);
+  let restored = 0;
+  let expired = 0;
+  try {
+    for (const batch of batchesOf(entries)) {
+      const now = Date.now();
+      // Skip expired entries, because writing one would delete the key that the cluster has now.
+      const live = batch.filter(({ expiresAt = Infinity }) => expiresAt > now);
+      // If a key appears several times, its last entry wins.
+      const latest = new Map(live.map((entry) => [entry.key, entry]));
+      await Promise.all([...latest.values()].map((entry) => cluster.write(entry)));
+      restored += live.length;
+      expired += batch.length - live.length;
+      await progress.update(restored + expired);
+    }
+  } catch (error) {
+    const done = `${restored + expired} of ${formatKeyCount(total)}`;
+    return reportFailure(error, `The restore stopped after ${done}; it is safe to run it again.`);
+  } finally {
+    progress.stop();
+  }
+  const skipped = expired === 0 ? '' : `; skipped ${formatKeyCount(expired)} whose TTL has ended`;
+  printProse(`Restored ${formatKeyCount(restored)}${skipped}`);
+  return 0;
+}
+
+function* batchesOf(entries: Iterable<DumpEntry>): Generator<DumpEntry[], void> {
+  let batch: DumpEntry[] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    bytes += entry.value.length;
+    if (batch.push(entry) < BATCH_KEYS && bytes < BATCH_BYTES) continue;
+    yield batch;
+    batch = [];
+    bytes = 0;
+  }
+  yield batch;
+}

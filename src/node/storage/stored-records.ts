@@ -1,0 +1,42 @@
+/** The one way for offline tools to read the records of a stopped node. */
+
+import { HashTrie } from '../hash-trie';
+import { IDENTITY_KEY, isDataComplete } from '../store/identity-record';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import type { DiskTask } from './disk-task';
+import { findNewerFormat, openFiles } from './recovery';
+import { Replay } from './replay';
+
+/**
+ * Why the records cannot be read: a file has a `newer` format or is `damaged`, or the data is
+ * `incomplete` because the node lost its storage and has not finished rebuilding.
+ */
+export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete';
+
+/**
+ * Calls `visit` once for each client key with the record that recovery would load, which may be a
+ * tombstone or expired. Does not modify any file. If a problem is returned, the visited records are
+ * not the node's complete data.
+ *
+ * The files are replayed twice, so that memory holds only the keys in the WAL and no values.
+ */
+export function* readStoredRecords(
+  visit: (key: string, record: StoredRecord) => void,
+): DiskTask<StoredRecordsProblem | undefined> {
+  const files = yield* openFiles();
+  if (findNewerFormat(files) !== undefined) return 'newer';
+  const lastChanges = new HashTrie<number>();
+  let marker: StoredRecord | undefined;
+  const indexed = yield* new Replay(files, true, ({ key, record, number }, source) => {
+    if (key === IDENTITY_KEY) marker = record;
+    if (source === 'log') lastChanges.set(key, number);
+  }).run();
+  if ('file' in indexed) return 'damaged';
+  if (!isDataComplete(marker)) return 'incomplete';
+  const visited = yield* new Replay(files, true, ({ key, record, number }, source) => {
+    const isLatest = lastChanges.get(key) === (source === 'log' ? number : undefined);
+    if (isLatest && record !== undefined && !key.startsWith(INTERNAL_KEY_PREFIX))
+      visit(key, record);
+  }).run();
+  return 'file' in visited ? 'damaged' : undefined;
+}

@@ -1,0 +1,144 @@
+import fc from 'fast-check';
+import {
+  type DumpEntry,
+  formatEntry,
+  formatHeader,
+  formatTrailer,
+} from '../../../../src/cli/commands/dump/dump-format';
+import { readEntries } from '../../../../src/cli/commands/dump/read-entries';
+import type { InputError } from '../../../../src/common/input-error';
+import { scaledTrials } from '../../../support/trials';
+
+const HEADER = formatHeader('cluster', new Date(0));
+
+/** @param chunk the most bytes that one read returns */
+function read(content: string | Buffer, chunk = Infinity): DumpEntry[] {
+  const bytes = Buffer.from(content);
+  const readAt = (into: Buffer, at: number) => bytes.subarray(at, at + chunk).copy(into);
+  return [...readEntries('f', readAt)];
+}
+
+const pairs = (entries: DumpEntry[]) => entries.map(({ key, value }) => [key, String(value)]);
+const dumpOf = (entries: DumpEntry[]) =>
+  HEADER + entries.map(formatEntry).join('') + formatTrailer(entries.length);
+const withLine = (line: string) => `${HEADER}${line}\n${formatTrailer(1)}`;
+
+const text = fc.oneof(
+  fc.string({ unit: 'binary' }),
+  fc.string({ unit: fc.constantFrom('"', '\\', '\n', ',', '}') }),
+);
+const key = text.map((suffix) => `k${suffix}`);
+const chunk = fc.integer({ min: 1, max: 50 });
+
+test('reads back any dump, in chunks of any size', () => {
+  const entry = fc.record({
+    key,
+    value: fc.oneof(text, fc.uint8Array()).map((value) => Buffer.from(value)),
+    expiresAt: fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), { nil: undefined }),
+  });
+  const property = fc.property(fc.array(entry), chunk, (entries, size) => {
+    expect(read(dumpOf(entries), size)).toEqual(entries);
+  });
+  fc.assert(property, { seed: 1, numRuns: scaledTrials(500) });
+});
+
+test('reads any plain object as JSON.parse does', () => {
+  const object = fc.dictionary(key, fc.oneof(text, fc.integer(), fc.boolean()));
+  const property = fc.property(object, fc.nat(2), chunk, (values, indent, size) => {
+    const expected = Object.entries(values).map(([key, value]) => [key, String(value)]);
+    expect(pairs(read(JSON.stringify(values, undefined, indent), size))).toEqual(expected);
+  });
+  fc.assert(property, { seed: 2, numRuns: scaledTrials(500) });
+});
+
+test('accepts random text only if it is valid JSON, and otherwise reports a line', () => {
+  const piece = fc.constantFrom(
+    '"a":',
+    '"b"',
+    '"',
+    '\\',
+    '{',
+    '}',
+    ',',
+    ':',
+    '1',
+    '01',
+    '\n',
+    ' ',
+    'é',
+  );
+  const property = fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
+    const content = `{"k":${pieces.join('')}}`;
+    let entries: DumpEntry[];
+    try {
+      entries = read(content);
+    } catch (error) {
+      expect((error as InputError).place).toMatch(/^f:[1-7]$/);
+      return;
+    }
+    expect(Object.keys(JSON.parse(content) as object)).toEqual([
+      ...new Set(entries.map(({ key }) => key)),
+    ]);
+  });
+  fc.assert(property, { seed: 3, numRuns: scaledTrials(3000) });
+});
+
+test.each([
+  dumpOf([
+    { key: 'é', value: Buffer.from('1') },
+    { key: 'b', value: Buffer.from([0xff]), expiresAt: 5 },
+  ]),
+  '{\n  "é": "1",\n  "b": 22\n}\n',
+])('rejects every truncation of a file, with the line at which it ends (%#)', (content) => {
+  const bytes = Buffer.from(content.trimEnd());
+  for (let length = 0; length < bytes.length; length++) {
+    const part = bytes.subarray(0, length);
+    const line = String(part).trimEnd().split('\n').length;
+    expect(() => read(part)).toThrow(`f:${line}: `);
+  }
+});
+
+test('accepts a byte order mark, CRLF, blank lines and new header fields', () => {
+  const content = withLine('\n{"key":"a","value":"1"}').replace('{', '{"note":1,');
+  expect(pairs(read(`\ufeff${content.replaceAll('\n', '\r\n')}\n`))).toEqual([['a', '1']]);
+});
+
+test('a plain object may use the field names of the header, and keeps long numbers exact', () => {
+  expect(pairs(read('{"format":"ringsim-dump","version":"1","n":12345678901234567890}'))).toEqual([
+    ['format', 'ringsim-dump'],
+    ['version', '1'],
+    ['n', '12345678901234567890'],
+  ]);
+});
+
+test('reads the longest possible line', () => {
+  const entry = { key: '\x01'.repeat(1024), value: Buffer.alloc(1_048_576, 1) };
+  expect(read(dumpOf([entry]))[0]!.value.equals(entry.value)).toBe(true);
+});
+
+test.each<[string, string | Buffer]>([
+  ['f:1: the dump has format version 2', HEADER.replace('"version":1', '"version":2')],
+  ['f:2: unknown field "ttl"', withLine('{"key":"a","value":"1","ttl":5}')],
+  ['f:2: exactly one of', withLine('{"key":"a","value":"1","valueBase64":""}')],
+  ['f:2: exactly one of', withLine('{"key":"a","value":1}')],
+  ['f:2: "valueBase64" is not valid', withLine('{"key":"a","valueBase64":"a*b="}')],
+  ['f:2: "expiresAt" must be', withLine('{"key":"a","value":"","expiresAt":1.5}')],
+  ['f:2: "key" must be a string', withLine('{"value":""}')],
+  ['f:2: the trailer counts 1 keys, but the file has 0', HEADER + formatTrailer(1)],
+  ['f:3: unexpected text after the trailer', dumpOf([]) + dumpOf([])],
+  [
+    'f:2: unexpected text after the JSON object',
+    withLine('{"key":"a","value":""}').slice(HEADER.length),
+  ],
+  ['f:2: the key has 0 bytes', '{\n"":""}'],
+  ['f:1: the key has 1026 bytes', `{"${'é'.repeat(513)}":""}`],
+  ['f:1: the key must not start with U+0000', '{"\\u0000a":""}'],
+  ['f:1: the value has 1048577 bytes', `{"a":"${'x'.repeat(1_048_577)}"}`],
+  ['f:1: an entry is longer than', `{"a":"${'x'.repeat(7_500_000)}"}`],
+  ['f:1: a string has an unpaired surrogate', '{"a":"\\ud800"}'],
+  ['f:3: the value of "b" must be a string', '{\n"a": "",\n"b": {"c": 1}}'],
+  ['f:1: the text is not valid UTF-8', Buffer.from('{"a":"é"}', 'latin1')],
+  ['f:1: expected a dump or one JSON object', Buffer.from('\ufeff{}', 'utf16le')],
+])('reports %s', (message, content) => {
+  expect(() => read(content)).toThrow(message);
+});
