@@ -24,8 +24,8 @@ BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs -
 # Records the contents of a bundle, for the list of licenses.
 METAFILE = --metafile=dist/meta/$(@F).json
 
-# Loaded only by commands that read YAML.
-LAZY := --external:yaml --external:zod
+# Loaded only by commands that read YAML or compile a plug-in.
+LAZY := --external:yaml --external:zod --external:esbuild
 
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client)
 

@@ -45,6 +45,10 @@ module.exports = {
       },
     ],
   },
-  // Dynamic imports use the `.js` extension, as Node's module resolution requires.
-  moduleNameMapper: { '^(\\.\\.?/.*)\\.js$': '$1' },
+  moduleNameMapper: {
+    // Dynamic imports use the `.js` extension, as Node's module resolution requires.
+    '^(\\.\\.?/.*)\\.js$': '$1',
+    // The examples import the package by its name.
+    '^ringsim$': '<rootDir>/src/index.ts',
+  },
 };

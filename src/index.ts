@@ -15,9 +15,13 @@ export {
   type ValidatedProtocol,
   membershipProtocol,
   type CustomMessage,
+  type CustomMessages,
+  type MessageDeclarations,
+  type MessageOf,
   type CustomProtocolOptions,
   type CustomProtocol,
 } from './scenario/builder/custom-protocol';
+export type { PluginOptions } from './scenario/builder/plugins';
 
 export type { Address, MemberName, NodeName } from './node/address';
 export type {
@@ -207,7 +211,7 @@ export type {
   TimerId,
   TimerKind,
 } from './node/host';
-export type { Kinded, Message, RecordedEvent } from './node/message';
+export type { AnyKinded, Kinded, Message, RecordedEvent } from './node/message';
 export type { NodeStatus } from './node/node';
 export type { RingChange, RingMovement, RingStatus } from './node/ring/ring-status';
 export type { StoredRecord } from './node/store/record';

@@ -4,10 +4,10 @@
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';
-import { PROTOCOLS } from '../node/membership/protocols';
 import { runCommand, SAVE_NOTHING } from './commands/run/run';
 import { runForExitCode } from './exit-code';
 import { handleWriteErrors } from './terminal/terminal';
+import { NO_PLUGINS } from '../scenario/builder/plugins';
 
 function runFiles(files: string[]): Promise<number> {
   return runCommand({
@@ -18,8 +18,8 @@ function runFiles(files: string[]): Promise<number> {
     out: '.',
     quiet: false,
     json: false,
-    protocol: undefined,
-    protocols: PROTOCOLS,
+    paths: {},
+    plugins: NO_PLUGINS,
     saveOptions: SAVE_NOTHING,
   });
 }

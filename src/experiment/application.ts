@@ -30,6 +30,7 @@ import type { OperationStep } from '../scenario/parts/workload';
 import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
+import { describePlugins } from '../scenario/builder/plugins';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -48,10 +49,10 @@ export interface ApplicationOptions {
 export class Application {
   readonly simulation: Kernel;
   /**
-   * The module that defines the custom membership protocol, and a tracker of the protocol's latest
-   * handler call. Error messages use both. Undefined for a built-in protocol.
+   * The modules that define the scenario's plug-ins, and a tracker of the latest handler call. Error
+   * messages use both. Undefined if the scenario runs only built-in code.
    */
-  readonly userProtocol: { readonly origin: string; readonly handled: LastHandled } | undefined;
+  readonly userCode: { readonly origin: string; readonly handled: LastHandled } | undefined;
   /**
    * The flags, ports and data directories of the simulated servers; undefined unless the scenario
    * uses the production preset.
@@ -88,9 +89,10 @@ export class Application {
           : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;
-    // Verify that nodes do not mutate messages, but only if the membership protocol is
-    // user-supplied. The built-in protocols never mutate them.
-    const checkMessages = userProtocol !== undefined;
+    const origin = describePlugins(scenario);
+    // Verify that nodes do not mutate messages, but only if they run user code. The built-in code
+    // never mutates them.
+    const checkMessages = origin !== undefined;
     this.simulation = new Kernel({
       seed,
       network,
@@ -103,9 +105,9 @@ export class Application {
       ...(clientSetting === undefined ? {} : { clients: clientSetting.clients?.count ?? 0 }),
     });
     this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
-    if (userProtocol !== undefined) {
-      this.userProtocol = { origin: userProtocol.origin!, handled: new LastHandled(this.messages) };
-      this.simulation.subscribe(this.userProtocol.handled);
+    if (origin !== undefined) {
+      this.userCode = { origin, handled: new LastHandled(this.messages) };
+      this.simulation.subscribe(this.userCode.handled);
     }
     if (views !== undefined) {
       const on = ({ node }: EventView) => {

@@ -1,27 +1,24 @@
 /** Builds scenarios in code. Times are given in ticks, or as durations such as `5ms`. */
 
-import type { Protocols } from '../node/membership/protocols';
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/builder/cluster';
 import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent/fluent';
 import { InputError, InputErrors } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
-import { protocolsWith, type CustomProtocol } from '../scenario/builder/custom-protocol';
 import {
   FILE_SYNTAX_EQUIVALENTS,
   FILE_SYNTAX_KEYS,
   type ScenarioWords,
   type TimedOptions,
 } from '../scenario/fluent/input-types';
+import { createPlugins, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
 
 /** Options for building a scenario. */
-export interface BuildOptions {
+export interface BuildOptions extends PluginOptions {
   /**
    * Random seed for picking a value from ranges such as `1ms..20ms`. Pass the same seed that the
    * scenario will run with. Default: `'1'`.
    */
   readonly seed?: string;
-  /** Custom membership protocols that the scenario can select by name. */
-  readonly protocols?: readonly CustomProtocol<never>[];
 }
 
 /** An object type that forbids the given keys. */
@@ -67,19 +64,19 @@ export function cluster(
  */
 export function cluster(
   options: ClusterOptions & Without<Exclude<FileKeys, TickKeys>>,
-  building?: Pick<BuildOptions, 'protocols'>,
+  building?: PluginOptions,
 ): Scenario;
 export function cluster(
   options: ClusterOptions | TimedOptions,
-  { seed = '1', protocols: users }: BuildOptions = {},
+  { seed = '1', ...given }: BuildOptions = {},
 ): FluentScenario {
   // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
-  const protocols = protocolsWith(users);
-  if (isTimed(options)) return timedScenario(options, seed, protocols);
-  const scenario = clusterInTicks(options, protocols);
+  const plugins = createPlugins(given);
+  if (isTimed(options)) return timedScenario(options, seed, plugins);
+  const scenario = clusterInTicks(options, plugins);
   const common = commonOf(options);
-  const inTime = (): FluentScenario => timedScenario(common(), seed, protocols);
+  const inTime = (): FluentScenario => timedScenario(common(), seed, plugins);
   const steps: Steps = {
     at: (...step) => inTime().at(...step),
     every: (...step) => inTime().every(...step),
@@ -89,11 +86,11 @@ export function cluster(
 }
 
 /** Builds a scenario from options in scenario-file syntax. Loads the parser on first use. */
-function timedScenario(options: object, seed: string, protocols: Protocols): FluentScenario {
+function timedScenario(options: object, seed: string, plugins: Plugins): FluentScenario {
   const timed =
     // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
     require('../scenario/fluent/timed-scenario') as typeof import('../scenario/fluent/timed-scenario');
-  return timed.timedScenario(options, seed, protocols);
+  return timed.timedScenario(options, seed, plugins);
 }
 
 /**

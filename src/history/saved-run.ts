@@ -5,7 +5,7 @@ import type { ExpectationResult } from './verdict';
 import type { Verdict } from './verdict';
 import { actionOf } from '../scenario/model/fault-plan';
 import type { EventLevel } from './history';
-import { PROTOCOLS, type Protocols, withProtocol } from '../node/membership/protocols';
+import type { Protocols } from '../node/membership/protocols';
 import { validateScenario } from '../scenario/builder/cluster';
 import { InputError } from '../common/input-error';
 import {
@@ -28,6 +28,12 @@ import { canonicalJson, digestOf } from './canonical-json';
 import { parseJson, requireFormat } from './file-format';
 import { withLegacyDefaults, withoutLegacyDefaults } from './legacy-parameters';
 import { replayScenario } from './replay-scenario';
+import {
+  attachPlugins,
+  NO_PLUGINS,
+  type Plugins,
+  requirePluginsUsed,
+} from '../scenario/builder/plugins';
 
 const RUN_FORMAT = 'ringsim run';
 /** Maximum size of a saved run, for both writing and reading. */
@@ -150,21 +156,23 @@ const savedRunValidator = (protocols: Protocols): Validator =>
 /**
  * Parses and validates a saved run, which may have been edited by hand.
  * @param location the file name, for error messages
- * @param protocols the membership protocols that the run may use
+ * @param plugins the plug-ins that the run was made with
  * @throws InputError with the location and the allowed values, if the run is invalid
  */
 export function readSavedRun(
   location: string,
   json: string,
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): SavedRun {
+  const { protocols } = plugins;
   const value = parseJson(location, json);
   requireFormat(location, value, RUN_FORMAT, RUN_VERSION);
   savedRunValidator(protocols)(value, `${location}: run`);
   const found = withRules(value as SavedRun);
   const scenario = withLegacyDefaults(found.scenario, protocols);
-  const saved = withProtocols({ ...found, scenario }, protocols);
+  const saved = { ...found, scenario: attachPlugins(scenario, plugins) };
   try {
+    requirePluginsUsed(saved.scenario, plugins);
     validateScenario(saved.scenario);
     validateScenario(replayScenario(saved));
   } catch (error) {
@@ -182,11 +190,4 @@ function withRules(saved: SavedRun): SavedRun {
   const { faults, ...plan } = saved.plan;
   const ruled = faults.map((step) => Object.assign({ rule: actionOf(step) }, step));
   return { ...saved, plan: { ...plan, faults: ruled } };
-}
-
-/** Reattaches a custom protocol's code, which a saved run cannot contain. */
-function withProtocols(saved: SavedRun, protocols: Protocols): SavedRun {
-  const { cluster } = saved.scenario;
-  const membership = withProtocol(cluster.membership, protocols);
-  return { ...saved, scenario: { ...saved.scenario, cluster: { ...cluster, membership } } };
 }

@@ -10,26 +10,30 @@ import {
   readSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { PROTOCOLS, type Protocols } from '../node/membership/protocols';
 import {
   CONF_BYTES_MAX,
   type Part,
-  readConf,
+  readConfWith,
   type ReadScenario,
 } from '../scenario/formats/conf/read';
 import { InputError } from '../common/input-error';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
-import { protocolsWith, type CustomProtocol } from '../scenario/builder/custom-protocol';
 import { describeSystemError } from './system-error';
 import { DEFAULT_SEED } from './default-seed';
 import { resolveScenarioPath } from './bundled-scenarios';
+import {
+  createPlugins,
+  NO_PLUGINS,
+  type PluginOptions,
+  type Plugins,
+} from '../scenario/builder/plugins';
 
 /** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
 const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
 
 /** Options for {@link loadScenario}. */
-export interface LoadOptions {
+export interface LoadOptions extends PluginOptions {
   /**
    * Which of the course's assignments a `.conf` file tests. By default it is inferred from the
    * file's keys.
@@ -40,8 +44,6 @@ export interface LoadOptions {
    * `'1'`.
    */
   readonly seed?: string;
-  /** Custom membership protocols that a YAML file can refer to by name. */
-  readonly protocols?: readonly CustomProtocol<never>[];
 }
 
 /** A parsed scenario file. */
@@ -65,8 +67,12 @@ export interface ParsedScenarioFile {
 export function loadScenario(file: `${string}.conf`, options?: LoadOptions): CourseScenario;
 export function loadScenario(file: string, options?: LoadOptions): Scenario;
 export function loadScenario(file: string, options: LoadOptions = {}): Scenario {
-  const { part, seed, protocols } = options;
-  const { scenarioFor, warnings } = readScenarioFile(file, part, protocolsWith(protocols));
+  const { part, seed, protocols = [] } = options;
+  const { scenarioFor, warnings } = readScenarioFile(file, part, createPlugins(options));
+  if (protocols.length > 0 && !isYaml(file)) {
+    const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';
+    process.emitWarning(`${file}: ${problem}`, 'RingsimWarning');
+  }
   for (const line of warnings) process.emitWarning(line, 'RingsimWarning');
   return scenarioFor(seed ?? DEFAULT_SEED);
 }
@@ -78,15 +84,15 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
 export function readScenarioFile(
   file: string,
   part: Part | undefined,
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): ParsedScenarioFile {
   if (isYaml(file)) {
     if (part !== undefined)
       throw new InputError('--part', `this flag applies only to .conf files, not to ${file}`);
     const { readYaml, YAML_BYTES_MAX } = loadYamlReader();
-    return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], protocols);
+    return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], plugins);
   }
-  const { scenario, warnings } = readCourseFile(file, part);
+  const { scenario, warnings } = readCourseFile(file, part, plugins);
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
 }
 
@@ -109,10 +115,14 @@ export function loadYamlReader(): typeof import('../scenario/formats/yaml/read')
  * Reads and parses a scenario file in the course's `.conf` format.
  * @throws InputError if the file cannot be read or is not a `.conf` file
  */
-export function readCourseFile(file: string, part: Part | undefined): ReadScenario {
+export function readCourseFile(
+  file: string,
+  part: Part | undefined,
+  plugins: Plugins = NO_PLUGINS,
+): ReadScenario {
   if (isYaml(file))
     throw new InputError(file, 'only .conf scenarios can be graded: use the run command for YAML');
-  return readConf(file, readLimited(file, CONF_BYTES_MAX), part);
+  return readConfWith(plugins, file, readLimited(file, CONF_BYTES_MAX), part);
 }
 
 export function isYaml(file: string): boolean {

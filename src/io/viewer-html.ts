@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import type { ViewerRun } from '../page/worker/protocol';
 import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
+import { pluginSourcesOf } from '../scenario/builder/plugins';
+import { compileModule } from './compile-module';
 
 export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
 
@@ -22,10 +24,17 @@ export function readViewerAsset(name: string): string {
 
 /**
  * Returns the viewer's HTML for one run, or for two runs side by side.
- * @throws InputError if the viewer has not been built
+ * @throws InputError if the viewer has not been built, or a plug-in cannot be compiled for it
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
-  return renderPage('page', { run: runs }, '');
+  return renderPage('page', { run: runs.map(withModules) }, '');
+}
+
+function withModules(run: ViewerRun): ViewerRun {
+  const compiled = pluginSourcesOf(run.scenario).map(
+    ({ kind, path }) => [kind, compileModule(path!, 'browser')] as const,
+  );
+  return compiled.length === 0 ? run : { ...run, modules: Object.fromEntries(compiled) };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The interface between a node and its environment. Protocol code performs all I/O through it. */
 
 import type { Address } from './address';
-import type { Message, RecordedEvent } from './message';
+import type { AnyKinded, Message } from './message';
 import type { StoredRecord } from './store/record';
 
 /**
@@ -112,8 +112,9 @@ export interface Disk {
  * A node's environment: network, clocks, timers, disk and randomness. All numbers are safe
  * integers. Timers, messages and disk results of an earlier boot are never delivered to a later
  * one.
+ * @typeParam M the messages that the node may send
  */
-export interface Host {
+export interface Host<M extends Message = AnyKinded> {
   readonly self: Address;
   /**
    * The boot number: 1 on the first start, and higher after each restart. It never returns to 1,
@@ -132,7 +133,7 @@ export interface Host {
    * Sends a message without any delivery guarantee or error report. The message must not be
    * modified afterward.
    */
-  send(to: Address, message: Message): void;
+  send(to: Address, message: M): void;
   /**
    * Calls `onTimer(kind, data)` after `delay` ticks (0 or more), never synchronously. Split long
    * tasks with zero-delay timers, which let pending messages be handled in between.
@@ -145,7 +146,7 @@ export interface Host {
   /** Crashes the node immediately. Use it when continuing would be unsafe. */
   abort(): never;
   /** Adds an event to the run's history. */
-  record(event: RecordedEvent): void;
+  record(event: AnyKinded): void;
 }
 
 /**

@@ -16,6 +16,9 @@ export type Message = Kinded;
 /** An event that a node records in the run's history. */
 export type RecordedEvent = Kinded;
 
+/** A message or event of any kind, with any fields. */
+export type AnyKinded = Kinded | (Kinded & Readonly<Record<string, unknown>>);
+
 type Fields<T> = { readonly [K in Exclude<keyof T, 'kind'>]: Field<T[K]> };
 
 /** Declares one kind of message or event: its wire number (1 to 255) and its fields in order. */
@@ -100,6 +103,10 @@ export class Catalog {
 
   kinds(): readonly KindId[] {
     return [...this.byName.values()];
+  }
+
+  has(name: string): boolean {
+    return this.byName.has(name);
   }
 
   /** Returns the wire number of a message or event kind. Throws if the kind is not declared. */

@@ -27,6 +27,8 @@ import type {
   ViewerRun,
   WorkerRequest,
 } from './worker/protocol';
+import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import { evaluateModule } from './compiled-module';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
@@ -58,8 +60,7 @@ page.onmessage = ({ data }) => {
     else if ('describe' in data) sendEventDetails(data.describe, data.effects);
     else if ('explain' in data) explain(data.explain);
     else if ('stateOf' in data) {
-      states ??= new NodeInspector(run!);
-      const state = states.at(data.at, data.stateOf);
+      const state = states!.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
     } else {
       keys ??= new KeyHoldings(history, run!.scenario);
@@ -72,7 +73,18 @@ page.onmessage = ({ data }) => {
   }
 };
 
-function runOnce({ scenario, seed }: ViewerRun): void {
+/** Returns the scenario with fresh instances of its plug-ins, so that no state leaks between runs. */
+function instantiate({ scenario, modules = {} }: ViewerRun): Scenario {
+  const exports = Object.entries(modules).map(
+    ([kind, code]) => [kind, evaluateModule(code!)()] as const,
+  );
+  return attachPlugins(scenario, createPlugins(Object.fromEntries(exports)));
+}
+
+function runOnce(given: ViewerRun): void {
+  const { seed } = given;
+  const scenario = instantiate(given);
+  states = new NodeInspector(() => new Application(instantiate(given), seed));
   const evaluator = new RunEvaluator(scenario);
   const application = new Application(scenario, seed, [...evaluator.sinks, history]);
   const { fingerprint } = application.simulation.log;

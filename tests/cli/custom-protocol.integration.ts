@@ -68,8 +68,6 @@ test('a failure of a custom protocol is shrunk to a minimal scenario that runs w
   for (const given of ['x.yaml', 'kept']) {
     const { code, stdout } = await runCli(a.here, 'shrink', given, ...MINE);
     expect([code, a.here.list('shrunk')]).toEqual([0, expect.arrayContaining(['shrunk.yaml'])]);
-    // No HTML page or Jest test is written, because neither could load the module.
-    expect(a.here.list('shrunk').join()).not.toMatch(/html|js/);
     const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
     expect(again).toMatch(/ --protocol \.\/mine\.js /);
     expect((await runCliCommand(a.here, again)).code).toBe(0);

@@ -1,7 +1,7 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { Application } from '../../src/experiment/application';
 import { advance } from '../../src/cli/workers/advance';
-import { loadProtocols } from '../../src/cli/flags/protocol-module';
+import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
@@ -270,7 +270,7 @@ describe('a module that violates the protocol contract', () => {
   test.each(broken)('%s', async (_, module, problem, handled) => {
     const { code, stderr } = await askWith(module, 'run', 'x.yaml');
     expect(code).toBe(2);
-    const line = `^\\./mine\\.js: .*${problem.source}.*, in event \\d+: .*${handled.source}.*, tick \\d+\\n$`;
+    const line = `^\\./mine\\.js: .*${problem.source}.*, in event \\d+: .*${handled.source}.*, tick \\d+\\n(    at .*mine\\.js.*\\n)*$`;
     expect(stderr).toMatch(new RegExp(line));
     // The leak guard has restored the globals.
     expect([typeof Date.now(), typeof Math.random()]).toEqual(['number', 'number']);
@@ -278,9 +278,9 @@ describe('a module that violates the protocol contract', () => {
 
   test('loops forever', async () => {
     a.here.write('mine.js', withPeriodStatement('for (;;);'));
-    const protocols = await loadProtocols(a.here.at('mine.js'));
+    const plugins = await loadPlugins({ protocol: a.here.at('mine.js') });
     const text = new TextEncoder().encode(SCENARIO);
-    const scenario = readYaml('x.yaml', text, [], protocols).scenarioFor('1');
+    const scenario = readYaml('x.yaml', text, [], plugins).scenarioFor('1');
     const application = new Application(scenario, '1');
     await expect(advance(application, Infinity, 50)).rejects.toThrow(
       /mine\.js: timed out after 0\.05 s, in event \d+: n4 started, boot 1, tick 0$/,

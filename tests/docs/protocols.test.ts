@@ -75,5 +75,5 @@ test('the guide shows the actual error for a protocol that reads the clock', asy
   const { stderr } = await runCli(a.here, 'run', 'mine.yaml', '--protocol', './beats.js');
   const shown = BLOCKS.find(({ info }) => info === 'output')!.content;
   const normalize = (line: string) => line.replaceAll(/\(\S+\)|\d+/g, '');
-  expect(normalize(stderr)).toBe(normalize(shown));
+  expect(normalize(stderr).split('\n', 2)).toEqual(normalize(shown).split('\n', 2));
 });

@@ -52,6 +52,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/index.js',
     'entry/jest.js',
     'entry/vitest.mjs',
+    'examples/gossip-membership.ts',
     'package.json',
     'scenario.schema.json',
   ]);

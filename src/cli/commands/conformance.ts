@@ -14,11 +14,13 @@ import { command, collectPositionals } from './command';
 import { formatJson } from '../terminal/json';
 import { exitCodeOf } from '../../experiment/run-evaluator';
 import { PROGRAM } from '../process/program-name';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../flags/protocol-module';
-import { formatFlag } from '../files/scenario-file';
+import { formatFlag, formatPluginFlags } from '../files/scenario-file';
 import { parseSeeds } from '../flags/seeds';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../terminal/terminal';
 import { RESULT_LABELS } from '../terminal/verdict-line';
+import { withProtocolFlag } from '../flags/plugin-flags';
+import { loadPlugins } from '../files/plugin-modules';
+import type { Plugins } from '../../scenario/builder/plugins';
 
 export const conformance = command({
   name: 'conformance',
@@ -54,7 +56,7 @@ function conformanceFlags(flags: Argv) {
     } as const)
     .example('$0 conformance swim', 'Test the built-in SWIM protocol')
     .example(
-      '$0 conformance --protocol ./mine.js --seeds 20',
+      '$0 conformance --protocol ./mine.ts --seeds 20',
       'Test your own protocol with 20 seeds per case',
     );
 }
@@ -82,15 +84,15 @@ const RUN_RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const
 async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
   const seeds = parseSeeds(flags.seeds);
   const cases = selectCases(flags.case);
-  const protocols = await loadProtocols(flags.protocol);
-  const name = selectProtocol(flags, protocols);
+  const { protocols, protocol } = await loadPlugins(flags);
+  const name = selectProtocol(flags, { protocols, protocol });
   const isShown = !flags.json;
   const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}`;
   if (isShown) printLine(`Conformance of ${name}: ${count(cases.length)}, ${span} each`);
   const summaries: CaseSummary[] = [];
   const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
   const named = flags.name === undefined ? '' : ` ${flags.name}`;
-  const suite = `${PROGRAM} conformance${named}${formatProtocolFlag(flags.protocol)}`;
+  const suite = `${PROGRAM} conformance${named}${formatPluginFlags(flags)}`;
   try {
     for (const each of cases) {
       const replay = (seed: string) =>
@@ -129,8 +131,8 @@ function selectCases(name: string | undefined): readonly ConformanceCase[] {
 
 /** Returns the protocol named on the command line or, by default, the one from `--protocol`. */
 function selectProtocol(
-  { name, protocol, _: rest }: ArgumentsCamelCase<Flags>,
-  protocols: Protocols,
+  { name, _: rest }: ArgumentsCamelCase<Flags>,
+  { protocols, protocol }: Plugins,
 ): string {
   const [given, ...more] = collectPositionals(
     name === undefined ? [] : [name],
@@ -139,7 +141,13 @@ function selectProtocol(
   );
   if (more.length > 0) throw new InputError(PROGRAM, 'conformance takes one protocol at a time');
   const names = [...protocols.keys()];
-  if (given === undefined && protocol !== undefined) return names.at(-1)!;
+  if (protocol !== undefined) {
+    if (given === undefined || given === protocol) return protocol;
+    throw new InputError(
+      given,
+      `is not the protocol that --protocol loads (${protocol}); omit one of the two`,
+    );
+  }
   if (given !== undefined && protocols.has(given)) return given;
   const example = `${PROGRAM} conformance swim`;
   if (given === undefined)

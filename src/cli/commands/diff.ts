@@ -19,15 +19,18 @@ import { command, requirePositionals, collectPositionals } from './command';
 import { driveRun, type SeededScenario } from '../workers/drive-run';
 import { PROGRAM } from '../process/program-name';
 import { readSavedRunFile } from '../files/saved-run-file';
-import { formatCommand } from '../files/scenario-file';
+import { formatCommand, formatPluginFlags } from '../files/scenario-file';
 import { printLine, printProse } from '../terminal/terminal';
+import { withPluginFlags } from '../flags/plugin-flags';
+import { loadPlugins } from '../files/plugin-modules';
+import { type PluginPaths, type Plugins } from '../../scenario/builder/plugins';
 
 export const diff = command({
   name: 'diff',
   words: '[runs..]',
   describe: 'Show where and why two saved runs diverge',
   flags: (flags: Argv) =>
-    flags
+    withPluginFlags(flags)
       .positional('runs', {
         type: 'string',
         array: true,
@@ -35,7 +38,7 @@ export const diff = command({
       } as const)
       .example('$0 diff saved edited', 'Show the effect of editing the fault plan of a saved run')
       .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
-  run: ({ runs: words, _: rest }) => {
+  run: ({ runs: words, _: rest, ...paths }) => {
     const example = `${PROGRAM} diff one other`;
     const [a, b, ...more] = requirePositionals(
       collectPositionals(words, rest, 'diff'),
@@ -45,24 +48,25 @@ export const diff = command({
     if (b === undefined || more.length > 0) {
       throw new InputError(PROGRAM, `diff needs exactly two saved runs, for example: ${example}`);
     }
-    return diffCommand(a!, b);
+    return diffCommand(a!, b, paths);
   },
 });
 
-function loadSavedScenario(given: string): SeededScenario {
-  const { saved } = readSavedRunFile(given);
+function loadSavedScenario(given: string, plugins: Plugins): SeededScenario {
+  const { saved } = readSavedRunFile(given, plugins);
   return { scenario: replayScenario(saved), seed: saved.seed };
 }
 
 /** Compares two saved runs. The exit code is 0 whether or not they differ. */
-async function diffCommand(a: string, b: string): Promise<number> {
-  const scenarios = { a: loadSavedScenario(a), b: loadSavedScenario(b) };
+async function diffCommand(a: string, b: string, paths: PluginPaths): Promise<number> {
+  const plugins = await loadPlugins(paths);
+  const scenarios = { a: loadSavedScenario(a, plugins), b: loadSavedScenario(b, plugins) };
   const name = (given: string, { scenario, seed }: SeededScenario) =>
     `${given} (${formatTitle(scenario)}, seed ${seed})`;
   const title = `Comparing A = ${name(a, scenarios.a)} with B = ${name(b, scenarios.b)}`;
   const judged = { a: await runWithChecks(scenarios.a), b: await runWithChecks(scenarios.b) };
   const runs = { a: judged.a.run, b: judged.b.run };
-  const again = `Rerun: ${formatCommand('diff', a, b)}`;
+  const again = `Rerun: ${formatCommand('diff', a, b)}${formatPluginFlags(paths)}`;
   if (runs.a.fingerprint === runs.b.fingerprint) {
     printProse(escapeControlCharacters(title));
     printLine(`The runs are identical: ${runs.a.counts.events} events. ${again}`);

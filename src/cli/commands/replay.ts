@@ -21,16 +21,18 @@ import type { FingerprintCheckpoint } from '../../node/fingerprint';
 import { command, requirePositionals, collectPositionals } from './command';
 import { driveRun } from '../workers/drive-run';
 import { PROGRAM, VERSION } from '../process/program-name';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../flags/protocol-module';
 import {
   EVENTS_FILE,
   type SavedRunFile,
   FileLineReader,
   readSavedRunFile,
 } from '../files/saved-run-file';
-import { formatCommand } from '../files/scenario-file';
+import { formatCommand, formatPluginFlags } from '../files/scenario-file';
 import { loadColors, printLine } from '../terminal/terminal';
 import { formatCheckResult } from '../terminal/verdict-line';
+import { withPluginFlags } from '../flags/plugin-flags';
+import { loadPlugins } from '../files/plugin-modules';
+import type { PluginPaths } from '../../scenario/builder/plugins';
 
 const NOT_DETERMINISTIC = 4;
 /** Maximum number of edited faults, or of changed check results, that the output lists. */
@@ -41,7 +43,7 @@ export const replay = command({
   words: '[run]',
   describe: 'Replay a saved run and verify that the result is identical',
   flags: (flags: Argv) =>
-    withProtocolFlag(flags)
+    withPluginFlags(flags)
       .positional('run', {
         type: 'string',
         describe: 'Directory written by run --save, or the path of its run.json',
@@ -51,16 +53,16 @@ export const replay = command({
         '$0 replay saved/run.json',
         'Replay an edited run.json and list the checks whose results changed',
       ),
-  run: async ({ run: word, _: rest, protocol }) => {
+  run: async ({ run: word, _: rest, ...paths }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
     const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'replay takes only one saved run');
-    return replayCommand(readSavedRunFile(kept!, await loadProtocols(protocol)), protocol);
+    return replayCommand(readSavedRunFile(kept!, await loadPlugins(paths)), paths);
   },
 });
 
 /** Replays a saved run, prints how it compares with the original, and returns the exit code. */
-async function replayCommand(kept: SavedRunFile, protocol: string | undefined): Promise<number> {
+async function replayCommand(kept: SavedRunFile, paths: PluginPaths): Promise<number> {
   const { saved, directory } = kept;
   const { scenario, seed } = saved;
   printLine(
@@ -69,7 +71,7 @@ async function replayCommand(kept: SavedRunFile, protocol: string | undefined): 
   const color = await loadColors();
   const checks = new RunChecks(scenario);
   const run = await driveRun({ scenario: replayScenario(saved), seed }, checks.sinks);
-  const again = formatCommand('replay', directory) + formatProtocolFlag(protocol);
+  const again = formatCommand('replay', directory) + formatPluginFlags(paths);
   if (run.fingerprint === saved.fingerprint) {
     printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
     printLine(`${color.green('The replay is identical to the saved run.')} Rerun: ${again}`);

@@ -2,13 +2,14 @@
 
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
-import type { Protocols } from '../../node/membership/protocols';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, requireScenarioFiles } from './command';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../flags/protocol-module';
-import { formatCommand, readScenarios } from '../files/scenario-file';
+import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { loadColors, printLine, warn } from '../terminal/terminal';
+import { withPluginFlags } from '../flags/plugin-flags';
+import { loadPlugins } from '../files/plugin-modules';
+import { type PluginPaths, type Plugins } from '../../scenario/builder/plugins';
 
 const BAD_INPUT = 2;
 
@@ -18,15 +19,11 @@ export const validate = command({
   describe: 'Check scenario files without running them',
   flags: validateFlags,
   run: async (flags) =>
-    validateFiles(
-      requireScenarioFiles(flags, 'validate'),
-      flags.protocol,
-      await loadProtocols(flags.protocol),
-    ),
+    validateFiles(requireScenarioFiles(flags, 'validate'), flags, await loadPlugins(flags)),
 });
 
 function validateFlags(flags: Argv) {
-  return withProtocolFlag(flags)
+  return withPluginFlags(flags)
     .positional('files', {
       type: 'string',
       array: true,
@@ -39,14 +36,14 @@ function validateFlags(flags: Argv) {
 /** Validates each file. Returns exit code 0 if all are valid scenarios, otherwise 2. */
 async function validateFiles(
   files: readonly string[],
-  protocol: string | undefined,
-  protocols: Protocols,
+  paths: PluginPaths,
+  plugins: Plugins,
 ): Promise<number> {
   printLine(`Validating ${count(files.length, 'file')}`);
   let wrong = 0;
   for (const file of files) {
     try {
-      const [read] = readScenarios([file], undefined, protocols);
+      const [read] = readScenarios([file], undefined, plugins);
       const scenario = read!.scenarioFor(DEFAULT_SEED);
       const { faults, expect, expectFailure } = scenario;
       const checks = expect.length + expectFailure.length;
@@ -63,7 +60,7 @@ async function validateFiles(
     const words =
       files.length === 1 ? 'The file is valid.' : `All ${files.length} files are valid.`;
     printLine(
-      `${color.green(words)} To run: ${formatCommand('run', ...files)}${formatProtocolFlag(protocol)}`,
+      `${color.green(words)} To run: ${formatCommand('run', ...files)}${formatPluginFlags(paths)}`,
     );
     return 0;
   }

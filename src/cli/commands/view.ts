@@ -17,24 +17,29 @@ import { readScenarios } from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
+import { withPluginFlags } from '../flags/plugin-flags';
+import { loadPlugins } from '../files/plugin-modules';
+import { PLUGIN_KINDS, type Plugins } from '../../scenario/builder/plugins';
 
 export const view = command({
   name: 'view',
   words: '[runs..]',
   describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
-  run: ({ runs, _: rest, seed, out, noOpen }) => {
+  run: async ({ runs, _: rest, seed, out, noOpen, ...paths }) => {
     const given = collectPositionals(runs, rest, 'view');
     if (given.length > 2) throw new InputError(PROGRAM, 'view takes at most two runs');
-    if (given.length > 0) return viewCommand(given, seed, out, !noOpen);
-    if (seed !== undefined)
-      throw new InputError('--seed', 'this flag can be used only with a scenario file');
+    if (given.length > 0) return viewCommand(given, seed, out, !noOpen, await loadPlugins(paths));
+    const unused =
+      seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
+    if (unused !== undefined)
+      throw new InputError(`--${unused}`, 'this flag can be used only with a scenario file');
     return viewPlayground(out, !noOpen);
   },
 });
 
 function viewFlags(flags: Argv) {
-  return flags
+  return withPluginFlags(flags)
     .positional('runs', {
       type: 'string',
       array: true,
@@ -79,6 +84,7 @@ function viewCommand(
   seed: string | undefined,
   out: string | undefined,
   shouldOpen: boolean,
+  plugins: Plugins,
 ): number {
   if (seed !== undefined && given.every(isSavedRunPath)) {
     throw new InputError(
@@ -87,7 +93,7 @@ function viewCommand(
     );
   }
   const found = given.map((each) =>
-    isSavedRunPath(each) ? loadSavedRun(each) : loadScenarioRun(each, seed),
+    isSavedRunPath(each) ? loadSavedRun(each, plugins) : loadScenarioRun(each, seed, plugins),
   );
   const runs = found.map(({ run }, i) => {
     return found.length === 1 ? run : { ...run, given: given[i]! };
@@ -131,14 +137,14 @@ function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
   return 0;
 }
 
-function loadScenarioRun(file: string, given: string | undefined): GivenRun {
+function loadScenarioRun(file: string, given: string | undefined, plugins: Plugins): GivenRun {
   const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
-  const [named] = readScenarios([file], undefined);
+  const [named] = readScenarios([file], undefined, plugins);
   return { name: named!.name, files: [file], run: { scenario: named!.scenarioFor(seed), seed } };
 }
 
-function loadSavedRun(given: string): GivenRun {
-  const { file, directory, saved } = readSavedRunFile(given);
+function loadSavedRun(given: string, plugins: Plugins): GivenRun {
+  const { file, directory, saved } = readSavedRunFile(given, plugins);
   const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
   const run = { scenario: replayScenario(saved), seed: saved.seed, before };
   return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };

@@ -3,10 +3,10 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { describeSystemError } from '../../io/system-error';
+import { NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 
 export const RUN_FILE = 'run.json';
 export const EVENTS_FILE = 'events.ndjson';
@@ -22,10 +22,10 @@ export interface SavedRunFile {
 /**
  * Reads and validates the run.json of a saved run.
  * @param given a directory written by `--save`, or the run.json in it
- * @param protocols the protocols that the run's scenario may use
+ * @param plugins the plug-ins that the run was made with
  * @throws InputError if the path does not exist or is not a valid saved run
  */
-export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS): SavedRunFile {
+export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): SavedRunFile {
   const stats = statSync(given, { throwIfNoEntry: false });
   const file = stats?.isDirectory() === true ? join(given, RUN_FILE) : given;
   if (stats?.isFile() === true && !isSavedRunPath(given)) {
@@ -37,7 +37,7 @@ export function readSavedRunFile(given: string, protocols: Protocols = PROTOCOLS
   return {
     file,
     directory: dirname(file),
-    saved: readSavedRun(file, decodeText(file, readBytes(file)), protocols),
+    saved: readSavedRun(file, decodeText(file, readBytes(file)), plugins),
   };
 }
 

@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { quoteShellArg } from '../../io/shell-quote';
 import type { Part } from '../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
@@ -14,6 +13,13 @@ import { PROGRAM } from '../process/program-name';
 import { RUN_FILE } from './saved-run-file';
 import { warn } from '../terminal/terminal';
 import { detectShell } from '../../io/detect-shell';
+import {
+  NO_PLUGINS,
+  PLUGIN_KINDS,
+  type PluginPaths,
+  pluginPathsOf,
+  type Plugins,
+} from '../../scenario/builder/plugins';
 
 /** A course scenario and the file it was read from. */
 export interface NamedScenario {
@@ -31,11 +37,11 @@ export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
 export function readScenarios(
   files: readonly string[],
   part: Part | undefined,
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): ScenarioFile[] {
   return files.map((file) => {
     rejectSavedRun(file);
-    const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, protocols);
+    const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, plugins);
     printWarnings(warnings);
     const name = escapeControlCharacters(
       file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''),
@@ -62,9 +68,10 @@ function rejectSavedRun(file: string): void {
 export function readCourseScenarios(
   files: readonly string[],
   part: Part | undefined,
+  plugins: Plugins = NO_PLUGINS,
 ): NamedScenario[] {
   return files.map((file) => {
-    const { scenario, warnings } = readCourseFile(file, part);
+    const { scenario, warnings } = readCourseFile(file, part, plugins);
     printWarnings(warnings);
     return { file, scenario };
   });
@@ -88,7 +95,7 @@ export function explainCommand(file: string, seed: string, check: string, more: 
 
 /**
  * Formats the `view` command for a run. Returns undefined if the viewer cannot show the run, for
- * example because it uses `--part` or `--protocol`.
+ * example because it uses `--part`.
  */
 export function viewCommand(
   file: string,
@@ -97,7 +104,7 @@ export function viewCommand(
   part: Part | undefined,
 ): string | undefined {
   if (part !== undefined || whyNotShown(scenario) !== undefined) return undefined;
-  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}`;
+  return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${formatPluginFlags(pluginPathsOf(scenario))}`;
 }
 
 /**
@@ -112,6 +119,14 @@ export function formatSeedRangeCommand(
 ): string {
   const range = `${seeds[0]}..${seeds.at(-1)}`;
   return `${formatCommand(name, ...files)} ${formatFlag('seeds', range)}${partFlag(part)}`;
+}
+
+/** Formats the flags that load the given plug-ins, each with a leading space. */
+export function formatPluginFlags(paths: PluginPaths): string {
+  return PLUGIN_KINDS.map((kind) => {
+    const path = paths[kind];
+    return path === undefined ? '' : ` ${formatFlag(kind, path)}`;
+  }).join('');
 }
 
 function partFlag(part: Part | undefined): string {

@@ -1,36 +1,35 @@
 /**
- * Advances a simulation. With a custom membership protocol, it also detects infinite loops,
+ * Advances a simulation. If it runs plug-ins, also detects infinite loops,
  * asynchronous code and nondeterminism.
  */
 
-import { basename } from 'node:path';
 import { promiseHooks } from 'node:v8';
 import type { Application } from '../../experiment/application';
 import type { LastHandled } from '../../experiment/last-handled';
-import { InputError } from '../../common/input-error';
-import { LeakError, withLeakGuard } from '../../simulation/leak-guard';
+import { withLeakGuard } from '../../simulation/leak-guard';
 import { ProgramError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
+import { formatThrown, UserCodeError } from './user-code-error';
 
 /**
- * Number of events per batch when a custom protocol runs. Each batch must finish within the time
+ * Number of events per batch when a plug-in runs. Each batch must finish within the time
  * limit.
  */
 const WATCHED_EVENTS = 2000;
 
 /**
  * Processes about `maxEvents` events and returns true if the run is complete.
- * @throws InputError if a custom protocol throws, hangs, or is asynchronous or nondeterministic.
- * The message names the event that the protocol was handling.
+ * @throws InputError if a plug-in throws, hangs, or is asynchronous or nondeterministic.
+ * The message names the event that the plug-in was handling.
  */
 export async function advance(
   application: Application,
   maxEvents = Infinity,
   limitMs = LIMIT_MS,
 ): Promise<boolean> {
-  const { userProtocol } = application;
-  if (userProtocol === undefined) return application.advance(maxEvents);
-  const { origin, handled } = userProtocol;
+  const { userCode } = application;
+  if (userCode === undefined) return application.advance(maxEvents);
+  const { origin, handled } = userCode;
   let left = maxEvents;
   const piece = () => {
     const isDone = application.advance(Math.min(left, WATCHED_EVENTS));
@@ -47,7 +46,8 @@ export async function advance(
       if (isDone !== undefined) return isDone;
     } catch (error) {
       const where = error instanceof PromiseCreatedError ? error.where : handled.description;
-      throw new InputError(origin, `${describeProtocolError(error)}, in ${where}`);
+      const thrown = error instanceof ProgramError ? error.cause : undefined;
+      throw new UserCodeError(origin, `${describePluginError(error)}, in ${where}`, thrown);
     }
   }
 }
@@ -56,7 +56,7 @@ export async function advance(
 class PromiseCreatedError extends Error {
   constructor(readonly where: string) {
     super(
-      'protocol code must be synchronous, but it created a promise; remove async, await and .then()',
+      'plug-in code must be synchronous, but it created a promise; remove async, await and .then()',
     );
   }
 }
@@ -80,32 +80,9 @@ function forbidPromises<T>(handled: LastHandled, work: () => T): T {
   }
 }
 
-/** Describes a protocol's error in one line. Rethrows ringsim's own internal errors. */
-function describeProtocolError(error: unknown): string {
+/** Describes a plug-in's error in one line. Rethrows ringsim's own internal errors. */
+function describePluginError(error: unknown): string {
   if (error instanceof TimeLimitError || error instanceof PromiseCreatedError) return error.message;
   if (!(error instanceof ProgramError)) throw error;
   return formatThrown(error.cause);
-}
-
-/**
- * Formats a thrown value with its source location: `TypeError: x is not a function (mine.js:12:5)`.
- */
-export function formatThrown(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return `threw ${String(thrown)}`;
-  const { name, message, stack = '' } = thrown;
-  // These messages are complete without an error name or a location.
-  const saysAll = thrown instanceof LeakError || thrown instanceof TimeLimitError;
-  const inWords = saysAll ? message : `${name}: ${message}${findSourceLocation(stack)}`;
-  return inWords.replace(/#load\d+(?=:\d)/, '');
-}
-
-/** Returns the first stack frame that is in neither ringsim nor Node.js. */
-function findSourceLocation(stack: string): string {
-  const [first = '', ...lines] = stack.split('\n');
-  // A syntax error has its location on the first line of the stack.
-  const top = /^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.exec(first);
-  if (top !== null) return ` (${basename(first)})`;
-  const theirs = lines.filter((line) => !line.includes(__filename) && !line.includes('node:'));
-  const [, place] = theirs.map((line) => /([^\s(]+:\d+:\d+)\)?$/.exec(line)).find(Boolean) ?? [];
-  return place === undefined ? '' : ` (${basename(place)})`;
 }

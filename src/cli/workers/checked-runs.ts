@@ -11,15 +11,16 @@ import {
   type RunEvaluation,
   type UnmetExpectation,
 } from '../../experiment/run-evaluator';
-import { formatProtocolFlag } from '../flags/protocol-module';
 import { NO_LOGS } from '../files/run-directory';
 import {
   explainCommand,
   replayCommand,
   type ScenarioFile,
   viewCommand,
+  formatPluginFlags,
 } from '../files/scenario-file';
 import { yieldToEventLoop, Progress } from '../terminal/terminal';
+import { pluginPathsOf } from '../../scenario/builder/plugins';
 
 export interface CheckedRun {
   readonly file: string;
@@ -40,20 +41,19 @@ export async function* runAndCheckAll(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
   part: Part | undefined,
-  protocol?: string,
 ): AsyncGenerator<CheckedRun> {
   const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
   let done = 0;
   try {
     for (const { file, scenarioFor } of scenarios) {
       for (const seed of seeds) {
-        const flags = formatProtocolFlag(protocol);
+        const scenario = scenarioFor(seed);
+        const flags = formatPluginFlags(pluginPathsOf(scenario));
         // This run writes no logs, so add `--no-logs` to its replay command to avoid overwriting
         // existing logs.
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable ? explainCommand(file, seed, name, flags) : undefined;
-        const scenario = scenarioFor(seed);
         yield {
           file,
           name: scenario.name,

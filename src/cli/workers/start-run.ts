@@ -1,16 +1,14 @@
-/**
- * Starts a run. A custom protocol's module is reloaded first, so that no state leaks between runs.
- */
+/** Starts a run. Plug-in modules are reloaded first, so that no state leaks between runs. */
 
 import { Application, type ApplicationOptions } from '../../experiment/application';
-import { customProtocolOf, withProtocol } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
-import { loadProtocols } from '../flags/protocol-module';
+import { reloadPlugins } from '../files/plugin-modules';
+import { attachPlugins, pluginPathsOf, pluginSourcesOf } from '../../scenario/builder/plugins';
 
 /**
  * Creates the simulation for a scenario and a seed.
- * @throws InputError if the custom protocol's module can no longer be loaded
+ * @throws InputError if a plug-in's module can no longer be loaded
  */
 export async function startRun(
   scenario: Scenario,
@@ -18,10 +16,8 @@ export async function startRun(
   sinks: readonly EventSink[] = [],
   options: ApplicationOptions = {},
 ): Promise<Application> {
-  const { cluster } = scenario;
-  const users = customProtocolOf(cluster.membership);
-  if (users === undefined) return new Application(scenario, seed, sinks, options);
-  const membership = withProtocol(cluster.membership, await loadProtocols(users.origin));
-  const own = { ...scenario, cluster: { ...cluster, membership } };
-  return new Application(own, seed, sinks, options);
+  if (pluginSourcesOf(scenario).length === 0)
+    return new Application(scenario, seed, sinks, options);
+  const plugins = await reloadPlugins(pluginPathsOf(scenario));
+  return new Application(attachPlugins(scenario, plugins), seed, sinks, options);
 }

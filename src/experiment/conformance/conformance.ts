@@ -44,7 +44,7 @@ export function scenarioOfCase(
   const cluster = { nodes, ...(later === undefined ? {} : { later }), ring: 'auto' };
   const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
   const common = { ...cluster, membership, name: `${name} of ${protocol}` };
-  const shortest = timedScenario({ duration: '1s', ...common }, seed, protocols);
+  const shortest = timedScenario({ duration: '1s', ...common }, seed, { protocols });
   const { promised, pace } = timingOf(shortest);
   const { last, faults } = conformanceCase;
   const words = {
@@ -53,7 +53,7 @@ export function scenarioOfCase(
     ...(network === undefined ? {} : { network }),
     faults: faults(pace),
   };
-  const scenario = timedScenario(words, seed, protocols);
+  const scenario = timedScenario(words, seed, { protocols });
   return { ...scenario, ...expected(conformanceCase, promised, scenario) };
 }
 

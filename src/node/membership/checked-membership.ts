@@ -5,7 +5,7 @@
 
 import type { Address } from '../address';
 import type { TimerKind } from '../host';
-import type { Message } from '../message';
+import type { Catalog, Message } from '../message';
 import type { Membership, View } from './membership';
 
 /**
@@ -22,7 +22,11 @@ interface Handlers {
 export class CheckedMembership implements Membership {
   private readonly handlers: Handlers;
 
-  constructor(private readonly membership: Membership) {
+  /** @param messages the protocol's own messages, which are the only ones that it receives */
+  constructor(
+    private readonly membership: Membership,
+    private readonly messages: Catalog,
+  ) {
     this.handlers = membership;
   }
 
@@ -39,6 +43,7 @@ export class CheckedMembership implements Membership {
   }
 
   onMessage(from: Address, message: Message): boolean {
+    if (!this.messages.has(message.kind)) return false;
     const known = this.handlers.onMessage(from, message);
     requireSynchronous('onMessage', known);
     if (typeof known === 'boolean') return known;

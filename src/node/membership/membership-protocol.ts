@@ -60,8 +60,8 @@ export interface MembershipProtocol<
    * encoded length. That function returns undefined for messages of other protocols.
    */
   bytesOf?(options: Options): ((message: Message) => number | undefined) | undefined;
-  /** For a user-defined protocol, the module that defines it. Used in error messages. */
-  readonly origin?: string;
+  /** For a user-defined protocol that was loaded from a module, the path of that module. */
+  readonly path?: string | undefined;
   /**
    * Checks for conflicts between parameters. Returns the first conflict, or undefined if there is
    * none.

@@ -32,15 +32,18 @@ export interface View {
   members(): Iterable<Address>;
 }
 
-/** A membership protocol running on one node. Each boot creates a new instance. */
-export interface Membership {
+/**
+ * A membership protocol running on one node. Each boot creates a new instance.
+ * @typeParam M the messages of the protocol
+ */
+export interface Membership<M extends Message = Message> {
   readonly view: View;
   /** Starts the protocol. Called once, before any other handler. */
   start(): void;
   /** Announces to the other members that this node is leaving. */
   leave(): void;
   /** Handles a message. Returns false if its kind does not belong to this protocol. */
-  onMessage(from: Address, message: Message): boolean;
+  onMessage(from: Address, message: M): boolean;
   /** Handles an expired timer. `kind` and `data` are the values passed to `Host.setTimer`. */
   onTimer(kind: TimerKind, data: number): void;
   /**

@@ -50,9 +50,10 @@ export const PROTOCOLS: Protocols = new Map(
 
 /**
  * Key under which options carry a user-defined protocol. A symbol keeps the protocol's code out of
- * JSON and parameter listings, but still survives object spread.
+ * JSON and parameter listings, but still survives object spread. It is a registered symbol, because
+ * the library and the matchers are separate bundles.
  */
-const CUSTOM_PROTOCOL = Symbol('user-defined protocol');
+const CUSTOM_PROTOCOL = Symbol.for('ringsim.customProtocol');
 
 /** Returns the user-defined protocol attached to the options, or undefined for a built-in one. */
 export function customProtocolOf(options: object): AnyProtocol | undefined {

@@ -1,17 +1,15 @@
 /** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
 
-import { Application } from '../../experiment/application';
+import type { Application } from '../../experiment/application';
 import type { Address } from '../../node/address';
-import type { ViewerRun } from './protocol';
 
 export class NodeInspector {
-  private application: Application;
+  private application: Application | undefined;
   /** The position in the run, as a number of events, that the previous query asked for. */
   private eventCount = 0;
 
-  constructor(private readonly run: ViewerRun) {
-    this.application = this.restart();
-  }
+  /** @param restart creates the simulation at its first tick */
+  constructor(private readonly restart: () => Application) {}
 
   /**
    * Runs the simulation until it has logged at least `eventCount` events, and returns a node's
@@ -19,15 +17,12 @@ export class NodeInspector {
    */
   at(eventCount: number, node: Address): unknown {
     // A simulation cannot run backward, so restart it to reach an earlier event.
-    if (eventCount < this.eventCount) this.application = this.restart();
+    if (this.application === undefined || eventCount < this.eventCount)
+      this.application = this.restart();
     this.eventCount = eventCount;
     const { simulation } = this.application;
     if (eventCount > simulation.log.count)
       this.application.advance(eventCount - simulation.log.count);
     return simulation.inspect(node);
-  }
-
-  private restart(): Application {
-    return new Application(this.run.scenario, this.run.seed);
   }
 }

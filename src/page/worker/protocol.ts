@@ -5,11 +5,14 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
 import type { FaultBand } from '../data/fault-bands';
 import type { KeysResponse } from './key-holdings';
+import type { ByPlugin } from '../../scenario/builder/plugins';
 
 /** The input from which the viewer reproduces a run. */
 export interface ViewerRun {
   readonly scenario: Scenario;
   readonly seed: string;
+  /** The compiled modules of the scenario's plug-ins. */
+  readonly modules?: ByPlugin<string>;
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
   /**

@@ -5,12 +5,7 @@
 
 import type { FaultStep } from '../model/fault-plan';
 import type { Address } from '../../node/address';
-import {
-  type MembershipInput,
-  protocolOf,
-  PROTOCOLS,
-  type Protocols,
-} from '../../node/membership/protocols';
+import { type MembershipInput, protocolOf } from '../../node/membership/protocols';
 import type { StoreOptions } from '../../node/store/store';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
@@ -40,6 +35,7 @@ import { clientsOf, type CoordinatorRole } from '../parts/clients';
 import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
+import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -123,12 +119,11 @@ const LAST_START_TICK = 40;
 
 /**
  * Builds a scenario, filling in defaults.
- * @param protocols the membership protocols that the options may select
  * @throws InputError for the first invalid option
  */
 export function cluster(
   options: ClusterOptions & Pick<Scenario['cluster'], 'preset'>,
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
   requireInteger('nodes', nodes, 1, NODES_MAX);
@@ -146,7 +141,7 @@ export function cluster(
         (options.start === 'converged' ? { nodes, ticks: 1 } : defaultStartRate(nodes)),
       later: options.later ?? [],
       nodeOrder: options.nodeOrder ?? 'arrival',
-      membership: membershipOptions(options.membership, protocols),
+      membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
       store: storeOptions(options.store, defaultReplicas(presetOf(options.ring))),
       storage: storageOptions(options.storage),
       ring: ringSettings(options.ring),
@@ -167,6 +162,7 @@ export function cluster(
   };
   expectations(scenario.expect, 'expect');
   expectations(scenario.expectFailure, 'expectFailure');
+  requirePluginsUsed(scenario, plugins);
   validateScenario(scenario);
   requireStepReferences(scenario.faults);
   requireOwnerChanges(scenario);

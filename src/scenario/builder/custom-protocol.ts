@@ -5,15 +5,14 @@ import type { Field } from '../../node/fields';
 import type { Host } from '../../node/host';
 import { CheckedMembership } from '../../node/membership/checked-membership';
 import type { Membership, MembershipListener } from '../../node/membership/membership';
-import type { ParameterProblem, Promises } from '../../node/membership/membership-protocol';
+import type { Guarantees, ParameterProblem } from '../../node/membership/membership-protocol';
 import type { Parameter, ParameterValue } from '../../node/membership/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,
-  type Protocols,
   type CustomProtocolName,
 } from '../../node/membership/protocols';
-import { Catalog } from '../../node/message';
+import { type AnyKinded, Catalog } from '../../node/message';
 import { nodeMessages } from '../../node/node';
 import { InputError } from '../../common/input-error';
 import { fileKeyOf, requireParameter, parameterDefault } from './membership';
@@ -26,8 +25,32 @@ export interface CustomMessage {
    * The message's fields other than `kind`, in encoding order. Declare them with the `fields`
    * helpers.
    */
-  readonly fields: Readonly<Record<string, Field<never>>>;
+  readonly fields: Readonly<Record<string, Field<unknown>>>;
 }
+
+/** The message declarations of a custom protocol, by kind. */
+export type CustomMessages = Readonly<Record<string, CustomMessage>>;
+
+/** Message declarations by kind, with or without wire numbers. */
+export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'fields'>>>;
+
+/**
+ * The union of the message types that `Declarations` declares.
+ *
+ * ```ts
+ * const messages = { ping: { number: 224, fields: { round: fields.counter } } };
+ * type Ping = MessageOf<typeof messages>; // { kind: 'ping'; round: number }
+ * ```
+ */
+export type MessageOf<Declarations extends MessageDeclarations> = string extends keyof Declarations
+  ? AnyKinded
+  : {
+      [K in keyof Declarations & string]: { readonly kind: K } & {
+        readonly [F in keyof Declarations[K]['fields']]: ReturnType<
+          Declarations[K]['fields'][F]['read']
+        >;
+      };
+    }[keyof Declarations & string];
 
 /**
  * The options that a custom protocol receives: its parameters, with times in ticks, and the
@@ -42,11 +65,14 @@ export type CustomProtocolOptions = Readonly<Record<string, ParameterValue>> & {
  * instance's handlers for each event. The instance must do all I/O through the `Host` that it is
  * given, finish its work before each handler returns, and use no global state.
  */
-export interface CustomProtocol<Options = CustomProtocolOptions> extends Promises<Options> {
+export interface CustomProtocol<
+  Options = CustomProtocolOptions,
+  Messages extends CustomMessages = CustomMessages,
+> extends Guarantees<Options> {
   /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
   readonly name: string;
   /** Message kinds by name. */
-  readonly messages: Readonly<Record<string, CustomMessage>>;
+  readonly messages: Messages;
   /**
    * The protocol's parameters by name. Scenario files write each name without its `Ticks` suffix.
    */
@@ -56,56 +82,60 @@ export interface CustomProtocol<Options = CustomProtocolOptions> extends Promise
    * there is none.
    */
   problem?(options: Options, nodes: number): ParameterProblem | undefined;
+  /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
+  pauseToleranceTicks?(options: Options, nodes: number): number;
+  /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
+  readonly lossTolerance?: number;
+  /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
+  readonly minMessageBytes?: number;
+  /** Former name of `minMessageBytes`, kept as an alias. */
+  readonly leastMessageBytes?: number;
   /** Creates a node's membership instance. Called on every boot. */
-  create(host: Host, options: Options, listener: MembershipListener): Membership;
+  create(
+    host: Host<MessageOf<Messages>>,
+    options: Options,
+    listener: MembershipListener,
+  ): Membership<MessageOf<Messages>>;
 }
 
 /** A custom protocol that has passed validation. */
 export interface ValidatedProtocol<
   Options = CustomProtocolOptions,
-> extends CustomProtocol<Options> {
+  Messages extends CustomMessages = CustomMessages,
+> extends CustomProtocol<Options, Messages> {
   readonly name: CustomProtocolName;
 }
 
 const NUMBER_MIN = 224;
 const NUMBER_MAX = 255;
 const PLACE = 'protocol';
+const FORMER_NAMES = {
+  pauseToleranceTicks: 'patienceTicks',
+  lossTolerance: 'lossStood',
+  minMessageBytes: 'leastMessageBytes',
+};
 
 /**
- * Validates a custom protocol. Pass the result's `name` to `cluster`, or list the result under
- * `protocols` in `loadScenario`.
+ * Validates a custom protocol and infers its message types from their declarations. Pass the result
+ * to `loadScenario` or `cluster` as `protocol`, or export it from a module for `--protocol`.
  *
  * @throws InputError if a required member is missing or invalid
  */
-export function membershipProtocol<Options = CustomProtocolOptions>(
-  protocol: CustomProtocol<Options>,
-): ValidatedProtocol<Options> {
+export function membershipProtocol<
+  Options = CustomProtocolOptions,
+  Messages extends CustomMessages = CustomMessages,
+>(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages> {
   requireProtocol(protocol, PLACE);
-  return protocol as ValidatedProtocol<Options>;
-}
-
-/**
- * Returns the built-in protocols plus the given custom ones.
- * @throws InputError if a protocol is invalid or its name is taken
- */
-export function protocolsWith(users: readonly unknown[] = []): Protocols {
-  if (users.length === 0) return PROTOCOLS;
-  const all = new Map(PROTOCOLS);
-  for (const user of users) {
-    const [name, protocol] = adaptProtocol(user, PLACE);
-    if (all.has(name))
-      throw new InputError(`${PLACE}.name`, `a protocol named ${name} already exists`);
-    all.set(name, protocol);
-  }
-  return all;
+  return protocol as ValidatedProtocol<Options, Messages>;
 }
 
 /**
  * Validates a custom protocol and adapts it to the internal interface.
- * @param origin the protocol's source, for error messages
+ * @param path the module that the protocol was loaded from, if any
  * @throws InputError if a required member is missing or invalid
  */
-export function adaptProtocol(given: unknown, origin: string): [string, AnyProtocol] {
+export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
+  const origin = path ?? PLACE;
   const messages = requireProtocol(given, origin);
   const protocol = given as CustomProtocol<unknown>;
   const { name, parameters } = protocol;
@@ -122,7 +152,7 @@ export function adaptProtocol(given: unknown, origin: string): [string, AnyProto
     }
   };
   const ticksOf = (
-    part: 'noticeTicks' | 'patienceTicks' | 'mergeTicks',
+    part: 'noticeTicks' | 'pauseToleranceTicks' | 'patienceTicks' | 'mergeTicks',
     options: unknown,
     nodes: number,
   ): number => {
@@ -131,18 +161,20 @@ export function adaptProtocol(given: unknown, origin: string): [string, AnyProto
     const allowed = 'expected a non-negative integer number of ticks';
     throw new InputError(`${origin}: ${part}`, `returned ${String(ticks)}: ${allowed}`);
   };
+  const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
     messages,
     parameters,
-    origin,
+    path,
     problem: (options: unknown, nodes: number) =>
       callUserCode('problem', () => protocol.problem?.(options, nodes)),
     noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),
-    patienceTicks: (options: unknown, nodes: number) => ticksOf('patienceTicks', options, nodes),
+    patienceTicks: (options: unknown, nodes: number) => ticksOf(pauseTolerance, options, nodes),
     mergeTicks: (options: unknown, nodes: number) => ticksOf('mergeTicks', options, nodes),
-    lossStood: protocol.lossStood ?? 0,
+    lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
+    leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
     create: (host: Host, options: unknown, listener: MembershipListener) =>
-      new CheckedMembership(protocol.create(host, options, listener)),
+      new CheckedMembership(protocol.create(host, options, listener), messages),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
@@ -156,6 +188,8 @@ function requireProtocol(given: unknown, origin: string): Catalog {
   };
   if (typeof given !== 'object' || given === null) reject('', 'a protocol must be an object');
   const { name, messages, parameters, ...rest } = given as Readonly<Record<string, unknown>>;
+  if (name === undefined && messages === undefined)
+    reject('', 'must export a protocol as its default export');
   if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name)) {
     reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
   }
@@ -163,6 +197,10 @@ function requireProtocol(given: unknown, origin: string): Catalog {
     reject('name', `a protocol named ${String(name)} already exists`);
   for (const method of ['noticeTicks', 'create']) {
     if (typeof rest[method] !== 'function') reject(method, 'must be a function');
+  }
+  for (const [current, former] of Object.entries(FORMER_NAMES)) {
+    if (current in rest && former in rest)
+      reject(former, `is the former name of ${current}; remove it`);
   }
   for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', reject))) {
     if (['protocol', 'introducers', 'preset'].includes(parameter)) {

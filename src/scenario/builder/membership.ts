@@ -45,8 +45,9 @@ export function fileKeyOf(parameter: string): string {
 export function membershipOptions(
   given: PartialMembershipOptions = {},
   protocols: Protocols = PROTOCOLS,
+  defaultProtocol = DEFAULT_PROTOCOL,
 ): MembershipOptions {
-  const { protocol = DEFAULT_PROTOCOL, introducers = [1] } = given;
+  const { protocol = defaultProtocol, introducers = [1] } = given;
   const { parameters } = customProtocolOf(given) ?? protocolNamed(protocol, protocols);
   const defaults = Object.entries<Parameter>(parameters).map(([name, parameter]) => {
     return [name, parameterDefault(parameter)] as const;

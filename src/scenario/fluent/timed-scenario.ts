@@ -1,6 +1,5 @@
 /** Implements the fluent API by passing its options through the scenario file reader. */
 
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import {
   type FluentScenario,
   type HealableStep,
@@ -20,6 +19,7 @@ import { problemsOf } from '../schema/core/zod-problems';
 import { readTree, toInputErrors } from '../formats/yaml/read-tree';
 import { scenarioSchema } from '../schema/schema';
 import { seededSampler, formatKeyPath, ValueResolver } from '../schema/core/value-resolver';
+import { NO_PLUGINS, type Plugins } from '../builder/plugins';
 
 /** Default run length for scenarios built in code. Scenario files must specify `duration`. */
 const DURATION = '60s';
@@ -34,7 +34,7 @@ type Fields = Readonly<Record<string, Tree>>;
 interface BuilderState {
   readonly document: Fields;
   readonly seed: string;
-  readonly protocols: Protocols;
+  readonly plugins: Plugins;
 }
 
 /** Options that a scenario file has at the top level instead of in its `cluster` section. */
@@ -49,7 +49,7 @@ const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !==
 export function timedScenario(
   options: object,
   seed: string,
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): FluentScenario {
   const problems: Problem[] = [];
   const cluster: Record<string, Tree> = {};
@@ -60,7 +60,7 @@ export function timedScenario(
     else if (TOP_LEVEL_KEYS.includes(key)) document[key] = treeOf(value, [key]);
     else problems.push({ path: [key], text: unknownOption(key) });
   }
-  return fluent({ document, seed, protocols }, problems);
+  return fluent({ document, seed, plugins }, problems);
 }
 
 function unknownOption(key: string): string {
@@ -70,8 +70,8 @@ function unknownOption(key: string): string {
 }
 
 function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
-  const { document: tree, seed, protocols } = state;
-  const read = readTree({ tree, problems, name: PLACE, place: PLACE, protocols, linesOf });
+  const { document: tree, seed, plugins } = state;
+  const read = readTree({ tree, problems, name: PLACE, place: PLACE, plugins, linesOf });
   const steps: Steps = {
     at: (time, naming) => healableStep(state, { ...naming, at: time }),
     every: (time, more) => plainStep(state, { ...more, every: time }),

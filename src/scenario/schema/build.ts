@@ -3,7 +3,7 @@
  * `low..high` range.
  */
 
-import type { MembershipInput, Protocols } from '../../node/membership/protocols';
+import type { MembershipInput } from '../../node/membership/protocols';
 import { clientsOf } from '../parts/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
@@ -19,6 +19,7 @@ import { omitUndefined, mapDefined } from '../../common/omit-undefined';
 import type { ScenarioDocument } from './schema';
 import type { BuildContext } from './core/build-context';
 import type { ValueResolver } from './core/value-resolver';
+import type { Plugins } from '../builder/plugins';
 
 /**
  * Builds a `Scenario` from a parsed scenario file.
@@ -30,7 +31,7 @@ export function buildScenario(
   document: ScenarioDocument,
   name: string,
   values: ValueResolver,
-  protocols: Protocols,
+  plugins: Plugins,
 ): Scenario | undefined {
   const {
     cluster: clusterSection,
@@ -55,7 +56,7 @@ export function buildScenario(
     name: document.name ?? name,
     nodes,
     durationTicks,
-    membership: buildMembership(membership, values, nodes, protocols) as MembershipInput,
+    membership: buildMembership(membership, values, nodes, plugins) as MembershipInput,
     ...clusterKeys.build(others, nodesOnly, ['cluster']),
   };
   const workload = mapDefined(document.workload, (found) => {
@@ -77,7 +78,7 @@ export function buildScenario(
     ...omitUndefined({ tickMicros: values.tickMicros, workload }),
   };
   if (values.problems.length > 0) return undefined;
-  const scenario = cluster({ ...options, ...more });
+  const scenario = cluster({ ...options, ...more }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }

@@ -1,12 +1,12 @@
 /** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
-import { PROTOCOLS, customProtocolOf } from '../../node/membership/protocols';
 import { InputErrors } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
 import { minimize } from './delta-debugging';
+import { pluginsOf } from '../../scenario/builder/plugins';
 
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
@@ -78,18 +78,21 @@ function minimalInput(scenario: Scenario): object {
 }
 
 /**
- * Parses a scenario-file object, using the custom protocol of the given scenario, if any.
+ * Parses a scenario-file object, using the plug-ins of the given scenario.
  * @throws InputErrors if the input is not a valid scenario
  */
-function read(input: object, { name, cluster: { membership } }: Scenario): Scenario {
-  const users = customProtocolOf(membership);
-  const protocols =
-    users === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, users]]);
+function read(input: object, scenario: Scenario): Scenario {
+  const plugins = pluginsOf(scenario);
   const linesOf = () => [];
   const tree = treeOf(input, []);
-  return readTree({ tree, problems: [], place: name, name: '', protocols, linesOf }).scenarioFor(
-    '1',
-  );
+  return readTree({
+    tree,
+    problems: [],
+    place: scenario.name,
+    name: '',
+    plugins,
+    linesOf,
+  }).scenarioFor('1');
 }
 
 /** The path of every map key, parents before children. */

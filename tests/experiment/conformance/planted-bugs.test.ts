@@ -1,6 +1,6 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
 import { fields } from '../../../src/node/field-types';
-import { protocolsWith } from '../../../src/scenario/builder/custom-protocol';
+import { createPlugins } from '../../../src/scenario/builder/plugins';
 import { caseResult } from '../../support/conformance-runs';
 import { patchedProtocol } from '../../support/custom-protocol';
 
@@ -9,7 +9,7 @@ function withModule(text: string) {
   const module = { exports: (given: object): unknown => given };
   // eslint-disable-next-line @typescript-eslint/no-implied-eval, @typescript-eslint/no-unsafe-call -- evaluates a module's source
   new Function('module', text)(module);
-  return protocolsWith([module.exports({ fields })]);
+  return createPlugins({ protocol: module.exports({ fields }) }).protocols;
 }
 
 /** Planted bugs: description, original code, replacement, and the case and check that must fail. */

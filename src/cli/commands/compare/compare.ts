@@ -8,7 +8,7 @@ import type { ScenarioFile } from '../../../scenario/formats/yaml/read';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { ComparedRun } from './compared-run';
 import { type ComparedRuns, compareRows } from './compare-rows';
-import { type Combination, executeComparison } from './comparison-runs';
+import { type Combination, executeComparison, loadComparedPlugins } from './comparison-runs';
 import { csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
 import { formatCsv } from '../../terminal/csv';
 import { requireMemory } from '../../process/memory-check';
@@ -23,11 +23,12 @@ import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
 import { renderComparisonReport } from '../../charts/comparison-report';
 import { PROGRAM } from '../../process/program-name';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
-import { formatCommand, formatFlag } from '../../files/scenario-file';
+import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { loadColors, printLine, warn } from '../../terminal/terminal';
 import { chooseThreadCount } from '../../workers/worker-pool';
+import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
+import { pluginPathsOf } from '../../../scenario/builder/plugins';
 
 export const compare = command({
   name: 'compare',
@@ -44,7 +45,7 @@ const RUNS_MAX = 1_000_000;
 const SHOWN_MAX = 100;
 
 function compareFlags(flags: Argv) {
-  return withProtocolFlag(flags)
+  return withPluginFlags(flags)
     .positional('files', {
       type: 'string',
       array: true,
@@ -133,14 +134,14 @@ async function runComparison(
   const threads = chooseThreadCount(count, parseWorkers(flags.workers));
   const bytes = readYamlBytes(file);
   const names = varied.map(({ name }) => name);
-  const { protocol } = flags;
-  const protocols = await loadProtocols(protocol);
+  const paths = pluginPathsIn(flags);
+  const plugins = await loadComparedPlugins(paths, combinations);
   const read = (settings?: Combination) =>
-    loadYamlReader().readYaml(file, bytes, settings, protocols);
+    loadYamlReader().readYaml(file, bytes, settings, plugins);
   const readings = readAll(read, names, combinations);
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
   for (const scenario of scenarios) requireMemory(scenario, threads);
-  const runs = await executeComparison({ file, bytes, combinations, seeds, protocol }, threads);
+  const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   const rows = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),
@@ -152,7 +153,8 @@ async function runComparison(
   const facts = `${combinations.length} settings, each with ${span}`;
   const title = scenarios[0]!.name;
   const verdict = summarizeRuns(runs, (index) => {
-    const settings = combinations[Math.floor(index / seeds.length)]!;
+    const combination = Math.floor(index / seeds.length);
+    const settings = combinations[combination]!;
     const varied = settings.map(({ text }, i) => formatFlag('vary', `${names[i]!}=${text}`));
     const seed = seeds[index % seeds.length]!;
     const words = [
@@ -160,7 +162,7 @@ async function runComparison(
       ...varied,
       formatFlag('seeds', `${seed}..${seed}`),
     ];
-    return words.join(' ') + formatProtocolFlag(protocol);
+    return words.join(' ') + formatPluginFlags(pluginPathsOf(scenarios[combination]!));
   });
   page?.write(
     renderComparisonReport(

@@ -1,14 +1,14 @@
 /** Executes the runs of `compare`: one run for each combination of settings and each seed. */
 
-import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, InputErrors } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Override } from '../../../scenario/formats/yaml/overrides';
 import { type ComparedRun, measureRun } from './compared-run';
 import { loadYamlReader } from '../../../io/load-scenario';
-import { loadProtocols } from '../../flags/protocol-module';
 import { Progress } from '../../terminal/terminal';
 import { runTasks, type WorkerJob } from '../../workers/worker-pool';
+import { loadPlugins } from '../../files/plugin-modules';
+import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 
 /** A combination of settings: one value for each `--vary` flag. */
 export type Combination = readonly Override[];
@@ -22,8 +22,7 @@ export interface Comparison {
   readonly bytes: Uint8Array;
   readonly combinations: readonly Combination[];
   readonly seeds: readonly string[];
-  /** Path of the module given to `--protocol`. */
-  readonly protocol: string | undefined;
+  readonly paths: PluginPaths;
 }
 
 /** A worker's result: the run's metrics, or the input error that prevented the run. */
@@ -38,7 +37,7 @@ class Runner {
 
   constructor(
     private readonly comparison: Comparison,
-    private readonly protocols: Protocols,
+    private readonly plugins: Plugins,
   ) {}
 
   async execute(index: number): Promise<RunResult> {
@@ -61,17 +60,35 @@ class Runner {
       file,
       bytes,
       combinations[combination],
-      this.protocols,
+      this.plugins,
     );
     this.readings.set(combination, scenarioFor);
     return scenarioFor;
   }
 }
 
+/**
+ * Loads the plug-ins of a comparison. If `--vary` lists the custom protocol as one of several, the
+ * other combinations are allowed to select a different protocol.
+ */
+export async function loadComparedPlugins(
+  paths: PluginPaths,
+  combinations: readonly Combination[],
+): Promise<Plugins> {
+  const plugins = await loadPlugins(paths);
+  const isVaried = combinations
+    .flat()
+    .some(({ path, text }) => path[1] === 'membership' && text === plugins.protocol);
+  return isVaried ? { ...plugins, protocol: undefined } : plugins;
+}
+
 export const compareJob: WorkerJob<Comparison, RunResult> = {
   name: 'compare',
   begin: async (comparison) => {
-    const runner = new Runner(comparison, await loadProtocols(comparison.protocol));
+    const runner = new Runner(
+      comparison,
+      await loadComparedPlugins(comparison.paths, comparison.combinations),
+    );
     return (index) => runner.execute(index);
   },
 };

@@ -8,14 +8,12 @@ import type { RenderedExplanation } from '../../../analysis/explain/types';
 import { explainEvent } from '../../../analysis/explain/explain-event';
 import { replayScenario } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { suggestName } from '../../../common/nearest-word';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { PROGRAM, VERSION } from '../../process/program-name';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
@@ -26,18 +24,26 @@ import {
   type SavedRunFile,
   readSavedRunFile,
 } from '../../files/saved-run-file';
-import { formatCommand, formatFlag, readScenarios } from '../../files/scenario-file';
+import {
+  formatCommand,
+  formatFlag,
+  readScenarios,
+  formatPluginFlags,
+} from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import { withPluginFlags } from '../../flags/plugin-flags';
+import { loadPlugins } from '../../files/plugin-modules';
+import type { Plugins } from '../../../scenario/builder/plugins';
 
 export const explain = command({
   name: 'explain',
   words: '[run]',
   describe: 'Explain the cause of an event or a failed check',
   flags: (flags: Argv) =>
-    withProtocolFlag(flags)
+    withPluginFlags(flags)
       .positional('run', {
         type: 'string',
         describe: 'Directory written by run --save, or a scenario file',
@@ -68,15 +74,15 @@ export const explain = command({
         '$0 explain testcases/read.conf --check viewsAgree',
         'Run a scenario and explain the result of a check',
       ),
-  run: async ({ run: word, _: rest, event, check, seed, protocol, svg }) => {
+  run: async ({ run: word, _: rest, event, check, seed, svg, ...paths }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'explain');
     const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
     if (more.length > 0) throw new InputError(PROGRAM, 'explain takes one run at a time');
-    const protocols = await loadProtocols(protocol);
+    const plugins = await loadPlugins(paths);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
-    const again = `${formatCommand('explain', file!)}${flags}${formatProtocolFlag(protocol)}`;
-    const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, protocols) : undefined;
+    const again = `${formatCommand('explain', file!)}${flags}${formatPluginFlags(paths)}`;
+    const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, plugins) : undefined;
     if (kept !== undefined && seed !== undefined) {
       throw new InputError(
         '--seed',
@@ -94,7 +100,7 @@ export const explain = command({
       return 0;
     }
     const seeded =
-      kept === undefined ? loadScenarioFile(file!, seed, protocols) : toSeededScenario(kept);
+      kept === undefined ? loadScenarioFile(file!, seed, plugins) : toSeededScenario(kept);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     const request = { seeded, file: file!, again, picture };
@@ -136,9 +142,9 @@ function writeDiagram(
 function loadScenarioFile(
   file: string,
   seed: string | undefined,
-  protocols: Protocols,
+  plugins: Plugins,
 ): SeededScenario {
-  const [named] = readScenarios([file], undefined, protocols);
+  const [named] = readScenarios([file], undefined, plugins);
   const given = seed === undefined ? DEFAULT_SEED : parseSeed(seed);
   return { scenario: named!.scenarioFor(given), seed: given };
 }

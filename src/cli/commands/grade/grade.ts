@@ -11,12 +11,19 @@ import { gradeLogCommand } from './grade-log';
 import { gradeProgramCommand } from './grade-program';
 import { formatJson } from '../../terminal/json';
 import { formatLostPoints } from './lost-points';
-import { formatSeedRangeCommand, readCourseScenarios } from '../../files/scenario-file';
+import {
+  formatSeedRangeCommand,
+  readCourseScenarios,
+  formatPluginFlags,
+} from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine } from '../../terminal/terminal';
+import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
+import { loadPlugins } from '../../files/plugin-modules';
+import { PLUGIN_KINDS, type PluginPaths } from '../../../scenario/builder/plugins';
 
 export const grade = command({
   name: 'grade',
@@ -25,6 +32,13 @@ export const grade = command({
   flags: gradeFlags,
   run: (flags) => {
     const { log, program, runs, scenario, part, json, csv } = flags;
+    const plugin = PLUGIN_KINDS.find((kind) => flags[kind] !== undefined);
+    if (plugin !== undefined && (program ?? log) !== undefined) {
+      throw new InputError(
+        `--${plugin}`,
+        'this flag cannot be combined with --log or --program, which do not run the simulator',
+      );
+    }
     if (program !== undefined) {
       rejectFlagsWithProgram(flags);
       return gradeProgramCommand({ program, runs, part, json });
@@ -44,12 +58,13 @@ export const grade = command({
       seeds: parseSeeds(flags.seeds ?? DEFAULT_SEEDS),
       part,
       json,
+      paths: pluginPathsIn(flags),
     });
   },
 });
 
 function gradeFlags(flags: Argv) {
-  return withScenarioFlags(flags)
+  return withPluginFlags(withScenarioFlags(flags))
     .option('seeds', {
       type: 'string',
       requiresArg: true,
@@ -84,6 +99,7 @@ function gradeFlags(flags: Argv) {
     } as const)
     .example('$0 grade testcases/*.conf', 'Grade all course scenarios with 100 seeds each')
     .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
+    .example('$0 grade testcases/*failure.conf --protocol mine.ts', 'Grade your own protocol')
     .example('$0 grade --log dbg.log', 'Grade a log written by any implementation')
     .example('$0 grade --log class --csv', 'Grade the logs of a whole class and print CSV')
     .example(
@@ -156,6 +172,7 @@ export interface GradeFlags {
   readonly seeds: readonly string[];
   readonly part: Part | undefined;
   readonly json: boolean;
+  readonly paths: PluginPaths;
 }
 
 /** The points that one graded test of a scenario earned, summed over all seeds. */
@@ -186,10 +203,13 @@ interface LostPoints {
 
 /** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
 export async function gradeCommand(flags: GradeFlags): Promise<number> {
-  const scenarios = readCourseScenarios(flags.files, flags.part).map(({ file, scenario }) => ({
-    file,
-    scenarioFor: () => scenario,
-  }));
+  const plugins = await loadPlugins(flags.paths);
+  const scenarios = readCourseScenarios(flags.files, flags.part, plugins).map(
+    ({ file, scenario }) => ({
+      file,
+      scenarioFor: () => scenario,
+    }),
+  );
   const { seeds } = flags;
   const count = `${scenarios.length} scenario${scenarios.length === 1 ? '' : 's'}`;
   if (!flags.json) printLine(`Grading ${count}, seeds ${seeds[0]} to ${seeds.at(-1)}`);
@@ -205,7 +225,9 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
   const tests = [...totals.values()];
   if (flags.json) printLine(formatJson({ runs, passed, tests, lost }));
   else {
-    const again = formatSeedRangeCommand('grade', flags.files, seeds, flags.part);
+    const again =
+      formatSeedRangeCommand('grade', flags.files, seeds, flags.part) +
+      formatPluginFlags(flags.paths);
     await printGrades(tests, lost, runs, passed, again);
   }
   return passed === runs ? 0 : 1;

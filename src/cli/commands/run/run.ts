@@ -16,7 +16,6 @@ import {
   formatTitle,
 } from '../../../analysis/summary/run-summary';
 import type { Part } from '../../../scenario/formats/conf/read';
-import type { Protocols } from '../../../node/membership/protocols';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -32,7 +31,6 @@ import {
   pickCheckToExplain,
 } from '../../../experiment/run-evaluator';
 import type { OutputFiles } from '../../files/output-files';
-import { formatProtocolFlag, loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';
 import { whyNotShown } from '../../../io/viewer-html';
@@ -43,6 +41,7 @@ import {
   replayCommand,
   type ScenarioFile,
   viewCommand,
+  formatPluginFlags,
 } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
@@ -54,6 +53,9 @@ import {
   print,
   printLine,
 } from '../../terminal/terminal';
+import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
+import { loadPlugins } from '../../files/plugin-modules';
+import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 
 export const run = command({
   name: 'run',
@@ -69,8 +71,8 @@ export const run = command({
       out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
       quiet: flags.quiet,
       json: flags.json,
-      protocol: flags.protocol,
-      protocols: await loadProtocols(flags.protocol),
+      paths: pluginPathsIn(flags),
+      plugins: await loadPlugins(flags),
       saveOptions: parseSaveOptions(flags),
     }),
 });
@@ -85,7 +87,7 @@ export const SAVE_NOTHING: SaveOptions = {
 };
 
 function runFlags(flags: Argv) {
-  return withProtocolFlag(withScenarioFlags(flags))
+  return withPluginFlags(withScenarioFlags(flags))
     .option('seed', {
       type: 'string',
       requiresArg: true,
@@ -174,9 +176,8 @@ export interface RunFlags {
   readonly out: string | undefined;
   readonly quiet: boolean;
   readonly json: boolean;
-  /** Path of the module given to `--protocol`. */
-  readonly protocol: string | undefined;
-  readonly protocols: Protocols;
+  readonly paths: PluginPaths;
+  readonly plugins: Plugins;
   readonly saveOptions: SaveOptions;
 }
 
@@ -187,7 +188,7 @@ const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
  * results.
  */
 export async function runCommand(flags: RunFlags): Promise<number> {
-  const scenarios = readScenarios(flags.files, flags.part, flags.protocols);
+  const scenarios = readScenarios(flags.files, flags.part, flags.plugins);
   if (flags.saveOptions.page !== undefined && (flags.seeds !== undefined || scenarios.length > 1)) {
     throw new InputError(
       '--page',
@@ -255,7 +256,7 @@ async function runOne(
 ): Promise<RunOutput> {
   const scenario = named.scenarioFor(flags.seed);
   const isShown = !flags.quiet && !flags.json;
-  const { saveOptions, part, protocol, seed } = flags;
+  const { saveOptions, part, paths, seed } = flags;
   const whyNoPage = whyNotShown(scenario);
   if (saveOptions.page !== undefined && whyNoPage !== undefined) {
     throw new InputError(named.file, whyNoPage);
@@ -267,7 +268,7 @@ async function runOne(
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
     const recorded = await record(scenario, seed, files, saver, isShown);
     const { file } = named;
-    const own = formatProtocolFlag(protocol);
+    const own = formatPluginFlags(paths);
     const check = pickCheckToExplain(recorded.evaluation);
     const report = {
       file,

@@ -8,17 +8,21 @@ import {
   describeFailedRuns,
 } from '../../../experiment/run-evaluator';
 import { runAndCheckAll } from '../../workers/checked-runs';
-import { formatProtocolFlag } from '../../flags/protocol-module';
-import { formatSeedRangeCommand, type ScenarioFile } from '../../files/scenario-file';
+import {
+  formatSeedRangeCommand,
+  type ScenarioFile,
+  formatPluginFlags,
+} from '../../files/scenario-file';
 import { SeedTally } from './seed-tally';
 import { loadColors, printLine } from '../../terminal/terminal';
+import type { PluginPaths } from '../../../scenario/builder/plugins';
 
 /** Maximum number of individual failures to list in a report. Further failures are only counted. */
 export const REPORTED_MAX = 10_000;
 
 interface SweepFlags {
   readonly part: Part | undefined;
-  readonly protocol: string | undefined;
+  readonly paths: PluginPaths;
   readonly quiet: boolean;
   readonly json: boolean;
 }
@@ -39,7 +43,7 @@ export async function sweep(
   let firstView: string | undefined;
   let isGraded = true;
   const tally = new SeedTally();
-  for await (const judged of runAndCheckAll(scenarios, seeds, flags.part, flags.protocol)) {
+  for await (const judged of runAndCheckAll(scenarios, seeds, flags.part)) {
     tally.add(judged);
     const { evaluation, explain: _, idleSteps: __, view, ...run } = judged;
     const { grade, expected, result } = evaluation;
@@ -78,8 +82,8 @@ export function formatAllRuns(runs: number): string {
 function rerunCommand(
   scenarios: readonly ScenarioFile[],
   seeds: readonly string[],
-  { part, protocol }: SweepFlags,
+  { part, paths }: SweepFlags,
 ): string {
   const files = scenarios.map(({ file }) => file);
-  return `${formatSeedRangeCommand('run', files, seeds, part)}${formatProtocolFlag(protocol)}`;
+  return `${formatSeedRangeCommand('run', files, seeds, part)}${formatPluginFlags(paths)}`;
 }

@@ -17,7 +17,6 @@ import {
 } from '../../../search/saved-search';
 import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
-import { formatProtocolFlag } from '../../flags/protocol-module';
 import { NO_LOGS } from '../../files/run-directory';
 import {
   formatCommand,
@@ -25,11 +24,13 @@ import {
   formatFlag,
   replayCommand,
   viewCommand,
+  formatPluginFlags,
 } from '../../files/scenario-file';
 import { shrinkAndWrite, findFailure } from '../shrink/shrink';
 import { ShrinkDirectory } from '../shrink/shrink-directory';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, printLine } from '../../terminal/terminal';
+import { pluginSourcesOf } from '../../../scenario/builder/plugins';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
@@ -123,12 +124,12 @@ function formatRerunHint({ search }: PrintableSearch): string {
 
 /** Formats the command that repeats a search over a range of seeds. */
 export function formatSearchCommand(
-  { file, protocol, faults }: Search,
+  { file, faults, ...paths }: Search,
   { first, last }: SeedRange,
 ): string {
   const drawn = { none: '', survivable: ' --faults', beyond: ' --beyond' }[faults];
   const range = formatFlag('seeds', `${first}..${last}`);
-  return `${formatCommand('search', file)} ${range}${drawn}${formatProtocolFlag(protocol)}`;
+  return `${formatCommand('search', file)} ${range}${drawn}${formatPluginFlags(paths)}`;
 }
 
 /** Formats a range such as `10 seeds, 1 to 10`. */
@@ -153,17 +154,17 @@ function formatFailure(failure: FailureGroup, commands: Commands, all: number): 
 async function buildCommands(failure: FailureGroup, report: PrintableSearch): Promise<Commands> {
   const { check, seed: number } = failure;
   const { search, scenarioFor } = report;
-  const { file, protocol, faults } = search;
+  const { file, faults } = search;
   const seed = String(number);
   const scenario = scenarioFor(seed);
   const shrunk = await shrinkFailure(failure, { scenario, seed }, report);
   const hasGeneratedFaults = faults !== 'none';
   const replay = hasGeneratedFaults
     ? formatSearchCommand(search, { first: number, last: number })
-    : replayCommand(file, seed, undefined) + formatProtocolFlag(protocol) + NO_LOGS;
+    : replayCommand(file, seed, undefined) + formatPluginFlags(search) + NO_LOGS;
   const toShrink = hasGeneratedFaults
     ? `${replay} ${formatFlag('out', `seed-${seed}`)}`
-    : `${formatCommand('shrink', file)} ${formatFlag('seed', seed)}${formatProtocolFlag(protocol)}`;
+    : `${formatCommand('shrink', file)} ${formatFlag('seed', seed)}${formatPluginFlags(search)}`;
   const shrink = shrunk ?? toShrink;
   if (hasGeneratedFaults) return { replay, shrink };
   // Suggest `explain` only for a check that should have passed. It cannot explain a crash, or a
@@ -171,9 +172,7 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
   const isExplained = scenario.expect.some((expectation) => expectation.check === check);
   return {
     replay,
-    explain: isExplained
-      ? explainCommand(file, seed, check, formatProtocolFlag(protocol))
-      : undefined,
+    explain: isExplained ? explainCommand(file, seed, check, formatPluginFlags(search)) : undefined,
     view: viewCommand(file, scenario, seed, undefined),
     shrink,
   };
@@ -186,14 +185,15 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
 async function shrinkFailure(
   { check, reason, seed: number }: FailureGroup,
   seeded: SeededScenario,
-  { search: { protocol }, found, shrunk }: PrintableSearch,
+  { found, shrunk }: PrintableSearch,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
-  // Rerun the seed if the protocol is a custom one. The search added the current event to the
+  // Rerun the seed if it runs plug-ins. The search added the current event to the
   // failure message, but the shrinker needs the original message to recognize the same failure.
-  const failure = protocol === undefined ? { check, reason } : await findFailure(seeded);
+  const failure =
+    pluginSourcesOf(seeded.scenario).length === 0 ? { check, reason } : await findFailure(seeded);
   if (failure === undefined) return undefined;
   const place = found.failures.findIndex(({ seed }) => seed === number) + 1;
-  const directory = new ShrinkDirectory(join(shrunk.directory, `${place}-${check}`), [], protocol);
+  const directory = new ShrinkDirectory(join(shrunk.directory, `${place}-${check}`), []);
   return (await shrinkAndWrite(seeded, failure, directory, shrunk.signal)).again;
 }

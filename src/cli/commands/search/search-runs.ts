@@ -1,6 +1,5 @@
 /** Executes the runs of a search, one per seed, on worker threads. */
 
-import { customProtocolOf } from '../../../node/membership/protocols';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
 import { generateScenario } from '../../../search/generate/generate-scenario';
@@ -10,17 +9,16 @@ import { runUntilQuiescent } from '../../../search/quiescence';
 import type { FaultMode } from '../../../search/saved-search';
 import { runAndCheckSeed } from '../../workers/checked-runs';
 import { loadYamlReader } from '../../../io/load-scenario';
-import { loadProtocols } from '../../flags/protocol-module';
 import type { WorkerJob } from '../../workers/worker-pool';
 import { SuspendedError } from '../../workers/time-limit';
+import { loadPlugins } from '../../files/plugin-modules';
+import { type PluginPaths, pluginSourcesOf } from '../../../scenario/builder/plugins';
 
 /** Describes a search as plain data, so that it can be sent to worker threads. */
-export interface SearchJobData {
+export interface SearchJobData extends PluginPaths {
   readonly file: string;
   /** The contents of the scenario file, read once so that later edits do not affect the search. */
   readonly bytes: Uint8Array;
-  /** Path of the module given to `--protocol`. */
-  readonly protocol: string | undefined;
   readonly faults: FaultMode;
   readonly firstSeed: number;
 }
@@ -59,9 +57,9 @@ export async function createScenarioFactory(
   return (seed) => withFaults(scenarioFor(seed), seed, searched.faults);
 }
 
-async function loadBaseScenarios({ file, bytes, protocol }: Omit<SearchJobData, 'firstSeed'>) {
-  const protocols = await loadProtocols(protocol);
-  return loadYamlReader().readYaml(file, bytes, [], protocols).scenarioFor;
+async function loadBaseScenarios({ file, bytes, ...paths }: Omit<SearchJobData, 'firstSeed'>) {
+  const plugins = await loadPlugins(paths);
+  return loadYamlReader().readYaml(file, bytes, [], plugins).scenarioFor;
 }
 
 function withFaults(scenario: Scenario, seed: string, faults: FaultMode): Scenario {
@@ -78,10 +76,9 @@ async function runSeed(scenario: Scenario, seed: string, written: Scenario): Pro
   try {
     const hasGeneratedFaults = scenario !== written;
     // A run with generated faults normally stops early, once the cluster is quiescent. With a
-    // custom protocol it runs for its full duration, because only that code path detects infinite
+    // plug-in it runs for its full duration, because only that code path detects infinite
     // loops.
-    const isWhole =
-      !hasGeneratedFaults || customProtocolOf(scenario.cluster.membership) !== undefined;
+    const isWhole = !hasGeneratedFaults || pluginSourcesOf(scenario).length > 0;
     const evaluation = isWhole
       ? (await runAndCheckSeed(scenario, seed, { hasFingerprint: false })).evaluation
       : runUntilQuiescent(scenario, seed, written.durationTicks);

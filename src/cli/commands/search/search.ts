@@ -23,7 +23,6 @@ import { formatJson } from '../../terminal/json';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { PROGRAM, VERSION } from '../../process/program-name';
-import { withProtocolFlag } from '../../flags/protocol-module';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import {
   digestOfFile,
@@ -37,6 +36,8 @@ import { parseSeeds } from '../../flags/seeds';
 import { printLine, Progress } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
+import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 
 export const search = command({
   name: 'search',
@@ -47,12 +48,12 @@ export const search = command({
 });
 
 /** Flags whose values are stored in a search's result file. */
-const STORED_FLAGS = ['seeds', 'faults', 'beyond', 'protocol'];
+const STORED_FLAGS = ['seeds', 'faults', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 const JOBS_MAX = 256;
 
 function searchFlags(flags: Argv) {
-  return withProtocolFlag(flags)
+  return withPluginFlags(flags)
     .positional('files', {
       type: 'string',
       array: true,
@@ -134,14 +135,20 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
 
 /** Creates a search with no completed runs. */
 function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>): SavedSearch {
-  const { protocol } = flags;
   const file = requireYamlScenario(words);
   const all = parseSeeds(flags.seeds ?? SEEDS);
   const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
   const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
   const digest = digestOfFile(file, readYamlBytes(file));
   const faults = flags.beyond === true ? 'beyond' : flags.faults === true ? 'survivable' : 'none';
-  const search = { ringsim: VERSION, file, digest, protocol, faults, seeds } as const;
+  const search = {
+    ringsim: VERSION,
+    file,
+    digest,
+    ...pluginPathsIn(flags),
+    faults,
+    seeds,
+  } as const;
   return { search, part, found: NO_RESULTS };
 }
 
@@ -203,9 +210,9 @@ async function mergeCommand(files: readonly string[], isJson: boolean): Promise<
   const example = `${PROGRAM} search --merge 1.json 2.json`;
   const given = requirePositionals(files, 'search result file', example);
   const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
-  const { file, protocol, faults, seeds } = whole.search;
+  const { seeds } = whole.search;
   const bytes = readUnchangedScenario(whole.search);
-  const scenarioFor = await createScenarioFactory({ file, bytes, protocol, faults });
+  const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
   if (!isJson)
     printLine(
       escapeControlCharacters(
@@ -229,9 +236,8 @@ async function searchSeeds(
   { jobs, isJson, kept, directory }: SearchRunOptions,
 ): Promise<number> {
   const { search, part } = begun;
-  const { file, protocol, faults } = search;
   const firstSeed = part.first + begun.found.runs;
-  const searched = { file, bytes: readUnchangedScenario(search), protocol, faults, firstSeed };
+  const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed };
   const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;

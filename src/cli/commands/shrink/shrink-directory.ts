@@ -2,20 +2,21 @@
  * Writes the output of `shrink`: the scenario, an explanation, a viewer page and a regression test.
  */
 
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { explainCheck } from '../../../analysis/explain/explain-check';
 import { wrapLine } from '../../../analysis/explain/format/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { escapeControlCharacters } from '../../../common/input-error';
+import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureSignature } from '../../../search/failure-signature';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { OutputFiles } from '../../files/output-files';
 import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
-import { formatProtocolFlag } from '../../flags/protocol-module';
 import { NO_LOGS } from '../../files/run-directory';
-import { replayCommand } from '../../files/scenario-file';
+import { replayCommand, formatPluginFlags } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import { pluginPathsOf, pluginSourcesOf } from '../../../scenario/builder/plugins';
+import { warn } from '../../terminal/terminal';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -29,14 +30,11 @@ export class ShrinkDirectory {
   /**
    * Creates the output directory immediately, so that a bad path is reported before anything runs.
    * @param inputs input files, which must not be overwritten
-   * @param protocol path of a custom protocol's module. If it is set, no regression test is
-   * written, because the generated test cannot load custom protocols.
    * @throws InputError if the files cannot be written
    */
   constructor(
     private readonly path: string,
     inputs: readonly string[],
-    private readonly protocol: string | undefined,
   ) {
     this.open(ALL, inputs).discard();
   }
@@ -49,15 +47,13 @@ export class ShrinkDirectory {
    */
   async write(seeded: SeededScenario, failure: FailureSignature, text: string): Promise<string> {
     const replay = replayCommand(join(this.path, SCENARIO), seeded.seed, undefined);
-    const again = replay + formatProtocolFlag(this.protocol) + NO_LOGS;
+    const again = replay + formatPluginFlags(pluginPathsOf(seeded.scenario)) + NO_LOGS;
     const about = escapeControlCharacters(`${failure.check} fails with --seed ${seeded.seed}`);
     const texts = new Map([
       [SCENARIO, `# ${about}\n${text}`],
-      ...(this.protocol === undefined ? [[TEST, generateTest(seeded)] as const] : []),
+      [TEST, generateTest(seeded, this.path)],
       ...(await explainFailure(seeded, failure)),
-      ...(whyNotShown(seeded.scenario) === undefined
-        ? [[PAGE, renderViewerHtml(seeded)] as const]
-        : []),
+      ...renderPage(seeded),
     ]);
     const files = this.open([...texts.keys()]);
     for (const [name, content] of texts) files.write(name, content);
@@ -68,6 +64,18 @@ export class ShrinkDirectory {
   private open(names: readonly string[], inputs: readonly string[] = []): OutputFiles {
     const others = ALL.filter((name) => !names.includes(name));
     return new OutputFiles(this.path, names, `--out ${this.path}`, inputs, others);
+  }
+}
+
+/** Returns the viewer page, unless the scenario or one of its plug-ins cannot run in a browser. */
+function renderPage(seeded: SeededScenario): (readonly [name: string, content: string])[] {
+  if (whyNotShown(seeded.scenario) !== undefined) return [];
+  try {
+    return [[PAGE, renderViewerHtml(seeded)]];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    for (const line of `warning: ${PAGE} was not written: ${error.message}`.split('\n')) warn(line);
+    return [];
   }
 }
 
@@ -102,9 +110,14 @@ function wrapText(lines: readonly string[]): string {
  * Generates a Jest regression test. It is marked `test.failing`, so it passes until the bug is
  * fixed.
  */
-function generateTest({ scenario: { expectFailure }, seed }: SeededScenario): string {
+function generateTest({ scenario, seed }: SeededScenario, directory: string): string {
+  const plugins = pluginSourcesOf(scenario).map(({ kind, path }) => {
+    const module = `./${relative(directory, path!).replaceAll(sep, '/')}`;
+    return `${kind}: require(${JSON.stringify(module)})`;
+  });
+  const loadOptions = plugins.length === 0 ? '' : `, { ${plugins.join(', ')} }`;
   const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
-  const [expected] = expectFailure;
+  const [expected] = scenario.expectFailure;
   // If the scenario lists no failing check, the failure is a crash, so the test only runs the
   // scenario.
   const { check, ...options } = expected ?? { check: undefined };
@@ -113,7 +126,7 @@ function generateTest({ scenario: { expectFailure }, seed }: SeededScenario): st
 const { test } = require('ringsim/jest');
 const { loadScenario, runScenario } = require('ringsim');
 
-const scenario = loadScenario(join(__dirname, '${SCENARIO}'));
+const scenario = loadScenario(join(__dirname, '${SCENARIO}')${loadOptions});
 
 // This test passes as long as the run fails. Remove \`.failing\` once the bug is fixed.
 test.failing('${check ?? 'runs without crashing'}', () => {

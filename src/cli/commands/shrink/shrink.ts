@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../../analysis/summary/run-summary';
-import { type Protocols, customProtocolOf } from '../../../node/membership/protocols';
 import { expectedOperationCount } from '../../../scenario/parts/clients';
 import { replayScenario } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
@@ -15,7 +14,6 @@ import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import { isYaml } from '../../../io/load-scenario';
 import { PROGRAM } from '../../process/program-name';
-import { loadProtocols, withProtocolFlag } from '../../flags/protocol-module';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
 import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
@@ -23,12 +21,15 @@ import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
 import { yieldToEventLoop, print, printLine, printProse, Progress } from '../../terminal/terminal';
 import { flushSignals, TimeLimitError, withTimeLimit } from '../../workers/time-limit';
+import { withPluginFlags } from '../../flags/plugin-flags';
+import { loadPlugins } from '../../files/plugin-modules';
+import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
 
 const DEFAULT_OUT = 'shrunk';
 /** A shrunk scenario with more lines than this is not printed. */
 const SHOWN_MAX = 60;
 /**
- * Time limit for one run with a custom protocol. A longer run is assumed to be in an infinite loop.
+ * Time limit for one run with a plug-in. A longer run is assumed to be in an infinite loop.
  */
 const RUN_MAX_MS = 30_000;
 
@@ -37,7 +38,7 @@ export const shrink = command({
   words: '[run]',
   describe: 'Reduce a failing run to a minimal scenario',
   flags: (flags: Argv) =>
-    withProtocolFlag(flags)
+    withPluginFlags(flags)
       .positional('run', {
         type: 'string',
         describe: 'Directory written by run --save, or a YAML scenario file',
@@ -59,14 +60,14 @@ export const shrink = command({
         '$0 shrink testcases/twins/minority.yaml --seed 7',
         'Shrink a scenario that fails with seed 7',
       ),
-  run: async ({ run: word, _: rest, seed, out, protocol }) => {
+  run: async ({ run: word, _: rest, seed, out, ...paths }) => {
     const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
     const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'shrink takes one run at a time');
-    const protocols = await loadProtocols(protocol);
+    const plugins = await loadPlugins(paths);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
-    const { seeded, inputs } = given(file!, seed, protocols);
-    const directory = new ShrinkDirectory(out, inputs, protocol);
+    const { seeded, inputs } = given(file!, seed, plugins);
+    const directory = new ShrinkDirectory(out, inputs);
     return shrinkAndReport(seeded, file!, directory);
   },
 });
@@ -76,31 +77,23 @@ interface ShrinkInput {
   readonly inputs: readonly string[];
 }
 
-function loadScenarioInput(
-  file: string,
-  given: string | undefined,
-  protocols: Protocols,
-): ShrinkInput {
+function loadScenarioInput(file: string, given: string | undefined, plugins: Plugins): ShrinkInput {
   const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   // Read the file first, so that a missing file is not reported as having the wrong extension.
-  const [named] = readScenarios([file], undefined, protocols);
+  const [named] = readScenarios([file], undefined, plugins);
   if (!isYaml(file)) {
     throw new InputError(file, 'shrink supports only .yaml scenarios, not .conf files');
   }
   return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
 }
 
-function loadSavedInput(
-  given: string,
-  seed: string | undefined,
-  protocols: Protocols,
-): ShrinkInput {
+function loadSavedInput(given: string, seed: string | undefined, plugins: Plugins): ShrinkInput {
   if (seed !== undefined)
     throw new InputError(
       '--seed',
       'this flag cannot be used with a saved run, which has its own seed',
     );
-  const { file, directory, saved } = readSavedRunFile(given, protocols);
+  const { file, directory, saved } = readSavedRunFile(given, plugins);
   const seeded = { scenario: replayScenario(saved), seed: saved.seed };
   return { seeded, inputs: [file, join(directory, EVENTS_FILE)] };
 }
@@ -134,23 +127,23 @@ export async function findFailure({
   seed,
 }: SeededScenario): Promise<FailureSignature | undefined> {
   const { failureIn } = await import('../../../search/shrink/trials.js');
-  return withProtocolTimeLimit(scenario, () => failureIn(scenario, seed));
+  return withPluginTimeLimit(scenario, () => failureIn(scenario, seed));
 }
 
 /**
- * Calls `work`, applying a time limit if the scenario uses a custom protocol. The limit is sized
+ * Calls `work`, applying a time limit if the scenario uses a plug-in. The limit is sized
  * for a single run.
  */
-async function withProtocolTimeLimit<T>({ cluster }: Scenario, work: () => T): Promise<T> {
-  const users = customProtocolOf(cluster.membership);
-  if (users === undefined) return work();
+async function withPluginTimeLimit<T>(scenario: Scenario, work: () => T): Promise<T> {
+  const origin = describePlugins(scenario);
+  if (origin === undefined) return work();
   await flushSignals();
   try {
     return withTimeLimit(work, RUN_MAX_MS);
   } catch (error) {
     if (!(error instanceof TimeLimitError)) throw error;
     throw new InputError(
-      users.origin!,
+      origin,
       `${error.message}: use the run command to find the handler that hangs`,
     );
   }
@@ -194,7 +187,7 @@ async function findSmallest(
   try {
     const smaller = search.shrink(scenario, seed, failure);
     for (;;) {
-      const next = await withProtocolTimeLimit(scenario, () => smaller.next());
+      const next = await withPluginTimeLimit(scenario, () => smaller.next());
       if (next.done === true) break;
       smallest = next.value;
       await progress.update(Math.max(0, size - sizeOf(smallest)));

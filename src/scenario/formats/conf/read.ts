@@ -3,10 +3,11 @@
 import { closest, distance } from 'fastest-levenshtein';
 import type { FaultStep } from '../../model/fault-plan';
 import { COURSE_TESTS, type CourseTest } from '../../parts/workload';
-import { cluster } from '../../builder/cluster';
+import { cluster, type ClusterOptions } from '../../builder/cluster';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import type { CourseScenario, Rubric } from '../../model/scenario';
+import type { CourseScenario, Rubric, Scenario } from '../../model/scenario';
 import { decodeText } from '../../../common/text-encoding';
+import { NO_PLUGINS, type Plugins } from '../../builder/plugins';
 
 /**
  * Maximum cluster size in a `.conf` file. It is the limit of the course assignment's original
@@ -50,6 +51,16 @@ type Settings = ReadonlyMap<ConfKey, Entry>;
  * @throws InputError with a message in the form `file:line:column: problem`
  */
 export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScenario {
+  return readConfWith(NO_PLUGINS, file, bytes, part);
+}
+
+/** Like `readConf`, but the scenario runs the given plug-ins. */
+export function readConfWith(
+  plugins: Plugins,
+  file: string,
+  bytes: Uint8Array,
+  part?: Part,
+): ReadScenario {
   if (bytes.length > CONF_BYTES_MAX) {
     throw new InputError(
       `${file}:1:1`,
@@ -74,8 +85,8 @@ export function readConf(file: string, bytes: Uint8Array, part?: Part): ReadScen
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');
   const scenario =
     chosen === 'membership' || test === undefined
-      ? membershipScenario(name, nodes, membership)
-      : storeScenario(name, nodes, test);
+      ? membershipScenario(name, nodes, membership, plugins)
+      : storeScenario(name, nodes, test, plugins);
   return { scenario, warnings };
 }
 
@@ -222,13 +233,18 @@ const FAILURE_TICK = 100;
 /** The first tick of message loss in a membership test, as the course assignment specifies. */
 const FIRST_LOSS_TICK = 51;
 const LAST_LOSS_TICK = 300;
-/** The course's scenarios have no partitions, so their nodes never contact removed members. */
-const COURSE_CLUSTER = { nodeOrder: 'falling', membership: { heal: false } } as const;
+
+function courseCluster(options: ClusterOptions, plugins: Plugins): Scenario {
+  // The course's scenarios have no partitions, so built-in nodes never contact removed members.
+  const membership = plugins.protocol === undefined ? { heal: false } : {};
+  return cluster({ ...options, nodeOrder: 'falling', membership }, plugins);
+}
 
 function membershipScenario(
   name: string,
   nodes: number,
   settings: MembershipSettings,
+  plugins: Plugins,
 ): CourseScenario {
   const { single, drops, probability } = settings;
   const failure: FaultStep = {
@@ -239,12 +255,17 @@ function membershipScenario(
   const rubric: Rubric = { part: 'membership', failures: single ? 'single' : 'multi', drops };
   const loss = { probability, firstTick: FIRST_LOSS_TICK, lastTick: LAST_LOSS_TICK };
   const network = drops ? { loss } : {};
-  const course = cluster({ ...COURSE_CLUSTER, name, nodes, network, faults: [failure] });
+  const course = courseCluster({ name, nodes, network, faults: [failure] }, plugins);
   return { ...course, rubric };
 }
 
-function storeScenario(name: string, nodes: number, test: CourseTest): CourseScenario {
+function storeScenario(
+  name: string,
+  nodes: number,
+  test: CourseTest,
+  plugins: Plugins,
+): CourseScenario {
   const workload = { course: test };
-  const course = cluster({ ...COURSE_CLUSTER, name, nodes, store: true, workload });
+  const course = courseCluster({ name, nodes, store: true, workload }, plugins);
   return { ...course, rubric: { part: 'store', test } };
 }

@@ -2,7 +2,6 @@
 
 import { isPerOccurrence, rangesBetween, withNumbers } from '../../parts/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
-import type { Protocols } from '../../../node/membership/protocols';
 import { validateScenario } from '../../builder/cluster';
 import { InputError, InputErrors } from '../../../common/input-error';
 import { nearestWord } from '../../../common/nearest-word';
@@ -22,6 +21,7 @@ import {
   MOST,
   ValueResolver,
 } from '../../schema/core/value-resolver';
+import type { Plugins } from '../../builder/plugins';
 
 /** Maximum number of validation errors to print. A final line says how many more there are. */
 const PROBLEMS_SHOWN_MAX = 50;
@@ -36,8 +36,7 @@ export interface TreeSource {
   readonly place: string;
   /** The name to give the scenario if it has no `name` key. */
   readonly name: string;
-  /** The membership protocols that the scenario may select. */
-  readonly protocols: Protocols;
+  readonly plugins: Plugins;
   /** Formats problems as lines, each prefixed with its location. */
   readonly linesOf: (problems: readonly Problem[]) => readonly string[];
 }
@@ -63,13 +62,13 @@ export interface ScenarioTemplate {
  */
 export function readTree(written: TreeSource): ScenarioTemplate {
   const source = { ...written, tree: withPreset(written.tree) };
-  const schema = scenarioSchemaWith(source.protocols);
+  const schema = scenarioSchemaWith(source.plugins.protocols);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
   const problems = dropExplainedProblems([...source.problems, ...problemsOf(issues)]);
   if (!read.success || problems.length > 0) {
     const remaining = findRemainingProblems(source.tree, problems, schema, (document) =>
-      valueProblemsOf(document, source.protocols),
+      valueProblemsOf(document, source.plugins),
     );
     throw toInputErrors(source, [...problems, ...remaining]);
   }
@@ -149,10 +148,10 @@ export function toInputErrors(
  * Returns the errors in individual values, such as numbers out of range, for a document in which
  * error recovery has inserted placeholders.
  */
-function valueProblemsOf(document: ScenarioDocument, protocols: Protocols): readonly Problem[] {
+function valueProblemsOf(document: ScenarioDocument, plugins: Plugins): readonly Problem[] {
   const values = valuesFor(document, LEAST);
   try {
-    buildScenario(document, '', values, protocols);
+    buildScenario(document, '', values, plugins);
   } catch (error) {
     // Ignore errors from validating the scenario as a whole, because a placeholder may have caused
     // them.
@@ -178,7 +177,7 @@ function buildOrThrow(
 ): { scenario: Scenario; warnings: readonly Problem[]; drawn: readonly SampledValue[] } {
   const values = valuesFor(document, chooser);
   try {
-    const scenario = buildScenario(document, source.name, values, source.protocols);
+    const scenario = buildScenario(document, source.name, values, source.plugins);
     const { warnings, drawn } = values;
     if (scenario !== undefined) return { scenario: finish(scenario), warnings, drawn };
   } catch (error) {

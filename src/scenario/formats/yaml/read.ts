@@ -1,6 +1,5 @@
 /** Reads YAML scenario files. */
 
-import { PROTOCOLS, type Protocols } from '../../../node/membership/protocols';
 import { InputErrors } from '../../../common/input-error';
 import type { Scenario } from '../../model/scenario';
 import { decodeText } from '../../../common/text-encoding';
@@ -9,6 +8,7 @@ import { readTree, toInputErrors, type TreeSource } from './read-tree';
 import type { Problem } from '../../schema/core/tree';
 import { formatKeyPath } from '../../schema/core/value-resolver';
 import { type Override, overrideAt, withOverrides } from './overrides';
+import { NO_PLUGINS, type Plugins } from '../../builder/plugins';
 
 export const YAML_BYTES_MAX = 1_048_576;
 
@@ -32,14 +32,13 @@ export interface ScenarioFile {
  * Parses and validates a scenario file.
  * @param file the path for error messages; its base name is the default scenario name
  * @param settings overrides of values in the file
- * @param protocols the membership protocols that the file may select
  * @throws InputErrors with one `file:line:column: path: problem` line for each problem
  */
 export function readYaml(
   file: string,
   bytes: Uint8Array,
   settings: readonly Override[] = [],
-  protocols: Protocols = PROTOCOLS,
+  plugins: Plugins = NO_PLUGINS,
 ): ScenarioFile {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([
@@ -53,7 +52,7 @@ export function readYaml(
     tree,
     problems,
     place: file,
-    protocols,
+    plugins,
     name: file.replace(/^.*[\\/]/, '').replace(/\.ya?ml$/i, ''),
     linesOf: (found) => linesOf(file, yaml, found, settings),
   };

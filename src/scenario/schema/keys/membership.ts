@@ -21,6 +21,7 @@ import { membershipSchema } from './membership-schema';
 import type { Time } from '../../parts/quantities';
 import type { Located, Ranged, ValueResolver } from '../core/value-resolver';
 import type { TickFormatter, ValueKind } from '../core/value-kind';
+import type { Plugins } from '../../builder/plugins';
 
 const PATH: Path = ['cluster', 'membership'];
 /** Keys that are not protocol parameters. */
@@ -39,8 +40,8 @@ export function membership(protocols: Protocols): ValueKind<ParsedMembership, Me
     about: { builderDefault },
     form: { type: 'keyof MembershipWordsOf | MembershipWords', shape: 'object' },
     schema: withDescription(membershipSchema(protocols), description, builderDefault),
-    build: (found, { values, nodes }) => buildMembership(found, values, nodes, protocols),
-    byDefault: ({ values, nodes }) => buildMembership(undefined, values, nodes, protocols),
+    build: (found, { values, nodes }) => buildMembership(found, values, nodes, { protocols }),
+    byDefault: ({ values, nodes }) => buildMembership(undefined, values, nodes, { protocols }),
     write: writeMembership,
   };
 }
@@ -59,11 +60,11 @@ export function buildMembership(
   document: ParsedMembership | undefined,
   values: ValueResolver,
   nodes: number,
-  protocols: Protocols,
+  { protocols, protocol: defaultProtocol = 'heartbeat' }: Plugins,
 ): MembershipOptions {
   const given: ParsedKeys = typeof document === 'object' ? document : {};
   const named = typeof document === 'object' ? document.protocol : document;
-  const name = named ?? 'heartbeat';
+  const name = named ?? defaultProtocol;
   const protocol = protocols.get(name)!;
   rejectForeignKeys(given, name, protocol, values);
   const introducers = given['introducers'] as readonly Located<Address>[] | undefined;

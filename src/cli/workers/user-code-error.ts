@@ -1,0 +1,57 @@
+/** Reports an exception from a plug-in with its locations in the user's files. */
+
+import { basename, join } from 'node:path';
+import { escapeControlCharacters, InputError } from '../../common/input-error';
+import { IS_BUNDLE } from '../../io/bundle';
+import { PACKAGE_ROOT } from '../../io/bundled-scenarios';
+import { LeakError } from '../../simulation/leak-guard';
+import { TimeLimitError } from './time-limit';
+
+const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
+
+/** An error in a plug-in. If the user's code made nested calls, a stack trace follows the message. */
+export class UserCodeError extends InputError {
+  /** @param thrown what the user's code threw */
+  constructor(origin: string, problem: string, thrown: unknown) {
+    super(origin, problem);
+    const frames = thrown instanceof Error ? userFrames(thrown) : [];
+    if (frames.length < 2) return;
+    this.message += frames.map((frame) => `\n    ${escapeControlCharacters(frame)}`).join('');
+  }
+}
+
+/**
+ * Formats a thrown value with its source location: `TypeError: x is not a function (mine.js:12:5)`.
+ */
+export function formatThrown(thrown: unknown): string {
+  if (!(thrown instanceof Error)) return `threw ${String(thrown)}`;
+  const { name, message } = thrown;
+  // These messages are complete without an error name or a location.
+  const saysAll = thrown instanceof LeakError || thrown instanceof TimeLimitError;
+  return withoutLoadNumber(saysAll ? message : `${name}: ${message}${findSourceLocation(thrown)}`);
+}
+
+function findSourceLocation(error: Error): string {
+  const [first = ''] = (error.stack ?? '').split('\n');
+  // A syntax error has its location on the first line of the stack.
+  if (/^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.test(first)) return ` (${basename(first)})`;
+  const [, place] = /([^\s(]+:\d+:\d+)\)?$/.exec(userFrames(error)[0] ?? '') ?? [];
+  return place === undefined ? '' : ` (${basename(place)})`;
+}
+
+/**
+ * Returns the stack frames that are in neither ringsim nor Node.js. Frames in npm packages are
+ * omitted too, unless the plug-in itself is in one.
+ */
+function userFrames({ stack = '' }: Error): string[] {
+  const frames = stack.split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
+  const isOwn = (frame: string) => frame.includes(OWN_CODE) || /node:|evalmachine/.test(frame);
+  const others = frames.filter((frame) => !isOwn(frame));
+  const local = others.filter((frame) => !frame.includes('node_modules'));
+  return (local.length > 0 ? local : others).map((frame) => withoutLoadNumber(frame.trim()));
+}
+
+/** Removes the URL fragment that `reloadModule` adds to ES modules. */
+function withoutLoadNumber(text: string): string {
+  return text.replace(/#load\d+(?=:\d)/, '');
+}

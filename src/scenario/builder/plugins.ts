@@ -1,0 +1,131 @@
+/** Plug-ins: user code that a scenario runs in place of a built-in component. */
+
+import { fields } from '../../node/field-types';
+import {
+  type AnyProtocol,
+  customProtocolOf,
+  PROTOCOLS,
+  type Protocols,
+  withProtocol,
+} from '../../node/membership/protocols';
+import { InputError } from '../../common/input-error';
+import type { Scenario } from '../model/scenario';
+import { adaptProtocol, type CustomProtocol, membershipProtocol } from './custom-protocol';
+import { fieldAt } from '../../common/field-location';
+
+/** Options that run a scenario with your own code. */
+export interface PluginOptions {
+  /**
+   * The membership protocol to run, as with `--protocol`. It is an error if the scenario names a
+   * different protocol.
+   */
+  readonly protocol?: CustomProtocol<never>;
+  /** Membership protocols that run only if the scenario selects them by name. */
+  readonly protocols?: readonly CustomProtocol<never>[];
+}
+
+/** The validated plug-ins that are available while a scenario is read. */
+export interface Plugins {
+  /** The membership protocols that a scenario can name, including the built-in ones. */
+  readonly protocols: Protocols;
+  /** The name of the protocol that the scenario must run. It replaces the default protocol. */
+  readonly protocol?: string | undefined;
+}
+
+export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
+
+/** The kinds of plug-in. Each is also the name of a command-line flag and of a library option. */
+export const PLUGIN_KINDS = ['protocol'] as const;
+export type PluginKind = (typeof PLUGIN_KINDS)[number];
+
+/** An optional value for each kind of plug-in. */
+export type ByPlugin<T> = Readonly<Partial<Record<PluginKind, T | undefined>>>;
+
+/** The paths of the modules that define plug-ins. */
+export type PluginPaths = ByPlugin<string>;
+
+/** What a compiled plug-in module receives when it imports `ringsim`. */
+export const PLUGIN_API = { fields, membershipProtocol };
+
+/** Returns the definition that a module exports, either directly or through a factory function. */
+export function definitionIn(exports: unknown): unknown {
+  const exported = (exports as { readonly default?: unknown } | null)?.default ?? exports;
+  if (typeof exported !== 'function') return exported;
+  return (exported as (given: object) => unknown)({ fields });
+}
+
+/**
+ * Validates plug-ins.
+ * @param given each plug-in's definition, or the exports of its module
+ * @param paths the modules that the plug-ins were loaded from, if any
+ * @throws InputError if a plug-in is invalid or its name is taken
+ */
+export function createPlugins(
+  given: ByPlugin<unknown> & { readonly protocols?: readonly unknown[] },
+  paths: PluginPaths = {},
+): Plugins {
+  const custom = new Map<string, AnyProtocol>();
+  const add = (exports: unknown, path?: string): string => {
+    const [name, protocol] = adaptProtocol(definitionIn(exports), path);
+    if (custom.has(name))
+      throw new InputError('protocol.name', `a protocol named ${name} already exists`);
+    custom.set(name, protocol);
+    return name;
+  };
+  for (const each of given.protocols ?? []) add(each);
+  return {
+    protocol: given.protocol === undefined ? undefined : add(given.protocol, paths.protocol),
+    // Sharing `PROTOCOLS` lets the YAML reader reuse its schema.
+    protocols: custom.size === 0 ? PROTOCOLS : new Map([...PROTOCOLS, ...custom]),
+  };
+}
+
+/** Returns the plug-ins that are needed to read a scenario again after it was serialized. */
+export function pluginsOf({ cluster: { membership } }: Scenario): Plugins {
+  const custom = customProtocolOf(membership);
+  if (custom === undefined) return NO_PLUGINS;
+  return { protocols: new Map([...PROTOCOLS, [membership.protocol, custom]]) };
+}
+
+/** Where a plug-in came from. */
+export interface PluginSource {
+  readonly kind: PluginKind;
+  /** The path of its module; undefined if it was passed to the library as an object. */
+  readonly path: string | undefined;
+}
+
+/** Lists the plug-ins that a scenario runs. */
+export function pluginSourcesOf({ cluster }: Scenario): PluginSource[] {
+  const used = { protocol: customProtocolOf(cluster.membership) };
+  return PLUGIN_KINDS.flatMap((kind) => {
+    const plugin = used[kind];
+    return plugin === undefined ? [] : [{ kind, path: plugin.path }];
+  });
+}
+
+export function pluginPathsOf(scenario: Scenario): PluginPaths {
+  return Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));
+}
+
+/** Names a scenario's plug-ins for an error message. Returns undefined if it has none. */
+export function describePlugins(scenario: Scenario): string | undefined {
+  const names = pluginSourcesOf(scenario).map(({ kind, path }) => path ?? kind);
+  return names.length === 0 ? undefined : names.join(' with ');
+}
+
+/** Attaches the code of plug-ins, which JSON cannot hold, to a scenario that names them. */
+export function attachPlugins(scenario: Scenario, { protocols }: Plugins): Scenario {
+  const { cluster } = scenario;
+  const membership = withProtocol(cluster.membership, protocols);
+  return { ...scenario, cluster: { ...cluster, membership } };
+}
+
+/** @throws InputError if the scenario would ignore a plug-in that the user asked for */
+export function requirePluginsUsed({ cluster }: Scenario, { protocol }: Plugins): void {
+  const selected = cluster.membership.protocol;
+  if (protocol === undefined || protocol === selected) return;
+  throw new InputError(
+    fieldAt('membership', 'protocol'),
+    `is ${selected}, so the custom protocol ${protocol} would not run; select ${protocol} or omit the custom protocol`,
+  );
+}

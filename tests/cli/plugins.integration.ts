@@ -1,0 +1,81 @@
+/** Plug-ins in the outputs that load them again: the viewer and the test that `shrink` writes. */
+
+import { runCli } from '../support/run-cli';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { spawnSync } from 'node:child_process';
+import type { Browser } from 'playwright-core';
+import { startBrowser } from '../support/browser';
+import { ENVIRONMENT, ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { patchedProtocol } from '../support/custom-protocol';
+import { GOSSIP } from '../support/examples';
+
+const a = tempDirectoryPerTest();
+let browser: Browser;
+
+beforeAll(async () => {
+  browser = await startBrowser();
+});
+afterAll(() => browser.close());
+
+const BROKEN = [
+  {
+    flag: '--protocol',
+    source: patchedProtocol('this.remove(member)', 'continue', GOSSIP),
+    scenario: `
+duration: 60s
+cluster: { nodes: 4 }
+faults: [{ at: 3s, crash: n3 }]
+expect: [failedRemoved]
+`,
+  },
+];
+
+describe.each(BROKEN)('$flag', ({ flag, source, scenario }) => {
+  beforeEach(() => {
+    a.here.write('x.yaml', scenario);
+    a.here.write('mine.ts', source);
+  });
+
+  test('the viewer reproduces the run', async () => {
+    const { code, fingerprint } = await runCli(a.here, 'run', 'x.yaml', flag, 'mine.ts');
+    expect(code).toBe(1);
+    await runCli(a.here, 'view', 'x.yaml', flag, 'mine.ts', '--no-open');
+    const page = await browser.newPage();
+    const errors: Error[] = [];
+    page.on('pageerror', (error) => errors.push(error));
+    await page.goto(pathToFileURL(a.here.at('x.run.html')).href);
+    await page.getByText(/The run failed|Simulation error/).waitFor();
+    expect(await page.innerText('body')).toContain(`fingerprint ${fingerprint}`);
+    expect(errors).toEqual([]);
+  });
+
+  test('shrink writes a page, and a Jest test that loads the module', async () => {
+    expect((await runCli(a.here, 'shrink', 'x.yaml', flag, 'mine.ts')).code).toBe(0);
+    expect(a.here.list('shrunk')).toContain('shrunk.html');
+    symlinkSync(join(ROOT, 'node_modules'), a.here.at('node_modules'));
+    const config = {
+      transform: {
+        '\\.ts$': [
+          'ts-jest',
+          { diagnostics: false, tsconfig: { target: 'ES2022', isolatedModules: true } },
+        ],
+      },
+      moduleNameMapper: {
+        '^ringsim$': `${ROOT}/dist/index.js`,
+        '^ringsim/jest$': `${ROOT}/dist/jest.js`,
+      },
+    };
+    a.here.write('jest.config.json', JSON.stringify(config));
+    // Without `.failing`, the output shows that the test fails for the right reason.
+    const test = 'shrunk/shrunk.test.js';
+    a.here.write(test, a.here.read(test).replace('test.failing', 'test'));
+    const { stderr } = spawnSync('node_modules/.bin/jest', ['-i'], {
+      cwd: a.here.path,
+      env: ENVIRONMENT,
+      encoding: 'utf8',
+    });
+    expect(stderr).toMatch(/Expected: \w+ to pass/);
+  });
+});

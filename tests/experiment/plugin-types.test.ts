@@ -1,0 +1,87 @@
+/** Most assertions here are about types, which `make lint` checks. */
+
+import {
+  cluster,
+  type CustomMessage,
+  fields,
+  type Host,
+  loadScenario,
+  membershipProtocol,
+  runScenario,
+} from 'ringsim';
+import gossip from '../../examples/gossip-membership';
+import { protocolOf } from '../../src/node/membership/protocols';
+
+test('message types are inferred from their declarations', () => {
+  const rounds: number[] = [];
+  const protocol = membershipProtocol({
+    name: 'typed',
+    messages: {
+      hello: { number: 224, fields: { round: fields.counter } },
+      bye: { number: 225, fields: { why: fields.oneOf('done', 'bored') } },
+    },
+    parameters: {},
+    noticeTicks: () => 1,
+    create: (host) => ({
+      view: { size: 1, members: () => [host.self], stateOf: () => 'alive' },
+      start: () => {
+        host.send(3 - host.self, { kind: 'hello', round: host.self });
+      },
+      leave: () => {
+        // @ts-expect-error `why` is one of the declared words
+        host.send(1, { kind: 'bye', why: 'tired' });
+        // @ts-expect-error the kind is not declared
+        host.send(1, { kind: 'ping' });
+      },
+      onMessage: (_, message) => message.kind === 'hello' && rounds.push(message.round) > 0,
+      onTimer: () => undefined,
+      inspect: () => undefined,
+    }),
+  });
+  runScenario(cluster({ nodes: 2 }, { protocol }));
+  expect(rounds.sort()).toEqual([1, 2]);
+});
+
+test('a declaration and a host without type arguments accept any fields', () => {
+  const hello: CustomMessage = { number: 224, fields: { boot: fields.counter } };
+  const host: Pick<Host, 'send' | 'record'> = { send: jest.fn(), record: jest.fn() };
+  host.send(1, { kind: 'hello', boot: 1 });
+  host.record({ kind: 'suspected', member: 1 });
+  expect(() =>
+    membershipProtocol({ ...gossip, messages: { hello }, create: jest.fn() }),
+  ).not.toThrow();
+});
+
+test('a protocol receives only its own messages', () => {
+  const run = runScenario(loadScenario('testcases/create.conf', { protocol: gossip }));
+  expect(run.scenario.cluster.membership.protocol).toBe('gossip');
+  expect(run.grade).toMatchObject({ points: 3, of: 3 });
+});
+
+test('`protocols` warns that a .conf file cannot select from it', () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  loadScenario('testcases/create.conf', { protocols: [gossip] });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('pass `protocol`'), 'RingsimWarning']]);
+  warn.mockRestore();
+});
+
+describe('guarantees', () => {
+  const CURRENT = { pauseToleranceTicks: () => 7, lossTolerance: 0.25, minMessageBytes: 100 };
+  const FORMER = { patienceTicks: () => 7, lossStood: 0.25, leastMessageBytes: 100 };
+
+  test.each([CURRENT, FORMER])('are accepted under either name: %j', (names) => {
+    const protocol = { ...gossip, ...names };
+    const { membership } = cluster({ nodes: 2 }, { protocol }).cluster;
+    const adapted = protocolOf(membership);
+    expect([adapted.patienceTicks?.(membership, 2), adapted.lossStood]).toEqual([7, 0.25]);
+    expect(() => cluster({ nodes: 2, network: { maxMessageBytes: 99 } }, { protocol })).toThrow(
+      '100',
+    );
+  });
+
+  test('are rejected under both names', () => {
+    expect(() => membershipProtocol({ ...gossip, ...CURRENT, lossStood: 0 })).toThrow(
+      'lossStood: is the former name of lossTolerance',
+    );
+  });
+});
