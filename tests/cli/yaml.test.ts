@@ -286,6 +286,14 @@ test('init writes a scenario that passes, and never overwrites files', async () 
   expect(here.read('new', 'scenario.yaml')).toBe(before);
 });
 
+test("init's scenario detects stale reads", async () => {
+  const { here } = a;
+  await runCli(here, 'init');
+  here.write('scenario.yaml', here.read('scenario.yaml').replace('r: 2, w: 2', 'r: 1, w: 1'));
+  const { code, stdout } = await runCli(here, 'scenario.yaml', '--no-logs');
+  expect([code, stdout]).toEqual([1, expect.stringContaining('acknowledgedWritesSurvive: failed')]);
+});
+
 test('init writes nothing if any of its files exists', async () => {
   const { here } = a;
   here.write('scenario.test.js', 'mine');

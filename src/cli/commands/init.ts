@@ -61,7 +61,8 @@ duration: 60s # simulated time, which advances in ticks of 1ms
 # Five nodes with a key-value store: three replicas of each key, quorums of two.
 cluster:
   nodes: 5
-  replication: { n: 3, r: 2, w: 2 }
+  ring: operator # a node keeps its keys while it is unreachable, so quorums always overlap
+  replication: { n: 3, r: 2, w: 2, clock: hybrid }
 
 # Message latency and loss rate.
 network:
@@ -74,6 +75,7 @@ workload:
   ratePerClient: 10/s
   keys: 20
   mix: { read: 60%, update: 40% }
+  stamp: client # a retried write keeps its timestamp, so it cannot overwrite a later write
 
 # Faults to inject. Each time a step runs, the seed picks a value from any range in it.
 faults:
@@ -83,6 +85,8 @@ faults:
 # Checks that must pass despite the faults.
 expect:
   - viewsAgree
+  - acknowledgedWritesSurvive
+  - readsWereWritten
 `;
 
 const TEST_TEXT = `const { join } = require('node:path');
