@@ -139,7 +139,8 @@ function selectProtocol(
     rest,
     'conformance',
   );
-  if (more.length > 0) throw new InputError(PROGRAM, 'conformance takes one protocol at a time');
+  if (more.length > 0)
+    throw new InputError(PROGRAM, 'the conformance command takes one protocol at a time');
   const names = [...protocols.keys()];
   if (protocol !== undefined) {
     if (given === undefined || given === protocol) return protocol;

@@ -34,7 +34,7 @@ export const diff = command({
       .positional('runs', {
         type: 'string',
         array: true,
-        describe: 'Two directories written by run --save',
+        describe: 'Two directories written by "run --save"',
       } as const)
       .example('$0 diff saved edited', 'Show the effect of editing the fault plan of a saved run')
       .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
@@ -46,7 +46,10 @@ export const diff = command({
       example,
     );
     if (b === undefined || more.length > 0) {
-      throw new InputError(PROGRAM, `diff needs exactly two saved runs, for example: ${example}`);
+      throw new InputError(
+        PROGRAM,
+        `the diff command needs exactly two saved runs, for example: ${example}`,
+      );
     }
     return diffCommand(a!, b, paths);
   },

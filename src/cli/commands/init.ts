@@ -22,7 +22,8 @@ export const init = command({
   run: async ({ directory: word, _: rest }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'init');
     const [directory = '.', ...more] = given;
-    if (more.length > 0) throw new InputError(PROGRAM, 'init takes one directory at a time');
+    if (more.length > 0)
+      throw new InputError(PROGRAM, 'the init command takes one directory at a time');
     const { jsonSchema } = await import('../../scenario/schema/schema.js');
     const texts = new Map([
       [SCENARIO, SCENARIO_TEXT],

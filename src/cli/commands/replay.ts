@@ -46,7 +46,7 @@ export const replay = command({
     withPluginFlags(flags)
       .positional('run', {
         type: 'string',
-        describe: 'Directory written by run --save, or the path of its run.json',
+        describe: 'Directory written by "run --save", or the path of its run.json',
       } as const)
       .example('$0 replay saved', 'Replay a saved run; exits with code 4 if it diverges')
       .example(
@@ -56,7 +56,8 @@ export const replay = command({
   run: async ({ run: word, _: rest, ...paths }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
     const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'replay takes only one saved run');
+    if (more.length > 0)
+      throw new InputError(PROGRAM, 'the replay command takes only one saved run');
     return replayCommand(readSavedRunFile(kept!, await loadPlugins(paths)), paths);
   },
 });
@@ -202,7 +203,7 @@ function explainNoDifference(
   const none = `All events in ${EVENTS_FILE} match the replay`;
   const { leftOut } = saved.events;
   if (leftOut > 0)
-    return `${none}. The --max-log limit kept ${leftOut} more events from being saved.`;
+    return `${none}. ${leftOut} more events were not saved because of the --max-events limit.`;
   return level === 'messages'
     ? `${none}.`
     : `${none}. To compare in more detail, save the run with --level messages.`;

@@ -75,7 +75,7 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
   // Ignore peers that have left, and peers with port 0, whose addresses were cleared by `fork`.
   if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
   throw new InputErrors([
-    `${directory}: ${id} has peers, but salvage works only on single-node clusters.`,
+    `${directory}: ${id} has peers, but the salvage command works only on single-node clusters.`,
     'Start the node with its usual serve command to rebuild its data from the other replicas.',
     `If all other replicas are lost, fork this node into its own cluster first; see ${PROGRAM} fork --help`,
   ]);

@@ -28,7 +28,7 @@ export const view = command({
   flags: viewFlags,
   run: async ({ runs, _: rest, seed, out, noOpen, ...paths }) => {
     const given = collectPositionals(runs, rest, 'view');
-    if (given.length > 2) throw new InputError(PROGRAM, 'view takes at most two runs');
+    if (given.length > 2) throw new InputError(PROGRAM, 'the view command takes at most two runs');
     if (given.length > 0) return viewCommand(given, seed, out, !noOpen, await loadPlugins(paths));
     const unused =
       seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
@@ -44,7 +44,7 @@ function viewFlags(flags: Argv) {
       type: 'string',
       array: true,
       describe:
-        'One or two scenario files or directories written by run --save; omit to open the scenario editor',
+        'One or two scenario files or directories written by "run --save"; omit to open the scenario editor',
     } as const)
     .option('seed', {
       type: 'string',
@@ -131,7 +131,7 @@ function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
   page.write(text);
   const isOpened = shouldOpen && openInBrowser(path);
   const next = isOpened
-    ? 'Opening it in your browser.'
+    ? 'Opening the file in your browser.'
     : 'Open the file in a browser to run the scenario.';
   printLine(escapeControlCharacters(`Wrote ${path}. ${next}`));
   return 0;

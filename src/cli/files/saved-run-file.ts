@@ -31,7 +31,7 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
   if (stats?.isFile() === true && !isSavedRunPath(given)) {
     throw new InputError(
       given,
-      `not a saved run: pass a directory written by run --save, or its ${RUN_FILE}`,
+      `not a saved run: pass a directory written by "run --save", or its ${RUN_FILE}`,
     );
   }
   return {

@@ -30,6 +30,6 @@ async function requireIdentity(directory: string): Promise<Identity> {
   if (identity !== undefined) return identity;
   throw new InputError(
     directory,
-    'the directory has no node.json with a cluster identity, so it does not belong to a cluster member; check --data-dir',
+    'the directory has no node.json with a cluster identity, so no node has used it; check --data-dir',
   );
 }

@@ -43,7 +43,7 @@ export function requireMemory(
   }
   if (wanted.total * concurrentRuns > memory.all) {
     const fewer = Math.floor(memory.all / wanted.total);
-    const limit = `${concurrentRuns} parallel runs do not fit in memory (${has}); use --workers ${fewer}`;
+    const limit = `${concurrentRuns} parallel runs do not fit in memory (${has}); use --jobs ${fewer}`;
     refuse(wanted.total, ` per run; ${limit}`);
   }
 }

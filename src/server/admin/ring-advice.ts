@@ -30,9 +30,10 @@ type Advice = readonly [problem: string, fix: string, command?: string];
 /** Maps the rejection reasons recorded in ring events to the text shown to operators. */
 const REJECTION_TEXTS: Readonly<Record<string, string>> = {
   'a movement is under way': 'another ring change is in progress; wait for it to finish',
-  'it is on the ring': 'the node is already an owner',
-  'it is not on the ring': 'the node is not an owner',
-  'too few owners would be left': 'too few owners would remain; add another owner first',
+  'it is on the ring': 'the node is already on the ring',
+  'it is not on the ring': 'the node is not on the ring',
+  'too few owners would be left':
+    'fewer nodes than the replication factor would remain; add another node first',
   'the ring would not fit a message': 'the ring state would exceed the maximum message size',
 };
 
@@ -75,7 +76,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
   ];
   switch (cause) {
     case 'noMajority':
-      return outage('The ring cannot change, because no quorum of ring owners is available.');
+      return outage('The ring cannot change, because no quorum of ring members is available.');
     case 'noQuorum':
       return outage(
         `${formatPercent(unavailableFraction(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
@@ -102,14 +103,14 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return [`Down: ${ids}. Every key still has a quorum.`, 'Wait for the ring change to finish.'];
     case 'votesLost':
       return [
-        `These owners lost their data directories and cannot vote on ring changes: ${ids}. The ring cannot change, because no quorum of ring owners is available.`,
+        `These nodes lost their data directories and cannot vote on ring changes: ${ids}. The ring cannot change, because no quorum of ring members is available.`,
         'Run:',
         'owners reset-votes',
       ];
     case 'noVote':
       return [
-        `These owners lost their data directories and cannot vote on ring changes: ${ids}.`,
-        'An owner can vote on ring changes again once a quorum of the other owners is available.',
+        `These nodes lost their data directories and cannot vote on ring changes: ${ids}.`,
+        'A node can vote on ring changes again once a quorum of the other ring members is available.',
       ];
     case 'diskFull':
       return [`The ring state cannot be written to disk on ${ids}.`, `Free disk space on ${ids}.`];
@@ -122,7 +123,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       if (participantsOf(facts.state).length === 1) {
         return [
           `Data on ${ids} is damaged or missing, and there is no other replica to rebuild it from.`,
-          `Stop ${ids} and run salvage on its data directory.`,
+          `Stop ${ids} and run the salvage command on its data directory.`,
         ];
       }
       return [
@@ -158,7 +159,7 @@ export function forceWarnings(
   const canceled = state.moving.filter((node) => ![...forced.moving, ...members].includes(node));
   const ids = list(members);
   return [
-    `This removes ${ids} from the ring without copying the data stored there. Remaining owners: ${list(remaining)}. No files are deleted.`,
+    `This removes ${ids} from the ring without copying the data stored there. Remaining nodes: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
     ...(canceled.length > 0
       ? [`The pending ring changes of these nodes will be canceled: ${list(canceled)}.`]
@@ -171,7 +172,7 @@ export function forceWarnings(
 }
 
 const RESET_WARNINGS = [
-  'This command lets ring owners that lost their data directories vote on ring changes again. No keys or files are deleted.',
+  'This command lets ring members that lost their data directories vote on ring changes again. No keys or files are deleted.',
   'If a ring change was recorded only in the lost data directories, the change and the keys that it moved will be discarded. Before you continue, start every node that may have joined the ring.',
   'Writes that were stored only in the lost data directories will not be recovered.',
 ];
@@ -180,10 +181,10 @@ function lossWarnings(facts: RingFacts): string[] {
   const { atRisk, lost } = exposureOf(facts);
   if (atRisk === 0) {
     return [
-      'Every acknowledged write has a surviving copy, unless a remaining owner also lost data.',
+      'Every acknowledged write has a surviving copy, unless a remaining node also lost data.',
     ];
   }
-  const stale = `Acknowledged writes and deletes may be lost in ${formatPercent(atRisk)} of the key space, if no remaining owner has stored them.`;
+  const stale = `${formatPercent(atRisk)} of the key space is at risk: acknowledged writes and deletes that no remaining replica has stored will be lost.`;
   if (lost === 0) return [stale];
   return [
     stale,

@@ -45,7 +45,7 @@ const DECISION_TIMEOUT_MS = 5_000;
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
-  'the owners have not agreed on the ring change yet; the change remains pending unless this node stops. Run "owners" or RING STATUS to see the cause';
+  'the ring members have not agreed on the change yet; the change remains pending unless this node stops. Run "owners" or RING STATUS to see the cause';
 
 /**
  * Error messages for rejected forced ring changes. Each takes the ID of the node that caused the
@@ -194,12 +194,12 @@ export class RingOperator implements RingControl {
     const isNeeded = ids.length > 0 || diagnose(facts).some(({ cause }) => cause === 'votesLost');
     return isNeeded
       ? undefined
-      : 'reset-votes is not needed, because a quorum of ring owners can still vote';
+      : 'reset-votes is not needed, because a quorum of ring members can still vote';
   }
 
   private forceRejection({ member, reason }: RejectedChange): string {
     if (reason === 'too few owners would be left')
-      return 'no ring owners would remain; restore a node from a backup first';
+      return 'no nodes would remain on the ring; restore a node from a backup first';
     const id = this.list([member]);
     return FORCE_REJECTIONS[reason]?.(id) ?? `${id} is not an owner`;
   }

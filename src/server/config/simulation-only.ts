@@ -33,7 +33,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ],
   [
     'cluster.ring.policy',
-    'this setting applies only to simulations; real nodes become owners when they join',
+    'this setting applies only to simulations; real nodes are added to the ring when they join',
   ],
   [
     'cluster.ring.preset',

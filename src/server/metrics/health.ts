@@ -18,12 +18,12 @@ export function findHealthProblem(
   const owners: readonly string[] = ring?.owners ?? [];
   if (!owners.includes(name)) return 'not a ring owner';
   if (store.isRebuilding && owners.length === 1 && members.length <= 1) {
-    return 'data is damaged or missing; if this node has no peers, stop it and run salvage';
+    return 'data is damaged or missing; if this node has no peers, stop it and run the salvage command';
   }
   if (store.isRebuilding) return 'rebuilding lost data from other replicas';
   const reachable = owners.filter((owner) => (members as readonly string[]).includes(owner));
   if (reachable.length * 2 > owners.length) return clock && findClockProblem(clock);
-  return `only ${reachable.length} of ${owners.length} ring owners are reachable`;
+  return `only ${reachable.length} of ${owners.length} ring members are reachable`;
 }
 
 function findClockProblem({ state, offsetTicks }: ClockStatus): string | undefined {

@@ -140,7 +140,7 @@ describe('a saved .conf run', () => {
     );
     expect((await runCli(here, 'replay', '/dev/zero')).stderr).toBe('/dev/zero: not a file\n');
     expect((await runCli(here, 'replay', 'testcases/read.conf')).stderr).toBe(
-      'testcases/read.conf: not a saved run: pass a directory written by run --save, or its run.json\n',
+      'testcases/read.conf: not a saved run: pass a directory written by "run --save", or its run.json\n',
     );
     expect((await runCli(here, 'kept')).stderr).toBe(
       'kept: this path is a saved run, not a scenario; pass it to the replay or explain command\n',
@@ -271,7 +271,7 @@ describe('a diverging replay exits with 4, whatever the state of the events file
   test('limited by --max-log: reports the number of omitted events', async () => {
     await saveRun('--max-log', '10');
     expect(await replayed()).toMatch(
-      /All events in events\.ndjson match the replay\. The --max-log limit kept \d+ more events from being saved\.\n/,
+      /All events in events\.ndjson match the replay\. \d+ more events were not saved because of the --max-events limit\.\n/,
     );
   });
 });

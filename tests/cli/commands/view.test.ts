@@ -47,7 +47,7 @@ test('view opens a browser if there is a terminal and a display', async () => {
   process.env['DISPLAY'] = ':0';
   try {
     const { lastLine } = await runCliOnTerminal(80, here, 'view', 'x.conf');
-    expect(lastLine).toBe('Wrote x.run.html. Opening it in your browser.');
+    expect(lastLine).toBe('Wrote x.run.html. Opening the file in your browser.');
     const path = expect.stringMatching(/x\.run\.html$/) as string;
     expect(spawn).toHaveBeenCalledWith(expect.any(String), [path], expect.anything());
     await runCliOnTerminal(80, here, 'view', 'x.conf', '--no-open');

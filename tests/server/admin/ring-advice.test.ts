@@ -8,7 +8,7 @@ test('a single node with a damaged WAL is told to run salvage, not to wait for p
   sim.inject({ disk: only, rot: 'log', bytes: [100, 101] }, { crash: only, restartAfter: 10 });
   const facts = sim.wait(5).active(1)!.node.ringFacts()!;
   const fields = Object.values(diagnosisFields(facts, (nodes) => `n${nodes.join()}`));
-  expect(fields).toContain('Stop n1 and run salvage on its data directory.');
+  expect(fields).toContain('Stop n1 and run the salvage command on its data directory.');
 });
 
 test('the loss of two of three owners blocks the ring, and force-remove warns of data loss', () => {
@@ -23,12 +23,12 @@ test('the loss of two of three owners blocks the ring, and force-remove warns of
   expect(diagnosisFields(facts, list)).toMatchObject({
     ring_health: 'blocked',
     down: 'n2 n3',
-    problem_1: expect.stringContaining('no quorum of ring owners is available') as string,
+    problem_1: expect.stringContaining('no quorum of ring members is available') as string,
     command_1: 'owners force-remove n2 n3',
   });
   expect(forceWarnings(facts, [2, 3], list)).toEqual([
-    expect.stringContaining('Remaining owners: n1.'),
-    expect.stringContaining('writes and deletes may be lost in 100% of the key space'),
+    expect.stringContaining('Remaining nodes: n1.'),
+    expect.stringContaining('100% of the key space is at risk'),
     expect.stringContaining('only 1 of 3 replicas'),
     expect.stringContaining('Shut down n2 n3 and prevent any automatic restart.'),
   ]);

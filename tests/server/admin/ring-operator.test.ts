@@ -83,7 +83,10 @@ test('a rejection by the ring is reported with its reason', () => {
   expect(outcomes).toEqual([]);
   operator.onEvent({ kind: 'moveRefused', member: 3, reason } as RecordedEvent);
   expect(outcomes).toEqual([
-    { outcome: 'refused', reason: 'too few owners would remain; add another owner first' },
+    {
+      outcome: 'refused',
+      reason: 'fewer nodes than the replication factor would remain; add another node first',
+    },
   ]);
 });
 

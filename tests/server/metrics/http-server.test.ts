@@ -99,7 +99,7 @@ const HEALTHY: NodeStatus = {
 test.each<[string | undefined, Partial<NodeStatus>]>([
   [undefined, {}],
   [undefined, { members: ['n1', 'n2'] }],
-  ['only 1 of 3 ring owners are reachable', { members: ['n1'] }],
+  ['only 1 of 3 ring members are reachable', { members: ['n1'] }],
   ['not a ring owner', { ring: { ...HEALTHY.ring!, owners: ['n2', 'n3'] } }],
   ['replaying the WAL', { store: { ...HEALTHY.store!, isRecovered: false } }],
   [

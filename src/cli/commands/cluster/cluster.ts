@@ -18,12 +18,12 @@ const PORT_MAX = 65_535;
 export const cluster = command({
   name: 'cluster',
   words: '[nodes]',
-  describe: 'Run a real cluster on this machine',
+  describe: 'Run a multi-node cluster on this machine',
   flags: clusterFlags,
   run: async ({ nodes: given, port, dataDir, _: rest }) => {
     const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
-      throw new InputError(PROGRAM, 'cluster takes one argument, the number of nodes');
+      throw new InputError(PROGRAM, 'the cluster command takes one argument, the number of nodes');
     const count = parseIntegerFlag('nodes', word!, 1, NODES_MAX);
     const first = parseIntegerFlag('--port', port, 1, PORT_MAX + 1 - count);
     const plan = await planNodes(dataDir, count, first);

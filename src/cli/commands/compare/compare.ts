@@ -190,7 +190,10 @@ function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
     example,
   );
   if (more.length === 0) return file!;
-  throw new InputError(PROGRAM, `compare takes one scenario; unexpected argument ${more[0]!}`);
+  throw new InputError(
+    PROGRAM,
+    `the compare command takes one scenario; unexpected argument ${more[0]!}`,
+  );
 }
 
 /** One `--vary` flag: a setting and the values to try. */
@@ -222,7 +225,7 @@ function combineSettings(varied: readonly VariedSetting[]): Combination[] {
     const example = '--vary cluster.membership.fail=3s,5s';
     throw new InputError(
       PROGRAM,
-      `compare needs a setting to vary, such as ${example}; see --help`,
+      `the compare command needs a setting to vary, such as ${example}; see --help`,
     );
   }
   const names = varied.map(({ name }) => name);

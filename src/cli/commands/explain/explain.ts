@@ -46,7 +46,7 @@ export const explain = command({
     withPluginFlags(flags)
       .positional('run', {
         type: 'string',
-        describe: 'Directory written by run --save, or a scenario file',
+        describe: 'Directory written by "run --save", or a scenario file',
       } as const)
       .option('event', {
         type: 'string',
@@ -78,7 +78,8 @@ export const explain = command({
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'explain');
     const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
-    if (more.length > 0) throw new InputError(PROGRAM, 'explain takes one run at a time');
+    if (more.length > 0)
+      throw new InputError(PROGRAM, 'the explain command takes one run at a time');
     const plugins = await loadPlugins(paths);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
     const again = `${formatCommand('explain', file!)}${flags}${formatPluginFlags(paths)}`;
@@ -108,7 +109,10 @@ export const explain = command({
       if (event !== undefined) await printEvent(request, parseEventId(event));
       else if (check !== undefined) await printCheck(request, check);
       else
-        throw new InputError(PROGRAM, `explain needs --event or --check, for example: ${example}`);
+        throw new InputError(
+          PROGRAM,
+          `the explain command needs --event or --check, for example: ${example}`,
+        );
       return 0;
     } finally {
       picture?.discard();
@@ -161,7 +165,8 @@ function explainFromSavedEvents(
   again: string,
 ): void {
   const what = event === undefined ? check : `event ${event}`;
-  if (what === undefined) throw new InputError(PROGRAM, 'explain needs --event or --check');
+  if (what === undefined)
+    throw new InputError(PROGRAM, 'the explain command needs --event or --check');
   printTitle(what, file, toSeededScenario(kept));
   const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
   printProse(escapeControlCharacters(notice));

@@ -19,7 +19,7 @@ const PROMPT = 'kvstore> ';
 export const kv = command({
   name: 'kv',
   words: '',
-  describe: 'Put, get and delete keys in a real cluster',
+  describe: 'Put, get and delete keys in a running cluster',
   flags: kvFlags,
   run: async ({ host, port, passwordFile, tlsCa, _: rest }) => {
     requireNoPositionals(rest, 'kv');

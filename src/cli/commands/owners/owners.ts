@@ -53,10 +53,9 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
     usage: 'remove NODE',
     nodes: 1,
     startMessage: (id) =>
-      `Removing ${id} from the ring and streaming its data to the other owners.`,
+      `Removing ${id} from the ring and streaming its data to the remaining nodes.`,
     isDone: (all, id) => !all.includes(id),
-    doneMessage: (id) =>
-      `${id} is no longer an owner. You can stop it and delete its data directory.`,
+    doneMessage: (id) => `${id} has left the ring. You can stop it and delete its data directory.`,
   },
   replace: {
     usage: 'replace OLD NEW',
@@ -71,7 +70,7 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
     usage: 'force-remove NODE...',
     nodes: 'one or more',
     isForced: true,
-    startMessage: () => 'Restoring replicas from the surviving copies.',
+    startMessage: () => 'Re-replicating data from the surviving replicas.',
     isDone: (all, ...ids) => !ids.some((id) => all.includes(id)),
     doneMessage: (...ids) => `Removed from the ring: ${ids.join(' ')}.`,
   },
@@ -80,14 +79,14 @@ const CHANGES: Readonly<Record<string, OwnersSubcommand>> = {
     nodes: 0,
     isForced: true,
     isDone: () => true,
-    doneMessage: () => 'All ring owners can vote on ring changes again.',
+    doneMessage: () => 'All ring members can vote on ring changes again.',
   },
 };
 
 export const owners = command({
   name: 'owners',
   words: '[change..]',
-  describe: 'Show or change the ring owners of a real cluster',
+  describe: 'Show or change the ring membership of a running cluster',
   flags: ownersFlags,
   run: async ({ change: words, host, port, passwordFile, tlsCa, yes, _: rest }) => {
     const [name, ...ids] = collectPositionals(words, rest, 'owners');
@@ -106,7 +105,7 @@ export const owners = command({
       }
       if (change.isForced === true) {
         await confirm(await ring.plan(name!, ...ids), yes);
-        printLine('Waiting for all remaining owners to agree.');
+        printLine('Waiting for all remaining ring members to accept the change.');
         await ring.startChange(name!, 'CONFIRM', ...ids);
       } else await ring.startChange(name!, ...ids);
       return await followChange(ring, ids, change, flags);
@@ -174,7 +173,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
   if (progress !== undefined) printLine(progress);
   printProblems(status, flags);
   if (progress !== undefined || status.problems.length > 0) return;
-  if (down.length === 0) printLine('All owners are up, and no ring change is in progress.');
+  if (down.length === 0) printLine('All ring members are up, and no ring change is in progress.');
   else
     printLine(
       `Down: ${down.join(' ')}. These nodes still own their token ranges; restart or replace them.`,
@@ -265,6 +264,6 @@ function ownersFlags(flags: Argv) {
       describe: 'Port of any node in the cluster',
     } as const)
     .option('yes', YES_FLAG)
-    .example('$0 owners', 'Show the owners and any ring change in progress')
+    .example('$0 owners', 'Show the ring members and any ring change in progress')
     .example('$0 owners remove node3', 'Remove node3 from the ring permanently');
 }

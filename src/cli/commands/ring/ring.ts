@@ -159,7 +159,7 @@ function parseChanges(
     if (owners.length === 1)
       throw new InputError('--leave', `${leave} cannot leave because it is the only node`);
     if (owners.length <= minOwners) {
-      const why = `the number of ring owners would fall below the replication factor (${minOwners})`;
+      const why = `the number of nodes on the ring would fall below the replication factor (${minOwners})`;
       throw new InputError('--leave', `${leave} cannot leave: ${why}`);
     }
     changes.push({ leaves });

@@ -155,14 +155,15 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
 function requireYamlScenario(words: readonly string[]): string {
   const example = `${PROGRAM} search testcases/minority.yaml`;
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
-  if (more.length > 0) throw new InputError(more[0]!, 'search takes one scenario at a time');
+  if (more.length > 0)
+    throw new InputError(more[0]!, 'the search command takes one scenario at a time');
   if (isYaml(file)) return file;
   // Try to read the file first, so that a missing file is not reported as having the wrong
   // extension.
   readLimited(file, 0);
   throw new InputError(
     file,
-    'search supports only .yaml scenarios; to run a .conf file with many seeds, use grade --seeds',
+    'the search command requires a .yaml scenario; to run a .conf file with many seeds, use "grade --seeds"',
   );
 }
 

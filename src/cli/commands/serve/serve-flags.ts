@@ -41,7 +41,7 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         requiresArg: true,
         describe:
-          'Number of founding nodes to wait for before forming a new cluster; list them all in --join',
+          'Number of nodes to wait for before forming a new cluster; list them all in --join',
       } as const)
       .option('spare', {
         type: 'boolean',

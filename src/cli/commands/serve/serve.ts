@@ -20,7 +20,7 @@ const WILDCARD_HOSTS = ['0.0.0.0', '::'];
 export const serve = command({
   name: 'serve',
   words: '',
-  describe: 'Run a node of a real cluster',
+  describe: 'Run one server node',
   flags: serveFlags,
   run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
     const port = parsePort('--port', portText);
@@ -30,7 +30,7 @@ export const serve = command({
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
         '--spare',
-        'this flag requires --join, because the first node of a cluster must be an owner',
+        'this flag requires --join, because the first node of a cluster cannot be a spare',
       );
     }
     const advertise = parseAdvertiseAddress(host, flags.advertise);
@@ -130,10 +130,13 @@ function parseBootstrapExpect(
   if (isSpare)
     throw new InputError(
       flag,
-      'this flag cannot be combined with --spare, because founding nodes are owners',
+      'this flag cannot be combined with --spare, because the initial members of a cluster cannot be spares',
     );
   if (count > 1 && join.length === 0)
-    throw new InputError(flag, 'this flag requires --join with the address of every founding node');
+    throw new InputError(
+      flag,
+      'this flag requires --join with the address of every initial member',
+    );
   return count;
 }
 

@@ -41,7 +41,7 @@ export const shrink = command({
     withPluginFlags(flags)
       .positional('run', {
         type: 'string',
-        describe: 'Directory written by run --save, or a YAML scenario file',
+        describe: 'Directory written by "run --save", or a YAML scenario file',
       } as const)
       .option('seed', {
         type: 'string',
@@ -63,7 +63,8 @@ export const shrink = command({
   run: async ({ run: word, _: rest, seed, out, ...paths }) => {
     const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
     const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'shrink takes one run at a time');
+    if (more.length > 0)
+      throw new InputError(PROGRAM, 'the shrink command takes one run at a time');
     const plugins = await loadPlugins(paths);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
     const { seeded, inputs } = given(file!, seed, plugins);
@@ -82,7 +83,7 @@ function loadScenarioInput(file: string, given: string | undefined, plugins: Plu
   // Read the file first, so that a missing file is not reported as having the wrong extension.
   const [named] = readScenarios([file], undefined, plugins);
   if (!isYaml(file)) {
-    throw new InputError(file, 'shrink supports only .yaml scenarios, not .conf files');
+    throw new InputError(file, 'the shrink command requires a .yaml scenario, not a .conf file');
   }
   return { seeded: { scenario: named!.scenarioFor(seed), seed }, inputs: [file] };
 }
@@ -109,7 +110,7 @@ async function shrinkAndReport(
   if (failure === undefined) {
     throw new InputError(
       file,
-      `the scenario does not fail with seed ${seed}: use search to find a failing seed`,
+      `the scenario does not fail with seed ${seed}: use the search command to find a failing seed`,
     );
   }
   const signal = interceptNextSignal();

@@ -82,7 +82,7 @@ export const ringCommand: RespCommand = {
   name: 'ring',
   arity: -2,
   summary:
-    'Shows or changes the ring owners. Subcommands: STATUS, ADD, REMOVE, REPLACE, FORCE-REMOVE and RESET-VOTES.',
+    'Shows or changes the ring membership. Subcommands: STATUS, ADD, REMOVE, REPLACE, FORCE-REMOVE and RESET-VOTES.',
   group: 'server',
   run: ring,
 };

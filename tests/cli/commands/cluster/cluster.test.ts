@@ -79,7 +79,7 @@ test('reports a port in use before starting any node', async () => {
 
 test.each([
   [['0'], 'nodes: must be an integer from 1 to 20, got "0"'],
-  [['3', '4'], './Application: cluster takes one argument, the number of nodes'],
+  [['3', '4'], './Application: the cluster command takes one argument, the number of nodes'],
   [['--port', '65535'], '--port: must be an integer from 1 to 65533, got "65535"'],
 ])('rejects %j', async (args, problem) => {
   // Accepted arguments must not start nodes on the default ports.

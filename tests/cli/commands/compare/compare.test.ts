@@ -147,7 +147,10 @@ test.each([
     /^--vary \S+fail=x: .*\n\S+ cluster\.membership: .* \(with \S+fail=30s\)\n--vary \S+fail=y: .*\n$/,
   ],
   [['--vary', 'duration=5s,50s'], /^five\.yaml:4:16: faults\[0\]\.at: .* \(with duration=5s\)\n$/],
-  [[], /^\.\/Application: compare needs a setting to vary, such as --vary [^\n]+; see --help\n$/],
+  [
+    [],
+    /^\.\/Application: the compare command needs a setting to vary, such as --vary [^\n]+; see --help\n$/,
+  ],
   [['--vary', 'x'], /^--vary: invalid value "x": expected PATH=VALUE,VALUE, such as [^\n]+\n$/],
   [['--vary', 'a=1,1'], /^--vary a: 1 is given twice\n$/],
   [['--vary', 'a=1,'], /^--vary a: the list contains an empty value\n$/],
@@ -169,7 +172,7 @@ test.each([
   ],
   [
     ['more.yaml', ...VARY],
-    /^\.\/Application: compare takes one scenario; unexpected argument more\.yaml\n$/,
+    /^\.\/Application: the compare command takes one scenario; unexpected argument more\.yaml\n$/,
   ],
 ])('rejects %j', async (args, expected) => {
   const { code, stdout, stderr } = await compare(...args);

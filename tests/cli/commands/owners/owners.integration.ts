@@ -19,7 +19,7 @@ const settings = readSettings(
   Buffer.from('cluster: { replication: { timeout: 1s, offerRetry: 500ms } }'),
 );
 const KEYS = range(1, 30).map((i) => `key${i}`);
-const HEALTHY = 'All owners are up, and no ring change is in progress.';
+const HEALTHY = 'All ring members are up, and no ring change is in progress.';
 
 const running = new Map<number, RunningNode>();
 const ports = new Map<number, number>();
@@ -142,7 +142,7 @@ test('only a backup of one of three owners survives, and the other two return la
   rmSync(folderOf(1), { recursive: true });
   cpSync(a.here.at('backup'), folderOf(1), { recursive: true });
   await start(1);
-  expect((await owners()).text).toContain('no quorum of ring owners is available');
+  expect((await owners()).text).toContain('no quorum of ring members is available');
   await expectOwners('force-remove node2 node3 --yes', 0, 'only 1 of 3 replicas');
   await expectAllKeys(1);
   expect(await redis(1, 'SET', 'key1', 'later')).toBe('OK');
@@ -166,7 +166,7 @@ test('two of three owners were wiped and lost their votes', async () => {
   await until(() => copies() === 3);
   await untilStatus('owners reset-votes');
   await expectOwners('reset-votes', 2, 'not confirmed');
-  await expectOwners('reset-votes --yes', 0, 'All ring owners can vote on ring changes again.');
+  await expectOwners('reset-votes --yes', 0, 'All ring members can vote on ring changes again.');
   await untilStatus(HEALTHY);
   await expectAllKeys(2);
   await start(4);

@@ -67,7 +67,7 @@ async function runOwners(ring: RingControl, ...words: string[]) {
 }
 
 test.each([
-  [STABLE, 'All owners are up, and no ring change is in progress.'],
+  [STABLE, 'All ring members are up, and no ring change is in progress.'],
   [MOVING, 'Ring change (remove node2): streaming keys to node1 node3 (down)'],
   [
     { ...MOVING, next_movements: 'node4 comes for node1, node5 comes' },
@@ -93,10 +93,10 @@ test('follows a change to completion, printing each state once', async () => {
   expect(await runOwners(ring, 'remove', 'node2')).toEqual({
     code: 0,
     stdout:
-      'Removing node2 from the ring and streaming its data to the other owners.\n' +
+      'Removing node2 from the ring and streaming its data to the remaining nodes.\n' +
       'Press Ctrl-C to stop waiting; the ring change will continue.\n' +
       'Ring change (remove node2): streaming keys to node1 node3 (down)\n' +
-      'node2 is no longer an owner. You can stop it and delete its data directory.\n',
+      'node2 has left the ring. You can stop it and delete its data directory.\n',
     stderr: '',
   });
   expect(ring.changes).toEqual([{ kind: 'remove', member: 'node2' }]);

@@ -190,7 +190,7 @@ test('--leave is rejected if an operator-managed ring would have too few owners'
   const { code, stdout, stderr } = await runCli(here, 'ring', 'v.yaml', '--leave', 'n3');
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toBe(
-    '--leave: n3 cannot leave: the number of ring owners would fall below the replication factor (3)\n',
+    '--leave: n3 cannot leave: the number of nodes on the ring would fall below the replication factor (3)\n',
   );
 });
 

@@ -83,7 +83,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
     'crashed never happened',
     'joined on n2 happened in 3 of 3 runs (100%)',
     expect.stringMatching(
-      /^A "sometimes" check failed because the event that it expects never occurred in any run\. Rerun: /,
+      /^A "sometimes" check failed: its event did not occur in any run\. Rerun: /,
     ),
   ]);
   expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
@@ -156,9 +156,9 @@ test.each([
     '--shard: invalid value "4/3": expected INDEX/TOTAL, such as 3/10; TOTAL must not exceed the number of seeds',
   ],
   [['flaky.yaml', '--jobs', '0'], '--jobs: must be an integer from 1 to 256, got "0"'],
-  [['testcases/read.conf'], 'testcases/read.conf: search supports only .yaml scenarios'],
+  [['testcases/read.conf'], 'testcases/read.conf: the search command requires a .yaml scenario'],
   [['nothing'], 'nothing:1:1: cannot be read: no such file or directory'],
-  [['flaky.yaml', 'other.yaml'], 'other.yaml: search takes one scenario at a time'],
+  [['flaky.yaml', 'other.yaml'], 'other.yaml: the search command takes one scenario at a time'],
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],
   [['--merge', 'none.json'], 'none.json:1:1: cannot be read: no such file'],
   [['--resume', 'none.json'], 'none.json:1:1: cannot be read: no such file'],

@@ -41,7 +41,7 @@ test.each([
     '--config nodes.yaml',
     'nodes.yaml:1:12: cluster.nodes: this setting applies only to simulations',
   ],
-  ['--bootstrap-expect 3', 'requires --join with the address of every founding node'],
+  ['--bootstrap-expect 3', 'requires --join with the address of every initial member'],
   ['--bootstrap-expect three', 'must be an integer from 1 to 999'],
   ['--bootstrap-expect 2 --join localhost:1 --spare', 'cannot be combined with --spare'],
   ['--log loud', '--log: invalid value "loud": expected one of text, json, words'],
