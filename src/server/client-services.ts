@@ -6,6 +6,7 @@
 import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
 import type { ActiveNode } from '../node/cluster/active-node';
+import type { RecordedEvent } from '../node/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
 import { RouterStore } from './router-store';
@@ -18,23 +19,29 @@ import type { MetricsSnapshot } from './metrics/metrics';
 import { clusterInfo, findHealthProblem } from './metrics/health';
 
 export class ClientServices {
-  readonly operator: RingOperator;
-  private readonly store: InstrumentedStore;
-  private readonly resp: RespServer;
+  private readonly operator: RingOperator;
+  /** When this node adopted its ring version or started, in Unix milliseconds. */
+  ringChangedAtMs = Date.now();
+  readonly store: InstrumentedStore;
+  readonly resp: RespServer;
   private readonly sockets = new Set<Socket>();
 
   /** @param call runs an action unless the node has stopped */
   constructor(
     readonly active: ActiveNode,
     private readonly options: ServeOptions,
-    call: (action: () => void) => void,
+    readonly call: (action: () => void) => void,
     observer: LatencyObserver | undefined,
   ) {
     const { id, port, version = '', password } = options;
     const { identityStore, node } = active;
     const info = () => clusterInfo(withNodeIds(active, active.status()));
     const server = { ringsim_version: version, node: id, tcp_port: port };
-    const sections = () => ({ Server: server, Cluster: info() });
+    const sections = () => ({
+      Server: server,
+      Stats: { evicted_request_ids: active.deduplicator.votes.evictions },
+      Cluster: info(),
+    });
     this.store = new InstrumentedStore(new RouterStore(active, call), sections, observer);
     this.operator = new RingOperator({
       status: () => active.status(),
@@ -64,6 +71,11 @@ export class ClientServices {
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
     this.resp.accept(socket);
+  }
+
+  onEvent(event: RecordedEvent): void {
+    if (event.kind === 'ringChanged') this.ringChangedAtMs = Date.now();
+    this.operator.onEvent(event);
   }
 
   healthProblem(): string | undefined {

@@ -15,6 +15,7 @@ import { type SessionExit, MachineHost } from './host/machine-host';
 import { withNodeIds } from './admin/node-ids';
 import { ClusterSecret } from './net/cluster-secret';
 import type { ServeOptions } from './config/serve-options';
+import type { GrpcServer } from './grpc/grpc-server';
 import type { Metrics } from './metrics/metrics';
 
 const RECOVERY_POLL_MS = 10;
@@ -32,6 +33,7 @@ export class NodeServer {
   /** Clients that connected before the node was ready. The listener bounds their number and age. */
   private readonly earlyClients = new Map<Socket, () => void>();
   private services: ClientServices | undefined;
+  private grpc: GrpcServer | undefined;
   private recoveryPoll: NodeJS.Timeout | undefined;
   private startupStep = 'starting';
 
@@ -61,6 +63,7 @@ export class NodeServer {
       },
       exited: (exit) => {
         this.services?.disconnect();
+        this.grpc?.disconnect();
         callbacks.exited(exit);
       },
     });
@@ -92,6 +95,12 @@ export class NodeServer {
    */
   async open(stored: StoredIdentity | undefined): Promise<void> {
     await this.tcpListener.open(this.options);
+    try {
+      await this.openGrpc();
+    } catch (error) {
+      await this.tcpListener.close();
+      throw error;
+    }
     this.recoveryPoll = setInterval(() => {
       this.serveIfRecovered();
     }, RECOVERY_POLL_MS);
@@ -111,9 +120,20 @@ export class NodeServer {
   async close(): Promise<void> {
     clearInterval(this.recoveryPoll);
     const closed = this.tcpListener.close();
-    await this.services?.close();
+    await Promise.all([this.services?.close(), this.grpc?.close()]);
     await this.host.close();
     await closed;
+  }
+
+  private async openGrpc(): Promise<void> {
+    const { grpc } = this.options;
+    if (grpc === undefined) return;
+    const { GrpcServer } = await import('./grpc/grpc-server.js');
+    this.grpc = new GrpcServer(
+      { ...this.options, ...grpc },
+      { services: () => this.services, isHealthy: () => this.healthProblem() === undefined },
+    );
+    await this.grpc.open();
   }
 
   private serveIfRecovered(): void {
@@ -123,6 +143,7 @@ export class NodeServer {
     this.services = new ClientServices(active, this.options, this.host.call, this.collector);
     for (const [socket, onAccepted] of this.earlyClients) this.acceptClient(socket, onAccepted);
     this.earlyClients.clear();
+    this.grpc?.updateHealth();
     this.callbacks.ready(this.services);
   }
 
@@ -145,6 +166,6 @@ export class NodeServer {
       this.options.onPeerFailure(address, rejection === '' ? undefined : rejection);
     }
     this.options.log(event, (value) => withNodeIds(this.node.active, value));
-    this.services?.operator.onEvent(event);
+    this.services?.onEvent(event);
   }
 }

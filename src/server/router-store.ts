@@ -54,9 +54,14 @@ export class RouterStore implements KeyValueStore {
   }
 }
 
-function toStoreResult(
-  { operation }: ClientRequest,
-  { outcome, reason, value, expiresAt }: RoutedResult,
+export function toStoreResult(
+  { operation }: Pick<ClientRequest, 'operation'>,
+  {
+    outcome,
+    reason,
+    value,
+    expiresAt,
+  }: Omit<RoutedResult, 'reason' | 'version'> & { reason: string },
 ): StoreResult {
   if (outcome === 'ok') return { outcome, value: operation === 'read' ? value : '', expiresAt };
   if (outcome === 'unknown') return { outcome, reason };

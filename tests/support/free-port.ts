@@ -6,11 +6,15 @@ export async function freePort(): Promise<number> {
   return (await portIfFree(0))!;
 }
 
-/** Returns the first of `count` consecutive unused ports. */
-export async function freePorts(count: number): Promise<number> {
+/**
+ * Returns the first of `count` consecutive unused ports.
+ * @param offset if given, the ports that are this much higher are unused too
+ */
+export async function freePorts(count: number, offset = 0): Promise<number> {
   const first = await freePort();
-  for (let port = first + 1; port < first + count; port++) {
-    if ((await portIfFree(port)) === undefined) return freePorts(count);
+  for (let port = first; port < first + count; port++) {
+    for (const each of [port, port + offset])
+      if ((await portIfFree(each)) === undefined) return freePorts(count, offset);
   }
   return first;
 }

@@ -37,7 +37,8 @@ export interface TimestampedWrite extends Write {
 }
 
 /** The result of one attempt. `fail` means that this attempt had no effect. */
-export interface WriteResult extends Pick<RoutedResult, 'outcome' | 'reason'> {
+export interface WriteResult extends Pick<RoutedResult, 'outcome'> {
+  readonly reason: RoutedResult['reason'] | 'in the future' | 'too old';
   /**
    * The key's value before a successful write, or undefined if it had none. A delete reports an
    * empty string instead of the value.
@@ -83,21 +84,21 @@ export class BlindWrites {
 
   /**
    * Stores a write with a timestamp from outside the cluster, unless the key has a newer version.
-   * @returns the problem if the timestamp is refused, in which case `done` is never called
+   * If the timestamp is refused, calls `done` synchronously.
    */
-  replicate(write: TimestampedWrite, done: Done): 'in the future' | 'too old' | undefined {
+  replicate(write: TimestampedWrite, done: Done): void {
     const { time, expiresAt } = write;
     // The counter orders different writes with the same timestamp identically on all replicas.
     const version = versionAt(time, NO_VERSION.storageId, hashOf(write, expiresAt));
     const now = this.host.wallNow();
+    const { graceTicks = Infinity } = this.options;
     // A future timestamp would advance the hybrid clocks of the replicas.
-    if (time.timestamp > now) return 'in the future';
+    if (time.timestamp > now) done({ outcome: 'fail', reason: 'in the future' });
     // An old write could resurrect a key whose tombstone was purged. Half of the grace period is
     // left as a margin for clock skew and message delay.
-    const { graceTicks = Infinity } = this.options;
-    if (isPastGrace(version, { graceTicks: graceTicks / 2 }, now)) return 'too old';
-    this.execute(write, { version, expiresAt, previous: [] }, done);
-    return undefined;
+    else if (isPastGrace(version, { graceTicks: graceTicks / 2 }, now))
+      done({ outcome: 'fail', reason: 'too old' });
+    else this.execute(write, { version, expiresAt, previous: [] }, done);
   }
 
   /**

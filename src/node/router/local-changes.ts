@@ -37,11 +37,11 @@ export function localChanges(
   const { keys, next } = node.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
   let end = next === 0 ? Infinity : next;
   let characters = 0;
-  for (const { key, point, holds } of keys.toSorted((a, b) => a.point - b.point)) {
+  for (const { key, point, version, holds } of keys.toSorted((a, b) => a.point - b.point)) {
     if (point >= end) break;
-    const record = node.recordOf(key);
-    if (record === undefined || !rangesContain(merged, point) || !isWanted(key, record)) continue;
-    records.set(key, holds === 'value' ? record : tombstone(record.version));
+    const record = holds === 'value' ? node.recordOf(key)! : tombstone(version);
+    if (!rangesContain(merged, point) || !isWanted(key, record)) continue;
+    records.set(key, record);
     characters += key.length + record.value.length;
     // Keys with the same token stay on one page, because a range cannot separate them.
     if (characters >= CHARACTERS_MAX) end = point + 1;

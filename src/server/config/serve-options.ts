@@ -5,6 +5,12 @@ import type { WithIds } from '../admin/node-ids';
 import type { ClusterSettings } from './settings';
 import type { Metrics } from '../metrics/metrics';
 
+export interface GrpcOptions {
+  readonly port: number;
+  /** The path of `ringsim.proto`. */
+  readonly protoFile: string;
+}
+
 export interface ServeOptions {
   readonly id: string;
   /** Data directory. */
@@ -12,6 +18,8 @@ export interface ServeOptions {
   /** Listen address. */
   readonly host: string;
   readonly port: number;
+  /** Serves gRPC on another port of the listen address. */
+  readonly grpc?: GrpcOptions | undefined;
   /** The address at which other nodes reach this one. Defaults to the listen address. */
   readonly advertise?: Contact | undefined;
   readonly join: readonly Contact[];

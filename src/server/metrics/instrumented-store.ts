@@ -65,7 +65,8 @@ export class InstrumentedStore implements KeyValueStore {
     });
   }
 
-  private instrument(
+  /** Starts timing an operation. Returns a callback that counts its result and then calls `done`. */
+  instrument(
     operation: OperationName,
     done: (answer: StoreResult) => void,
   ): (answer: StoreResult) => void {

@@ -16,6 +16,8 @@ const PENDING_TIMEOUT_MS = 60_000;
 /** Idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_MS = 60_000;
 
+export const TCP_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
+
 export interface NodeListenerOptions {
   readonly certificates: Certificates | undefined;
   /** Maximum number of connections that are not yet identified as a peer or a client. */
@@ -37,12 +39,7 @@ export class NodeListener {
    * still gets its replies.
    */
   private readonly server: Server = createServer(
-    {
-      allowHalfOpen: true,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_MS,
-    },
+    { ...TCP_OPTIONS, allowHalfOpen: true },
     (socket) => {
       socket.on('error', () => socket.destroy());
       this.pending.add(socket);
@@ -66,17 +63,8 @@ export class NodeListener {
    * Starts listening on the given address.
    * @throws InputError if the address is unavailable
    */
-  async open({ host, port }: Contact): Promise<void> {
-    this.server.listen(port, host);
-    try {
-      await once(this.server, 'listening');
-    } catch (error) {
-      const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-      const problem = isTaken
-        ? 'address already in use; choose another --port'
-        : (error as Error).message;
-      throw new InputError(`${host}:${port}`, problem);
-    }
+  open(address: Contact): Promise<void> {
+    return listen(this.server, address, '--port');
   }
 
   /** Stops accepting connections, and resolves once all existing ones have closed. */
@@ -111,5 +99,23 @@ export class NodeListener {
         this.pending.release(socket);
       });
     });
+  }
+}
+
+/**
+ * Starts a TCP server.
+ * @param flag the flag that selects the port, for the error message
+ * @throws InputError if the address is unavailable
+ */
+export async function listen(server: Server, { host, port }: Contact, flag: string): Promise<void> {
+  server.listen(port, host);
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+    const problem = isTaken
+      ? `address already in use; choose another ${flag}`
+      : (error as Error).message;
+    throw new InputError(`${host}:${port}`, problem);
   }
 }

@@ -40,7 +40,7 @@ const KEEP_ALIVE_MS = 60_000;
 /** Serves a key-value store over the Redis protocol (RESP). */
 export class RespServer {
   private readonly connections = new Map<Duplex, Connection>();
-  private readonly admission = new AdmissionControl();
+  readonly admission = new AdmissionControl();
   private readonly memory: ClientMemory;
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;

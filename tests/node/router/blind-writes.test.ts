@@ -84,9 +84,8 @@ describe('a write with an external timestamp', () => {
   function replicate(sim: ProductionCluster, node: number, value: string, timestamp: number) {
     const time = { timestamp };
     const write: TimestampedWrite = { operation: 'put', key: 'k', value, time, expiresAt: 0 };
-    return sim.await<WriteResult | string>((done) => {
-      const problem = sim.active(node)!.writes.replicate(write, done);
-      if (problem !== undefined) done(problem);
+    return sim.await<WriteResult>((done) => {
+      sim.active(node)!.writes.replicate(write, done);
     });
   }
   const nowOf = (sim: ProductionCluster, node = 1) => sim.active(node)!.host.wallNow();
@@ -116,8 +115,8 @@ describe('a write with an external timestamp', () => {
   test('is refused if it is in the future, too old, or sent to a node with a wrong clock', () => {
     const sim = withOldValue();
     sim.inject({ clock: { nodes: [3] }, stepTicks: 3_600_000 }).wait(120);
-    expect(replicate(sim, 1, 'v', nowOf(sim) + 100)).toBe('in the future');
-    expect(replicate(sim, 1, 'v', nowOf(sim) - 120_000)).toBe('too old');
+    expect(replicate(sim, 1, 'v', nowOf(sim) + 100).reason).toBe('in the future');
+    expect(replicate(sim, 1, 'v', nowOf(sim) - 120_000).reason).toBe('too old');
     const skewed = { outcome: 'fail', reason: 'clock skew' };
     expect(replicate(sim, 3, 'v', nowOf(sim, 3))).toMatchObject(skewed);
     expect(attempt(sim, 3, put('1', 'v'))).toMatchObject(skewed);

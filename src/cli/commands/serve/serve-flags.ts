@@ -54,6 +54,11 @@ export function serveFlags(flags: Argv) {
         requiresArg: true,
         describe: 'YAML file whose "cluster" section overrides the default (production) settings',
       } as const)
+      .option('grpc-port', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'TCP port for gRPC clients, on the address of --host; disabled by default',
+      } as const)
       .option('metrics-addr', {
         alias: 'watch',
         type: 'string',

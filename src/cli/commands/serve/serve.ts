@@ -5,12 +5,13 @@ import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
 import { command } from '../command';
-import { readLimited, loadYamlReader } from '../../../io/load-scenario';
+import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parsePort } from '../../flags/host-port';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { ServeLog } from './serve-log';
+import { PROTO_FILE } from '../../../io/bundled-proto';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
 
@@ -24,6 +25,7 @@ export const serve = command({
   flags: serveFlags,
   run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
     const port = parsePort('--port', portText);
+    const grpc = parseGrpcOptions(flags.grpcPort);
     const contacts = [...join, ...seed]
       .flatMap((list) => list.split(','))
       .map((text) => parseHostPort('--join', text));
@@ -50,6 +52,7 @@ export const serve = command({
         id: nodeId,
         host,
         port,
+        grpc,
         advertise,
         directory: dataDir,
         join: contacts,
@@ -88,6 +91,7 @@ export const serve = command({
         const tls = access.certificates === undefined ? '' : ' --tls';
         const password = access.password === undefined ? '' : ' --askpass';
         const client = `redis-cli -p ${port}${tls}${password}`;
+        if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (
           node.status().store!.isRebuilding &&
@@ -140,6 +144,11 @@ function parseBootstrapExpect(
   return count;
 }
 
+function parseGrpcOptions(port: string | undefined): ServeOptions['grpc'] {
+  if (port === undefined) return undefined;
+  return { port: parsePort('--grpc-port', port), protoFile: PROTO_FILE };
+}
+
 function parseAdvertiseAddress(host: string, text: string | undefined): Contact | undefined {
   if (text !== undefined) return parseHostPort('--advertise', text);
   if (!WILDCARD_HOSTS.includes(host)) return undefined;
@@ -171,10 +180,4 @@ async function startMetricsServer(text: string | undefined, node: () => Running 
     },
     metrics: () => node()?.metrics(),
   });
-}
-
-async function loadSettings(file: string | undefined) {
-  const { defaultSettings, readSettings } = await import('../../../server/config/settings.js');
-  if (file === undefined) return defaultSettings();
-  return readSettings(file, readLimited(file, loadYamlReader().YAML_BYTES_MAX, 'a config file'));
 }

@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 /** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
 
-function withAdvice(reason: string): string {
+export function withAdvice(reason: string): string {
   const advice = ADVICE[reason];
   return advice === undefined ? reason : `${reason} (${advice})`;
 }

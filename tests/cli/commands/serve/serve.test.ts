@@ -26,6 +26,7 @@ test.each([
     'requires --password-file (for clients) and --secret-file (for nodes)',
   ],
   ['--host 0.0.0.0', 'is a wildcard address; add --advertise host:port'],
+  ['--grpc-port 0', '--grpc-port: must be an integer from 1 to 65535, got "0"'],
   ['--advertise node1', '--advertise: must be host:port, got "node1"'],
   ['--join localhost:99999', '--join: must be an integer from 1 to 65535, got "99999"'],
   ['--password-file empty', '--password-file empty: is empty'],

@@ -1,0 +1,69 @@
+/** The `KVStore` service. */
+
+import type { ClientWrite, WriteResult } from '../../node/router/blind-writes';
+import type { RoutedResult } from '../../node/router/request-router';
+import { keyOf, recordFields, valueFields, type ValueFields, valueOf } from './messages';
+import type { CallContext, Method } from './service';
+import { invalidArgument, readError, writeError } from './status';
+
+interface KeyRequest {
+  readonly key: string;
+  readonly client_id: string;
+  readonly request_id: string;
+}
+
+interface PutRequest extends KeyRequest, ValueFields {
+  readonly ttl_ms: string;
+}
+
+/** 100 years, which keeps expiry times within 63 bits of nanoseconds. */
+const TTL_MS_MAX = 100 * 365 * 86_400_000;
+
+export const kvStoreMethods: Readonly<Record<string, Method>> = {
+  Get: { run: get },
+  Put: { run: put, isWrite: true },
+  Delete: { run: remove, isWrite: true },
+};
+
+async function get(request: KeyRequest, { execute, services }: CallContext) {
+  const key = keyOf(request);
+  const found = await execute<RoutedResult>('read', 0, ({ router }, done) => {
+    router.submit({ operation: 'read', key, value: '' }, done);
+  });
+  services.resp.admission.observeRead(found.value.length);
+  if (found.outcome === 'ok') return { ...recordFields(found), exists: true };
+  if (found.reason === 'no such key') return { exists: false };
+  throw readError(found.reason);
+}
+
+async function put(request: PutRequest, context: CallContext) {
+  const ttlTicks = Number(request.ttl_ms);
+  if (ttlTicks > TTL_MS_MAX) throw invalidArgument(`ttl_ms must be at most ${TTL_MS_MAX}`);
+  const contents = { operation: 'put', value: valueOf(request), ttlTicks } as const;
+  const previous = await write(request, contents, context);
+  if (previous === undefined) return { had_old_value: false };
+  context.services.resp.admission.observeRead(previous.length);
+  const { value, value_bytes: bytes } = valueFields(previous);
+  return { old_value: value, old_value_bytes: bytes, had_old_value: true };
+}
+
+async function remove(request: KeyRequest, context: CallContext) {
+  const previous = await write(request, { operation: 'delete', value: '', ttlTicks: 0 }, context);
+  return { existed: previous !== undefined };
+}
+
+/** Executes a write, and returns the key's previous value. */
+async function write(
+  request: KeyRequest,
+  contents: Omit<ClientWrite, 'key' | 'id'>,
+  { execute }: CallContext,
+): Promise<string | undefined> {
+  const key = keyOf(request);
+  const id = `${request.client_id}/${request.request_id}`;
+  const { operation, value } = contents;
+  const result = await execute<WriteResult>(operation, value.length, ({ writes }, done) => {
+    writes.submit({ ...contents, key, id: id === '0/0' ? undefined : id }, done);
+  });
+  if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
+  return result.previous;
+}

@@ -1,0 +1,106 @@
+/** The `NodeInternal` service. */
+
+import { parseAddress } from '../../node/address';
+import type { TokenRange } from '../../node/ring/placement/token-range';
+import type { WriteResult } from '../../node/router/blind-writes';
+import { localChanges } from '../../node/router/local-changes';
+import { withNodeIds } from '../admin/node-ids';
+import { CURSOR_MAX } from '../key-value-store';
+import type { ValueFields } from './messages';
+import { fromNanoseconds, keyOf, recordFields, toNanoseconds, valueOf } from './messages';
+import type { CallContext, Method } from './service';
+import { invalidArgument, readError, writeError } from './status';
+
+interface ReplicateRequest extends ValueFields {
+  readonly key: string;
+  readonly timestamp: string;
+  readonly expires_at: string;
+  readonly deleted: boolean;
+}
+
+interface SyncRequest {
+  readonly key_timestamps: Readonly<Record<string, string>>;
+  readonly key_ranges: Readonly<Record<string, string>>;
+}
+
+export const nodeInternalMethods: Readonly<Record<string, Method>> = {
+  Replicate: { run: replicate, isWrite: true },
+  SyncKeys: { run: syncKeys },
+  Heartbeat: { run: () => ({}) },
+  GetRingState: { run: getRingState },
+};
+
+const TIMESTAMP_ERRORS: Readonly<Record<string, string>> = {
+  'in the future': "the timestamp is ahead of this node's clock; check both clocks and retry",
+  'too old':
+    'the timestamp is older than half of tombstoneGrace; check that it is a Unix time in nanoseconds, or use Put',
+};
+
+async function replicate(request: ReplicateRequest, { execute }: CallContext) {
+  const value = valueOf(request);
+  const write = {
+    operation: request.deleted ? 'delete' : 'put',
+    key: keyOf(request),
+    value,
+    time: fromNanoseconds(request.timestamp),
+    // Round up, so that a tiny expiry time does not become 0, which means no expiry.
+    expiresAt: request.expires_at === '0' ? 0 : fromNanoseconds(request.expires_at).timestamp || 1,
+  } as const;
+  if (request.deleted && (value !== '' || write.expiresAt !== 0))
+    throw invalidArgument('a deletion cannot have a value or an expiry time');
+  const result = await execute<WriteResult>(write.operation, value.length, ({ writes }, done) => {
+    writes.replicate(write, done);
+  });
+  if (result.outcome === 'ok') return { success: true };
+  const error = writeError(result.outcome, result.reason);
+  if (result.outcome === 'unknown') throw error;
+  return { success: false, error: TIMESTAMP_ERRORS[result.reason] ?? error.details };
+}
+
+function syncKeys({ key_timestamps: known, key_ranges }: SyncRequest, { services }: CallContext) {
+  const page = localChanges(services.active.node, parseRanges(key_ranges), (key, record) => {
+    if (!Object.hasOwn(known, key)) return true;
+    const age = toNanoseconds(record.version) - BigInt(known[key]!);
+    // An expired value becomes a tombstone with the same timestamp.
+    return age > 0n || (age === 0n && record.deleted);
+  });
+  if (page === undefined) throw readError('the node is rebuilding its data; try another node');
+  const records = [...page.records];
+  const values = records.filter(([, { deleted }]) => !deleted);
+  const deletions = records.filter(([, { deleted }]) => deleted);
+  return {
+    missing: Object.fromEntries(values.map(([key, record]) => [key, recordFields(record)])),
+    deletions: Object.fromEntries(
+      deletions.map(([key, { version }]) => [key, String(toNanoseconds(version))]),
+    ),
+    remaining_ranges: Object.fromEntries(
+      page.remaining.map(({ first, last }) => [first, String(last)]),
+    ),
+  };
+}
+
+function parseRanges(ranges: SyncRequest['key_ranges']): TokenRange[] {
+  const parse = (text: string) => (/^[0-9]{1,10}$/.test(text) ? Number(text) : NaN);
+  const parsed = Object.entries(ranges).map(([first, last]) => ({
+    first: parse(first),
+    last: parse(last),
+  }));
+  if (!parsed.every(({ first, last }) => first <= last && last <= CURSOR_MAX)) {
+    throw invalidArgument(
+      `key_ranges must map the first token of each range to the last, from 0 to ${CURSOR_MAX}`,
+    );
+  }
+  return parsed.length > 0 ? parsed : [{ first: 0, last: CURSOR_MAX }];
+}
+
+function getRingState(_: object, { services: { active, ringChangedAtMs } }: CallContext) {
+  const { epoch, owners } = active.status().ring!;
+  const ids = withNodeIds(active, owners);
+  return {
+    version: epoch,
+    nodes: Object.fromEntries(
+      owners.map((name, i) => [ids[i]!, active.node.isUp(parseAddress(name)!)]),
+    ),
+    updated_at: String(toNanoseconds({ timestamp: ringChangedAtMs })),
+  };
+}

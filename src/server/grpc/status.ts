@@ -1,0 +1,34 @@
+/**
+ * The errors of gRPC calls. A write that had no effect is reported as ABORTED, not UNAVAILABLE,
+ * because client libraries also report UNAVAILABLE when the connection is lost during a call.
+ */
+
+import { status } from '@grpc/grpc-js';
+import type { WriteResult } from '../../node/router/blind-writes';
+import { withAdvice } from '../resp/commands/error-replies';
+
+export class CallError extends Error {
+  constructor(
+    readonly code: status,
+    readonly details: string,
+  ) {
+    super(details);
+  }
+}
+
+export function invalidArgument(problem: string): CallError {
+  return new CallError(status.INVALID_ARGUMENT, problem);
+}
+
+export function readError(reason: string): CallError {
+  return new CallError(status.UNAVAILABLE, `the request failed: ${withAdvice(reason)}`);
+}
+
+/** The error for a write that failed or has an unknown outcome. */
+export function writeError(outcome: WriteResult['outcome'], reason: string): CallError {
+  const cause = withAdvice(reason);
+  if (outcome === 'unknown')
+    return new CallError(status.UNKNOWN, `the write may or may not have taken effect: ${cause}`);
+  const code = reason === 'out of memory' ? status.RESOURCE_EXHAUSTED : status.ABORTED;
+  return new CallError(code, `the write failed and had no effect: ${cause}`);
+}
