@@ -13,8 +13,13 @@ interface Started {
 }
 
 /** Runs the `cluster` command as a child process. */
-export function startCluster(here: TempDirectory, count: number, port: number): Started {
-  const args = ['cluster', String(count), '--port', String(port)];
+export function startCluster(
+  here: TempDirectory,
+  count: number,
+  port: number,
+  ...flags: string[]
+): Started {
+  const args = ['cluster', String(count), '--port', String(port), ...flags];
   const program = spawn(process.execPath, [APPLICATION, ...args], { cwd: here.path });
   programs.push(program);
   const lines: string[] = [];

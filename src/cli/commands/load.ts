@@ -8,6 +8,9 @@ import {
   type LoadOptions,
   type LoadResult,
 } from '../../server/client/load-generator';
+import { type Connector, connectResp } from '../../server/client/load-connection';
+import { PROTO_FILE } from '../../io/bundled-proto';
+import { GRPC_PORT_OFFSET } from './cluster/cluster-plan';
 import { command, requireNoPositionals } from './command';
 import {
   readClientCredentials,
@@ -26,6 +29,8 @@ const OPERATIONS_MAX = 1_000_000_000;
 const KEYS_MAX = 1_000_000_000;
 const VALUE_BYTES_MAX = 1_048_576;
 const PROGRESS_MS = 200;
+const DEFAULT_PORT = 7001;
+const PROTOCOLS = ['resp', 'grpc'] as const;
 
 export const load = command({
   name: 'load',
@@ -34,7 +39,10 @@ export const load = command({
   flags: loadFlags,
   run: async (flags) => {
     requireNoPositionals(flags._, 'load');
-    const { host, port } = flags;
+    const { host, protocol } = flags;
+    const port = flags.port ?? [
+      String(DEFAULT_PORT + (protocol === 'grpc' ? GRPC_PORT_OFFSET : 0)),
+    ];
     const credentials = readClientCredentials(flags);
     const servers = port.map((each) => ({
       host,
@@ -42,7 +50,13 @@ export const load = command({
     }));
     const clients = parseIntegerFlag('--clients', flags.clients, 1, CLIENTS_MAX);
     const operations = parseIntegerFlag('--ops', flags.ops, 1, OPERATIONS_MAX);
-    const readRatio = parseReadRatio(flags.readRatio);
+    const readRatio = parseRatio('--read-ratio', flags.readRatio);
+    const deleteRatio = parseRatio('--delete-ratio', flags.deleteRatio);
+    if (readRatio + deleteRatio > 1)
+      throw new InputError(
+        '--delete-ratio',
+        `must not add up to more than 1 with --read-ratio, which is ${readRatio}`,
+      );
     const keys = parseIntegerFlag('--keys', flags.keys, 1, KEYS_MAX);
     const valueBytes = parseIntegerFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
     const seed = parseSeed(flags.seed);
@@ -52,10 +66,12 @@ export const load = command({
     return printReport(
       await runWithProgress({
         servers,
+        connect: await loadConnector(protocol),
         credentials,
         clients,
         operations,
         readRatio,
+        deleteRatio,
         keys,
         valueBytes,
         seed,
@@ -77,10 +93,16 @@ async function runWithProgress(options: Omit<LoadOptions, 'onProgress'>): Promis
   }
 }
 
-function parseReadRatio(word: string): number {
+async function loadConnector(protocol: (typeof PROTOCOLS)[number]): Promise<Connector> {
+  if (protocol === 'resp') return connectResp;
+  const { grpcConnector } = await import('../../server/client/grpc-connection.js');
+  return grpcConnector(PROTO_FILE);
+}
+
+function parseRatio(flag: string, word: string): number {
   const share = /^[0-9.]+$/.test(word) ? Number(word) : NaN;
   if (share >= 0 && share <= 1) return share;
-  throw new InputError('--read-ratio', `must be a number from 0 to 1, got ${quoteInput(word)}`);
+  throw new InputError(flag, `must be a number from 0 to 1, got ${quoteInput(word)}`);
 }
 
 const COLUMNS: readonly Column[] = [
@@ -93,15 +115,23 @@ const COLUMNS: readonly Column[] = [
 ];
 
 function printReport(result: LoadResult): number {
-  const { reads, writes, all, seconds, missing, failures, skipped } = result;
+  const { reads, writes, deletes, all, seconds, missing, failures, skipped } = result;
   const rowOf = (name: string, { count, p50, p95, p99 }: Latencies) => {
     const latencies = [p50, p95, p99].map((each) => (count === 0 ? '-' : each.toFixed(2)));
     return [name, count, (count / seconds).toFixed(0), ...latencies];
   };
-  const rows = [rowOf('reads', reads), rowOf('writes', writes), rowOf('all', all)];
+  const rows = [
+    rowOf('reads', reads),
+    rowOf('writes', writes),
+    rowOf('deletes', deletes),
+    rowOf('all', all),
+  ];
   printLine(formatTable(COLUMNS, rows));
-  if (missing > 0)
-    printLine(`${missing} reads returned no value because their keys had not been written yet.`);
+  const cause = deletes.count === 0 ? 'had not been written yet' : 'did not exist';
+  if (missing.read > 0)
+    printLine(`${missing.read} reads returned no value because their keys ${cause}.`);
+  if (missing.delete > 0)
+    printLine(`${missing.delete} deletes wrote nothing because their keys did not exist.`);
   for (const [reason, count] of failures)
     printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
   if (skipped > 0) printLine(`${skipped} operations were skipped because no node was reachable.`);
@@ -120,9 +150,14 @@ function loadFlags(flags: Argv) {
     .option('port', {
       type: 'string',
       array: true,
-      default: ['7001'],
       requiresArg: true,
-      describe: 'Port of a node; repeat the flag to spread the clients over several nodes',
+      describe: `Port of a node, by default ${DEFAULT_PORT}, or ${DEFAULT_PORT + GRPC_PORT_OFFSET} for gRPC; repeat the flag to spread the clients over several nodes`,
+    } as const)
+    .option('protocol', {
+      choices: PROTOCOLS,
+      default: 'resp',
+      requiresArg: true,
+      describe: 'How the clients connect: with the Redis protocol or gRPC',
     } as const)
     .option('clients', {
       alias: 'threads',
@@ -144,6 +179,13 @@ function loadFlags(flags: Argv) {
       requiresArg: true,
       describe: 'Fraction of operations that are reads, from 0 to 1',
     } as const)
+    .option('delete-ratio', {
+      type: 'string',
+      default: '0',
+      requiresArg: true,
+      describe:
+        'Fraction of operations that are deletes; the rest are writes, which insert or overwrite a key',
+    } as const)
     .option('keys', {
       type: 'string',
       default: '10000',
@@ -163,5 +205,6 @@ function loadFlags(flags: Argv) {
       describe: 'Random seed; the same seed generates the same sequence of operations',
     } as const)
     .example('$0 load --clients 32 --read-ratio 0.9', 'Run 32 clients with 90% reads')
+    .example('$0 load --protocol grpc --delete-ratio 0.1', 'Use gRPC, with 10% deletes')
     .example('$0 load --port 7001 --port 7002', 'Spread the load over two nodes');
 }

@@ -2,17 +2,9 @@
 
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { RandomRoot, type Stream } from '../../simulation/random';
-import type { RespReply } from './reply-parser';
-import { type ClientCredentials, ConnectionError, RespClient } from './resp-client';
+import type { Connector, LoadConnection, LoadOperation } from './load-connection';
+import { type ClientCredentials, ConnectionError } from './resp-client';
 import type { Contact } from '../../node/cluster/identity';
-
-/** One client's connection. Requests reject with ConnectionError if it is lost. */
-export interface LoadConnection {
-  readonly isConnected: boolean;
-  read(key: string): Promise<RespReply>;
-  write(key: string, value: string): Promise<RespReply>;
-  close(): void;
-}
 
 export interface LoadOptions {
   /**
@@ -20,12 +12,15 @@ export interface LoadOptions {
    * connection moves to the next server.
    */
   readonly servers: readonly Contact[];
+  readonly connect: Connector;
   readonly credentials?: ClientCredentials | undefined;
   readonly clients: number;
   /** Total number of operations across all clients. */
   readonly operations: number;
   /** Fraction of operations that are reads, from 0 to 1. */
   readonly readRatio: number;
+  /** Fraction of operations that are deletes. The remaining operations are writes. */
+  readonly deleteRatio: number;
   /** Number of distinct keys; each operation picks one uniformly at random. */
   readonly keys: number;
   readonly valueBytes: number;
@@ -47,9 +42,10 @@ export interface LoadResult {
   readonly seconds: number;
   readonly reads: Latencies;
   readonly writes: Latencies;
+  readonly deletes: Latencies;
   readonly all: Latencies;
-  /** Number of reads that found no such key. They count as successful operations. */
-  readonly missing: number;
+  /** Number of operations that found no such key. They count as successful. */
+  readonly missing: Readonly<Record<LoadOperation, number>>;
   /** Number of failed operations, by error message. */
   readonly failures: ReadonlyMap<string, number>;
   /** Number of operations that were not sent because no server was reachable. */
@@ -60,26 +56,12 @@ export interface LoadResult {
 const KEY_PREFIX = 'load:';
 const NANOSECONDS_PER_MILLISECOND = 1_000_000;
 
-async function connect(server: Contact, access?: ClientCredentials): Promise<LoadConnection> {
-  const client = await RespClient.connect(server, access);
-  return {
-    get isConnected() {
-      return client.isConnected;
-    },
-    read: (key) => client.send('GET', key),
-    write: (key, value) => client.send('SET', key, value),
-    close: () => {
-      client.close();
-    },
-  };
-}
-
 /**
  * Runs the load test and returns its results. Rejects with ConnectionError if a client cannot make
  * its initial connection.
  */
 export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
-  const { servers, operations, onProgress, credentials } = options;
+  const { servers, operations, onProgress, connect, credentials } = options;
   const tally = new LoadStats(onProgress);
   const random = new RandomRoot(options.seed);
   const value = 'x'.repeat(options.valueBytes);
@@ -101,18 +83,21 @@ export async function generateLoad(options: LoadOptions): Promise<LoadResult> {
 }
 
 class LoadStats {
-  private readonly reads = createHistogram();
-  private readonly writes = createHistogram();
+  private readonly histograms = {
+    read: createHistogram(),
+    write: createHistogram(),
+    delete: createHistogram(),
+  };
   private readonly failures = new Map<string, number>();
   private completed = 0;
-  missing = 0;
+  readonly missing = { read: 0, write: 0, delete: 0 };
   skipped = 0;
 
   constructor(private readonly onProgress: (operations: number) => void) {}
 
-  succeeded(isRead: boolean, milliseconds: number): void {
+  succeeded(operation: LoadOperation, milliseconds: number): void {
     const nanoseconds = Math.max(1, Math.round(milliseconds * NANOSECONDS_PER_MILLISECOND));
-    (isRead ? this.reads : this.writes).record(nanoseconds);
+    this.histograms[operation].record(nanoseconds);
     this.onProgress(++this.completed);
   }
 
@@ -122,13 +107,13 @@ class LoadStats {
   }
 
   result(seconds: number): LoadResult {
-    const { reads, writes, missing, failures, skipped } = this;
+    const { histograms, missing, failures, skipped } = this;
     const all = createHistogram();
-    all.add(reads);
-    all.add(writes);
+    for (const histogram of Object.values(histograms)) all.add(histogram);
     const latencies = {
-      reads: latenciesOf(reads),
-      writes: latenciesOf(writes),
+      reads: latenciesOf(histograms.read),
+      writes: latenciesOf(histograms.write),
+      deletes: latenciesOf(histograms.delete),
       all: latenciesOf(all),
     };
     return { seconds, ...latencies, missing, failures, skipped };
@@ -168,21 +153,17 @@ class LoadClient {
   }
 
   private async runOperation(): Promise<void> {
-    const { readRatio, keys } = this.options;
-    const isRead = this.random.next() < readRatio * 0x1_0000_0000;
+    const { readRatio, deleteRatio, keys } = this.options;
+    const draw = this.random.next() / 0x1_0000_0000;
+    const operation =
+      draw < readRatio ? 'read' : draw < readRatio + deleteRatio ? 'delete' : 'write';
     const key = `${KEY_PREFIX}${this.random.below(keys)}`;
     const sentAt = performance.now();
     try {
-      const { connection, value } = this;
-      const { isError, bytes } = await (isRead
-        ? connection.read(key)
-        : connection.write(key, value));
-      if (isError) {
-        this.tally.failed(String(bytes));
-        return;
-      }
-      this.tally.succeeded(isRead, performance.now() - sentAt);
-      if (bytes === undefined) this.tally.missing++;
+      const outcome = await this.connection.send(operation, key, this.value);
+      if (typeof outcome === 'object') this.tally.failed(outcome.error);
+      else this.tally.succeeded(operation, performance.now() - sentAt);
+      if (outcome === 'missing') this.tally.missing[operation]++;
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
       this.tally.failed(error.message);
@@ -191,7 +172,8 @@ class LoadClient {
 
   /** Tries each server once, starting with the next one. Returns false if none is reachable. */
   private async reconnect(): Promise<boolean> {
-    const { servers, credentials } = this.options;
+    const { servers, connect, credentials } = this.options;
+    this.connection.close();
     for (let left = servers.length; left > 0; left--) {
       this.server = (this.server + 1) % servers.length;
       try {

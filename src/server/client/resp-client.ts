@@ -15,7 +15,7 @@ import { type RespReply, ReplyParser } from './reply-parser';
  * How long to wait for a reply. This is twice the default operation timeout, after which a node
  * replies even if the outcome is unknown.
  */
-const REPLY_TIMEOUT_MS = 10_000;
+export const REPLY_TIMEOUT_MS = 10_000;
 
 export const CONNECTION_REFUSED = 'connection refused';
 const REASONS: Readonly<Record<string, string>> = {

@@ -17,20 +17,28 @@ class PartlyFailing extends FailingStore {
   }
 }
 
-test('reports counts and throughput for reads and writes', async () => {
+test('reports counts and throughput for reads, writes and deletes', async () => {
   await withServer(new InMemoryStore(), async (port) => {
     const flags = ['--port', String(port), '--host', '127.0.0.1', '--ops', '500', '--keys', '10'];
-    const { code, stderr, lines, lastLine } = await runCli(a.here, 'load', ...flags);
+    const { code, stderr, lines, lastLine } = await runCli(
+      a.here,
+      'load',
+      ...flags,
+      '--delete-ratio',
+      '0.1',
+    );
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(lines[0]).toBe('8 clients, 500 operations on 10 keys, 100-byte values');
-    const counts = lines.slice(2, 5).map((line) => line.split(/ +/).slice(0, 2));
+    const counts = lines.slice(2, 6).map((line) => line.split(/ +/).slice(0, 2));
     const [reads, writes] = counts.map(([, count]) => Number(count));
     expect(counts).toEqual([
       ['reads', String(reads)],
-      ['writes', String(500 - reads!)],
+      ['writes', String(writes)],
+      ['deletes', String(500 - reads! - writes!)],
       ['all', '500'],
     ]);
-    expect(writes).toBeGreaterThan(0);
+    expect(Math.abs(reads! - 250)).toBeLessThan(40);
+    expect(Math.abs(writes! - 200)).toBeLessThan(40);
     expect(lastLine).toMatch(
       /^All operations succeeded\. Throughput: [0-9]+ ops\/s over [0-9.]+ s\.$/,
     );
@@ -53,6 +61,10 @@ test.each([
   [['--ops', '0'], '--ops: must be an integer from 1 to 1000000000, got "0"'],
   [['--read-ratio', '2'], '--read-ratio: must be a number from 0 to 1, got "2"'],
   [['--read-ratio', '.'], '--read-ratio: must be a number from 0 to 1, got "."'],
+  [
+    ['--delete-ratio', '0.6'],
+    '--delete-ratio: must not add up to more than 1 with --read-ratio, which is 0.5',
+  ],
   [['--clients', '1e2'], '--clients: must be an integer from 1 to 1000, got "1e2"'],
   [['--port', '7001', '--port', 'x'], '--port: must be an integer from 1 to 65535, got "x"'],
   [

@@ -1,4 +1,5 @@
 import type { StoreResult } from '../../../src/server/key-value-store';
+import { connectResp } from '../../../src/server/client/load-connection';
 import { generateLoad, type LoadOptions } from '../../../src/server/client/load-generator';
 import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
 import { RespServer } from '../../../src/server/resp/resp-server';
@@ -8,9 +9,11 @@ import { withServer } from '../../support/resp-servers';
 
 const host = '127.0.0.1';
 const OPTIONS: Omit<LoadOptions, 'servers'> = {
+  connect: connectResp,
   clients: 3,
   operations: 1000,
   readRatio: 0.25,
+  deleteRatio: 0,
   keys: 50,
   valueBytes: 7,
   seed: '1',
@@ -75,13 +78,17 @@ test('every operation is sent and counted once, and the seed determines the work
   expect(runs[0]).toContain('put load:7 7');
 });
 
-test('reads that find no value succeed, and are counted', async () => {
+test('reads and deletes that find no value succeed, and are counted', async () => {
   await withServer(new InMemoryStore(), async (port) => {
     const options = { ...OPTIONS, servers: [{ host, port }] };
     const before = await generateLoad({ ...options, readRatio: 1 });
-    expect(before).toMatchObject({ reads: { count: 1000 }, missing: 1000 });
+    expect(before).toMatchObject({ reads: { count: 1000 }, missing: { read: 1000 } });
     await generateLoad({ ...options, readRatio: 0 });
-    expect(await generateLoad({ ...options, readRatio: 1 })).toMatchObject({ missing: 0 });
+    expect(await generateLoad({ ...options, readRatio: 1 })).toMatchObject({
+      missing: { read: 0 },
+    });
+    const deleted = await generateLoad({ ...options, readRatio: 0, deleteRatio: 1 });
+    expect(deleted).toMatchObject({ deletes: { count: 1000 }, missing: { delete: 950 } });
   });
 });
 

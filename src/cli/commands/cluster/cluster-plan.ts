@@ -10,9 +10,20 @@ export const HOST = 'localhost';
 /** Maximum size of a local cluster. It is low because each node is a separate process. */
 export const NODES_MAX = 20;
 
+/** The distance between a node's port and its gRPC port. */
+export const GRPC_PORT_OFFSET = 100;
+
+export interface NodeFlags {
+  readonly grpc?: boolean;
+  /** The path of the config file for every node. */
+  readonly config?: string | undefined;
+}
+
 export interface PlannedNode {
   readonly id: string;
   readonly port: number;
+  readonly grpcPort: number | undefined;
+  readonly config: string | undefined;
   readonly directory: string;
   /** Ports of all nodes in the cluster, which this node contacts to join. */
   readonly join: readonly number[];
@@ -27,6 +38,7 @@ export async function planNodes(
   dataDir: string,
   count: number,
   first: number,
+  { grpc = false, config }: NodeFlags = {},
 ): Promise<PlannedNode[]> {
   const { readIdentity } = await import('../../../server/host/identity-file.js');
   const directories = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
@@ -43,6 +55,8 @@ export async function planNodes(
   return ports.map((port, i) => ({
     id: stored[i]?.id ?? `node${i + 1}`,
     port,
+    grpcPort: grpc ? port + GRPC_PORT_OFFSET : undefined,
+    config,
     directory: directories[i]!,
     join: ports,
   }));

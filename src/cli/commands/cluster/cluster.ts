@@ -4,13 +4,15 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Argv } from 'yargs';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { HOST, NODES_MAX, planNodes } from './cluster-plan';
+import { GRPC_PORT_OFFSET, HOST, NODES_MAX, planNodes } from './cluster-plan';
 import { ClusterSupervisor } from './supervisor';
 import { command, collectPositionals } from '../command';
 import { describeSystemError } from '../../../io/system-error';
 import { PROGRAM } from '../../process/program-name';
 import { formatFlag } from '../../files/scenario-file';
 import { loadNodeColors, printLine } from '../../terminal/terminal';
+import type { ClusterSettings } from '../../../server/config/settings';
+import { loadSettings } from '../../flags/config-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 
 const PORT_MAX = 65_535;
@@ -20,17 +22,20 @@ export const cluster = command({
   words: '[nodes]',
   describe: 'Run a multi-node cluster on this machine',
   flags: clusterFlags,
-  run: async ({ nodes: given, port, dataDir, _: rest }) => {
+  run: async ({ nodes: given, port, dataDir, grpc, config, _: rest }) => {
     const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the cluster command takes one argument, the number of nodes');
     const count = parseIntegerFlag('nodes', word!, 1, NODES_MAX);
-    const first = parseIntegerFlag('--port', port, 1, PORT_MAX + 1 - count);
-    const plan = await planNodes(dataDir, count, first);
-    for (const node of plan) await requireFreePort(node.port);
+    const portMax = PORT_MAX - (grpc ? GRPC_PORT_OFFSET : 0);
+    const first = parseIntegerFlag('--port', port, 1, portMax + 1 - count);
+    const settings = await loadSettings(config);
+    const plan = await planNodes(dataDir, count, first, { grpc, config });
+    for (const each of plan.flatMap((node) => [node.port, node.grpcPort ?? []].flat()))
+      await requireFreePort(each);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(
-      `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count)}`,
+      `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count, settings)}`,
     );
     const areStopped = await new ClusterSupervisor(plan, await loadNodeColors()).run();
     const restartCommand = [
@@ -39,6 +44,8 @@ export const cluster = command({
       count,
       formatFlag('port', port),
       formatFlag('data-dir', dataDir),
+      ...(grpc ? ['--grpc'] : []),
+      ...(config === undefined ? [] : [formatFlag('config', config)]),
     ];
     const end = areStopped ? 'All nodes stopped' : 'All nodes have exited';
     printLine(`${end}. To restart them with their data: ${restartCommand.join(' ')}`);
@@ -50,15 +57,14 @@ function formatNodeCount(count: number): string {
   return count === 1 ? '1 node' : `${count} nodes`;
 }
 
-/**
- * Describes how many node failures the cluster tolerates with the default settings: up to three
- * replicas and a quorum of two.
- */
-function describeFaultTolerance(count: number): string {
-  if (count === 1) return 'Data is not replicated.';
-  return count === 2
-    ? 'A two-node cluster cannot tolerate a node failure.'
-    : 'The cluster tolerates one node failure.';
+/** Describes how many nodes can fail while every key remains readable and writable. */
+function describeFaultTolerance(count: number, { store }: ClusterSettings): string {
+  const { replicas, readQuorum, writeQuorum } = store!;
+  const copies = Math.min(count, replicas);
+  const failures = copies - Math.max(readQuorum, writeQuorum);
+  if (copies === 1) return 'Data is not replicated.';
+  if (failures < 1) return 'The cluster cannot tolerate a node failure.';
+  return `The cluster tolerates ${failures === 1 ? 'one node failure' : `${failures} node failures`}.`;
 }
 
 /** @throws InputError if the port is unavailable */
@@ -95,6 +101,16 @@ function clusterFlags(flags: Argv) {
       default: 'data',
       requiresArg: true,
       describe: 'Directory that holds one data directory per node',
+    } as const)
+    .option('grpc', {
+      type: 'boolean',
+      default: false,
+      describe: `Also serve gRPC, on each node's port plus ${GRPC_PORT_OFFSET}`,
+    } as const)
+    .option('config', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'YAML file whose "cluster" section overrides the default settings of every node',
     } as const)
     .example('$0 cluster', 'Run three nodes on ports 7001 to 7003')
     .example('$0 cluster 5', 'Restart a three-node cluster and add two nodes');

@@ -29,9 +29,11 @@ export class NodeProcess {
     readonly planned: PlannedNode,
     onLine: (line: string) => void,
   ) {
-    const { id, port, directory, join } = planned;
+    const { id, port, grpcPort, config, directory, join } = planned;
     const contacts = join.map((contact) => `${HOST}:${contact}`).join(',');
     const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
+    if (grpcPort !== undefined) own.push(`--grpc-port=${grpcPort}`);
+    if (config !== undefined) own.push(`--config=${config}`);
     this.args = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
     this.child = spawn(process.execPath, [process.argv[1]!, ...this.args], {
       // Detach the child, so that Ctrl-C reaches only the parent, which then stops the nodes. If

@@ -1,6 +1,6 @@
 /** Supervises the node processes of `cluster`: relays their output and stops them on a signal. */
 
-import type { PlannedNode } from './cluster-plan';
+import { HOST, type PlannedNode } from './cluster-plan';
 import { NodeProcess } from './node-process';
 import { PROGRAM } from '../../process/program-name';
 import { printLine } from '../../terminal/terminal';
@@ -31,7 +31,9 @@ export class ClusterSupervisor {
     await Promise.all(this.plan.map((planned) => this.startNode(planned).waitUntilReady()));
     const running = this.nodes.find((node) => node.isRunning);
     if (running !== undefined && !this.isStopping) {
-      const { port } = running.planned;
+      const { port, grpcPort } = running.planned;
+      if (grpcPort !== undefined)
+        printLine(`To list the gRPC services: grpcurl -plaintext ${HOST}:${grpcPort} list`);
       printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
     }
     await Promise.all(this.nodes.map(({ exited }) => exited));

@@ -3,6 +3,7 @@ import { RespClient } from '../../../../src/server/client/resp-client';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { killClusters, startCluster } from '../../../support/cluster-command';
 import { freePorts } from '../../../support/free-port';
+import { runCli } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
@@ -39,4 +40,40 @@ test('nodes exit with the command on SIGKILL or SIGTERM, and restart with their 
   expect(second.lines.at(-1)).toMatch(
     /^All nodes stopped\. To restart them with their data: .* cluster 2 /,
   );
+});
+
+test('applies a config file, and serves the gRPC load generator', async () => {
+  const port = await freePorts(2, 100);
+  a.here.write('sharded.yaml', 'cluster: { replication: { n: 1, r: 1, w: 1 } }');
+  const flags = ['--grpc', '--config', 'sharded.yaml'];
+  const { program, lines, printed } = startCluster(a.here, 2, port, ...flags);
+  await printed(/^To connect: /);
+  expect(lines[0]).toMatch(/ Data is not replicated\.$/);
+
+  const load = (...more: string[]) =>
+    runCli(a.here, 'load', '--protocol', 'grpc', '--ops', '300', '--keys', '20', ...more);
+  const mixed = await load(
+    '--port',
+    `${port + 100}`,
+    '--port',
+    `${port + 101}`,
+    '--delete-ratio',
+    '0.2',
+  );
+  expect(mixed.stdout).toMatch(/^reads +[1-9].*\nwrites +[1-9].*\ndeletes +[1-9].*\nall +300 /m);
+  expect(mixed.stdout).toMatch(/^[0-9]+ deletes wrote nothing/m);
+  expect((await load('--port', `${port + 100}`, '--read-ratio', '0')).code).toBe(0);
+  const wrongPort = await load('--port', `${port}`);
+  expect(wrongPort.stderr).toContain("check that this is the node's --grpc-port");
+
+  let copies = 0;
+  for (const each of [port, port + 1]) {
+    const client = await RespClient.connect({ host: 'localhost', port: each });
+    copies += Number(/keys=([0-9]+)/.exec(String((await client.send('INFO')).bytes))![1]);
+    client.close();
+  }
+  expect(copies).toBe(20);
+  program.kill('SIGTERM');
+  await once(program, 'close');
+  expect(lines.at(-1)).toMatch(/ --grpc --config sharded.yaml$/);
 });

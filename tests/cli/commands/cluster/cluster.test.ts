@@ -81,6 +81,8 @@ test.each([
   [['0'], 'nodes: must be an integer from 1 to 20, got "0"'],
   [['3', '4'], './Application: the cluster command takes one argument, the number of nodes'],
   [['--port', '65535'], '--port: must be an integer from 1 to 65533, got "65535"'],
+  [['--grpc', '--port', '65500'], '--port: must be an integer from 1 to 65433, got "65500"'],
+  [['--config', 'absent.yaml'], 'absent.yaml:1:1: cannot be read: no such file or directory'],
 ])('rejects %j', async (args, problem) => {
   // Accepted arguments must not start nodes on the default ports.
   jest.spyOn(net, 'createServer').mockImplementation(() => {
