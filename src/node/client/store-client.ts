@@ -5,7 +5,7 @@
  */
 
 import type { Address } from '../address';
-import type { Host, Program, TimerId, TimerKind } from '../host';
+import type { Host, Program, TimerKind } from '../host';
 import type { Message } from '../message';
 import { operationOptions } from '../store/operation-options';
 import {
@@ -15,9 +15,10 @@ import {
   type Version,
   versionAt,
 } from '../store/record';
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../store/events';
 import { type OperationResponse, isFinal, type Operation } from '../store/messages';
 import { timeAfter } from '../store/hybrid-clock';
+import { answeredEvent, askedEvent, type OperationEnd } from './client-events';
+import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 
 export interface ClientOptions {
@@ -51,8 +52,6 @@ export interface ClientOptions {
   readonly coordinator?: StandaloneCoordinatorOptions | undefined;
 }
 
-const TIMEOUT: TimerKind = { name: 'silence', layer: 'store' };
-export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
 /** How long the client avoids a node after a failed request, as a multiple of the timeout. */
 const SKIP_FOR_TIMEOUTS = 10;
 /**
@@ -61,23 +60,9 @@ const SKIP_FOR_TIMEOUTS = 10;
  */
 const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
-/** An operation in progress, across all of its attempts. */
-interface Pending {
-  readonly operation: Operation;
-  attempts: number;
-  /** The node that the last attempt was sent to; undefined before the first attempt. */
-  asked: Address | undefined;
-  isWaiting: boolean;
-  backoffTicks: number;
-  timer: TimerId;
-}
-
 export class StoreClient implements Program {
   private readonly coordinator: StandaloneCoordinator | undefined;
-  /** The operations in progress, keyed by request number. */
-  private readonly pending = new Map<number, Pending>();
-  /** The monotonic time until which each failed node is skipped. */
-  private readonly skippedUntil = new Map<Address, number>();
+  private readonly retries: RetryLoop<Operation, Address>;
   /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
@@ -85,6 +70,22 @@ export class StoreClient implements Program {
     private readonly host: Host,
     private readonly options: ClientOptions,
   ) {
+    const { contacts, first, timeoutTicks, retries, backoffTicks } = options;
+    const ordered = [...contacts.slice(first), ...contacts.slice(0, first)];
+    this.retries = new RetryLoop(host, {
+      skipTicks: SKIP_FOR_TIMEOUTS * timeoutTicks,
+      contactsOf: () => ordered,
+      timeoutOf: () => timeoutTicks,
+      send: (operation, node) => {
+        if (node === host.self) this.coordinator?.onOperation(operation, node);
+        else host.send(node, operation);
+      },
+      onFailure: ({ call, number }, reason) => {
+        if (number <= retries) return backoffTicks * (1 << (number - 1));
+        this.end(call, { outcome: 'unknown', value: call.value, reason });
+        return undefined;
+      },
+    });
     if (options.coordinator === undefined) return;
     this.coordinator = new StandaloneCoordinator(host, options.coordinator, (answer) => {
       this.onResponse(host.self, answer);
@@ -103,27 +104,8 @@ export class StoreClient implements Program {
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
     const operation = this.withClientOptions(command as Operation);
-    const pending: Pending = {
-      operation,
-      attempts: 0,
-      asked: undefined,
-      isWaiting: false,
-      backoffTicks: this.options.backoffTicks,
-      timer: 0,
-    };
-    this.pending.set(operation.request, pending);
-    const { client, request, operation: name, key, value, options } = operation;
-    const asked: StoreAskedEvent = {
-      kind: 'asked',
-      client,
-      request,
-      operation: name,
-      key,
-      value,
-      options,
-    };
-    this.host.record(asked);
-    this.sendAttempt(pending);
+    this.host.record(askedEvent(operation));
+    this.retries.begin(operation.request, operation);
   }
 
   onMessage(from: Address, message: Message): boolean {
@@ -133,13 +115,7 @@ export class StoreClient implements Program {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (kind !== TIMEOUT && kind !== CLIENT_RETRY) {
-      this.coordinator?.onTimer(kind, data);
-      return;
-    }
-    const pending = this.pending.get(data)!;
-    if (kind === CLIENT_RETRY) this.sendAttempt(pending);
-    else this.retryOrGiveUp(pending);
+    if (!this.retries.onTimer(kind, data)) this.coordinator?.onTimer(kind, data);
   }
 
   onDisk(): void {
@@ -148,93 +124,33 @@ export class StoreClient implements Program {
 
   inspect(): unknown {
     return {
-      pending: [...this.pending.values()].map(({ operation, asked }) => ({ operation, asked })),
+      pending: [...this.retries.attempts()].map(({ call, contact }) => ({
+        operation: call,
+        asked: contact,
+      })),
       coordinator: this.coordinator?.inspect(),
     };
-  }
-
-  private sendAttempt(pending: Pending): void {
-    const { host, options } = this;
-    const { operation } = pending;
-    const node = this.chooseContact(pending.asked);
-    pending.attempts++;
-    pending.asked = node;
-    pending.isWaiting = true;
-    pending.timer = host.setTimer(options.timeoutTicks, TIMEOUT, operation.request);
-    if (node === host.self) this.coordinator?.onOperation(operation, node);
-    else host.send(node, operation);
-  }
-
-  /**
-   * Selects the node for the next attempt.
-   * @param last the node of the previous attempt, which is avoided if possible
-   */
-  private chooseContact(last: Address | undefined): Address {
-    const { contacts, first } = this.options;
-    const now = this.host.monotonicNow();
-    for (let i = 0; i < contacts.length; i++) {
-      const node = contacts[(first + i) % contacts.length]!;
-      if (node !== last && (this.skippedUntil.get(node) ?? 0) <= now) return node;
-    }
-    // All other contacts have failed recently, so fall back to round-robin.
-    const next = last === undefined ? first : contacts.indexOf(last) + 1;
-    return contacts[next % contacts.length]!;
   }
 
   private onResponse(from: Address, answer: OperationResponse): void {
     const { version, outcome, value, reason } = answer;
     if (compareTimes(version, this.seen) > 0) this.seen = version;
-    const pending = this.pending.get(answer.request);
-    if (pending === undefined) return;
-    const { operation, attempts } = pending;
+    const attempt = this.retries.get(answer.request);
+    if (attempt === undefined) return;
     if (!isFinal(answer)) {
-      if (pending.isWaiting && pending.asked === from) this.retryOrGiveUp(pending, reason);
+      this.retries.onRejected(answer.request, from, reason);
       return;
     }
     // A retried write that is rejected has an unknown outcome, because an earlier attempt may have
     // been applied.
-    const isCertain = outcome === 'ok' || operation.operation === 'read' || attempts === 1;
-    this.end(pending, { outcome: isCertain ? outcome : 'unknown', value, reason });
+    const { call, number } = attempt;
+    const isCertain = outcome === 'ok' || call.operation === 'read' || number === 1;
+    this.end(call, { outcome: isCertain ? outcome : 'unknown', value, reason });
   }
 
-  /**
-   * Marks the node of the last attempt as failed, then schedules a retry. If no retries are left,
-   * ends the operation with the outcome `unknown`.
-   */
-  private retryOrGiveUp(pending: Pending, reason: OperationResponse['reason'] = ''): void {
-    const { host, options } = this;
-    const { operation, attempts, asked, backoffTicks, timer } = pending;
-    const { retries, timeoutTicks } = options;
-    this.skippedUntil.set(asked!, host.monotonicNow() + SKIP_FOR_TIMEOUTS * timeoutTicks);
-    host.cancel(timer);
-    if (attempts > retries) {
-      this.end(pending, { outcome: 'unknown', value: operation.value, reason });
-      return;
-    }
-    pending.isWaiting = false;
-    pending.backoffTicks = 2 * backoffTicks;
-    pending.timer = host.setTimer(backoffTicks, CLIENT_RETRY, operation.request);
-  }
-
-  private end(
-    { operation: asked, timer }: Pending,
-    { outcome, value, reason }: Pick<StoreAnsweredEvent, 'outcome' | 'value' | 'reason'>,
-  ): void {
-    const { client, request, operation, key, options } = asked;
-    this.host.cancel(timer);
-    this.pending.delete(request);
-    const event: StoreAnsweredEvent = {
-      kind: 'answered',
-      client,
-      request,
-      operation,
-      key,
-      value,
-      options,
-      outcome,
-      reason,
-    };
-    this.host.record(event);
+  private end(operation: Operation, end: OperationEnd): void {
+    this.retries.end(operation.request);
+    this.host.record(answeredEvent(operation, end));
   }
 
   /**

@@ -5,7 +5,7 @@
 import { type EventView } from '../../../node/events';
 import { messageTypeOf } from '../../../history/event';
 import { nodeName } from '../../../node/address';
-import { CLIENT_RETRY } from '../../../node/client/store-client';
+import { CLIENT_RETRY } from '../../../node/client/retry-loop';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
