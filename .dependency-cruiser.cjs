@@ -8,6 +8,7 @@ const LAYERS = [
   'analysis',
   'course',
   'server',
+  'client',
   'experiment',
   'search',
   'page',
@@ -29,7 +30,7 @@ const SCENARIO_LAYERS = [
 const HOST = 'node/(host|message|address|fields|events|fingerprint)\\.ts$';
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(cli/(course-)?main|index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';
+  '^src/(cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {
@@ -65,7 +66,7 @@ module.exports = {
       comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
       from: { path: '^src/(experiment|search|page|io)/' },
-      to: { path: '^src/server/' },
+      to: { path: '^src/(server|client)/' },
     },
     {
       name: 'library-does-not-import-cli',

@@ -5,9 +5,9 @@ PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
-.PHONY: build run test test-integration lint api schema docs site bench bench-cluster bench-page golden grade-full test-slow test-cluster search-planted clean distclean
+.PHONY: build run test test-integration lint api schema docs site bench bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
-BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/jest.js dist/vitest.mjs dist/page/page.js
+BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js
 build: $(BUNDLES) dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
@@ -38,6 +38,9 @@ dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@
+
+dist/client.js: $(DEPENDENCIES) $(SOURCES) Makefile
+	$(BUNDLE) src/client/index.ts $(METAFILE) --outfile=$@
 
 dist/jest.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/jest/index.ts --external:@jest/globals $(LAZY) $(METAFILE) --outfile=$@
@@ -118,6 +121,11 @@ bench: build
 bench-cluster: build
 	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
 	node dist/bench-cluster.js
+
+# Compares the client library with ioredis (about two minutes).
+bench-client: build
+	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=dist/bench-client.js
+	node dist/bench-client.js
 
 # Measures the viewer in a browser (about a minute).
 bench-page: build

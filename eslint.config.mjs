@@ -112,6 +112,7 @@ export default tseslint.config(
     files: ['src/**'],
     ignores: [
       'src/cli/**',
+      'src/client/**',
       'src/io/**',
       'src/server/**',
       'src/jest/**',

@@ -6,13 +6,15 @@ duration: 16s
 cluster: { nodes: 5, preset: production }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
-  clients: 3
+  clients: 4
+  # c1 and c2 run the client library, with its own timeouts and retries.
+  libraryClients: 2
   from: 1s
   ratePerClient: 5/s
   keys: 8
   mix: { read: 50%, put: 35%, delete: 15% }
   timeout: 1s
-  # Like Redis clients, these leave retries and failover to the node.
+  # Like Redis clients, c3 and c4 leave retries and failover to the node.
   retries: 0
 # The search adds every other check that these settings guarantee.
 expect: [viewsAgree, acknowledgedWritesSurvive]

@@ -2,6 +2,7 @@
 
 import { buildDriver, drive, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
+import { median, printRow } from './report';
 import { type Cluster, type System, SYSTEMS } from './systems';
 
 /** QUICK=1 only checks that the benchmark runs. */
@@ -14,10 +15,6 @@ const WORKLOADS = Object.entries({ SET: 0, GET: 1, mixed: 0.5 }).flatMap(([name,
   [16, 64].map((clients) => ({ name: `${name}, ${clients}`, reads, clients })),
 );
 const COLUMNS = ['load', 'system', 'ops/s', 'ratio', 'p50', 'p99', 'server CPU', 'driver CPU'];
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
-}
 
 function throughput({ operations, seconds }: Measurement): number {
   return operations / seconds;
@@ -43,10 +40,6 @@ function figures(
     medianOf(0, (one) => one.serverCpuUs / one.operations),
     medianOf(0, (one) => one.driverCpuUs / one.operations),
   ];
-}
-
-function printRow(cells: readonly string[]): void {
-  console.log(`| ${cells.join(' | ')} |`);
 }
 
 async function compare(clusters: readonly Cluster[]): Promise<void> {

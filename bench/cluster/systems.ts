@@ -22,7 +22,7 @@ export interface Cluster {
 export const HOST = '127.0.0.1';
 const NODES = [0, 1, 2];
 
-async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
+export async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
   const ports = await freePorts(NODES.length);
   const config = join(processes.directory('config'), 'cluster.yaml');
   writeFileSync(config, `cluster: { storage: { kind: log, fsync: ${fsync} } }\n`);

@@ -85,7 +85,7 @@ export class Application {
       bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
       create: (host: Host) =>
         isClient(host.self)
-          ? clientProgram(host, clientSetting!)
+          ? clientProgram(host, clientSetting!, this.deployment)
           : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
     };
     const { nodes, nodeOrder } = cluster;

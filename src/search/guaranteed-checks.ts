@@ -29,6 +29,7 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   // repair.
   const readsIntersect = 2 * store.readQuorum > store.replicas;
   if (store.readRepair === 'blocking' && readsIntersect) checks.push('readsAreMonotone');
-  if (clients?.stamp === 'client') checks.push('oneVersionPerRequest');
+  if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
+    checks.push('oneVersionPerRequest');
   return checks.map((check) => ({ check }) as Expectation);
 }

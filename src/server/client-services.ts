@@ -9,6 +9,7 @@ import type { ActiveNode } from '../node/cluster/active-node';
 import type { RecordedEvent } from '../node/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
+import { libraryHandler } from './library-handler';
 import { RouterStore } from './router-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './admin/ring-operator';
@@ -64,6 +65,7 @@ export class ClientServices {
       password,
       connectionsMax: maxClientConnections(),
       ring: this.operator,
+      library: libraryHandler(active, call, this.store),
     });
   }
 

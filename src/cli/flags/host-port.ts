@@ -1,5 +1,6 @@
 /** Parses port and `host:port` flag values. */
 
+import { splitHostPort } from '../../common/host-port';
 import { InputError } from '../../common/input-error';
 import { parseIntegerFlag } from './integer-flag';
 
@@ -15,8 +16,7 @@ export function parsePort(flag: string, text: string): number {
 
 /** Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`. */
 export function parseHostPort(flag: string, text: string): HostPort {
-  const [, inBrackets, plain, port] = /^(?:\[([^\]]+)\]|([^:]+)):([0-9]+)$/.exec(text) ?? [];
-  const host = inBrackets ?? plain;
-  if (host !== undefined && port !== undefined) return { host, port: parsePort(flag, port) };
+  const parts = splitHostPort(text);
+  if (parts !== undefined) return { host: parts.host, port: parsePort(flag, parts.port) };
   throw new InputError(flag, `must be host:port, got ${JSON.stringify(text)}`);
 }

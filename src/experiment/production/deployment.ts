@@ -101,6 +101,11 @@ export class Deployment {
     });
   }
 
+  /** The current addresses of the initial nodes, which later nodes and clients contact first. */
+  seeds(): Contact[] {
+    return this.founders.map((founder) => this.addressOf(founder));
+  }
+
   private flagsOf(node: Address): ClusterNodeOptions {
     const { founders, scenario } = this;
     const isFounder = founders.includes(node);
@@ -108,7 +113,7 @@ export class Deployment {
     return {
       id: nodeName(node),
       address: this.addressOf(node),
-      join: isPlain ? [] : founders.map((founder) => this.addressOf(founder)),
+      join: isPlain ? [] : this.seeds(),
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
       isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
       settings: scenario.cluster,

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../node/address';
+import type { ClientRequestMessage, NodeReplyMessage } from '../../node/client/client-messages';
 import type { ActiveNode } from '../../node/cluster/active-node';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
@@ -11,6 +12,7 @@ import { compareVersions, NO_VERSION } from '../../node/store/record';
 import { ReplyCache } from '../../node/store/replica/reply-cache';
 import type { OperationResponse, Operation, RequestId } from '../../node/store/messages';
 import type { Clone, CloneTimer } from './clone';
+import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
 
 interface Submitted extends RequestId {
@@ -48,7 +50,8 @@ export class ServerProgram implements Program {
       this.clone?.run((clone) => {
         clone.onPacket(from, message as Packet);
       });
-    } else this.onClientRequest(from, message as Operation);
+    } else if (message.kind === 'operation') this.onClientRequest(from, message as Operation);
+    else this.onLibraryRequest(from, message as WithPort<ClientRequestMessage>);
     return true;
   }
 
@@ -75,6 +78,15 @@ export class ServerProgram implements Program {
 
   status(): unknown {
     return this.active?.status() ?? { members: [] };
+  }
+
+  private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
+    const { active, host, main } = this;
+    if (request.port !== main.port || active?.node.status().store?.isRecovered !== true) return;
+    active.clients.onRequest(request, (reply) => {
+      const packet: WithPort<NodeReplyMessage> = { ...reply, port: main.port };
+      host.send(from, packet);
+    });
   }
 
   private onClientRequest(

@@ -51,6 +51,10 @@ export class SimulatedProcess {
     this.node = new ClusterNode(this.clusterHost(), options);
   }
 
+  get port(): number {
+    return this.options.address.port;
+  }
+
   start(): void {
     this.node.start(this.environment.directory.stored);
   }
@@ -62,7 +66,7 @@ export class SimulatedProcess {
   onPacket(from: Address, packet: Packet): void {
     const { node } = this;
     const { fromPort, fromSession, toPort, toSession = node.session.id } = packet.route;
-    if (toPort !== this.options.address.port || toSession !== node.session.id) return;
+    if (toPort !== this.port || toSession !== node.session.id) return;
     const message = packet as Message as GreetingMessage;
     switch (message.kind) {
       case 'greeting': {
@@ -103,7 +107,7 @@ export class SimulatedProcess {
     message: Message | GreetingMessage,
   ): void {
     const route = {
-      fromPort: this.options.address.port,
+      fromPort: this.port,
       fromSession: this.node.session.id,
       toPort,
       toSession,
@@ -129,7 +133,7 @@ export class SimulatedProcess {
         this.send(parseAddress(host)!, port, session, message);
       },
       sendToSelf: (message) => {
-        this.send(machine.self, this.options.address.port, this.node.session.id, message);
+        this.send(machine.self, this.port, this.node.session.id, message);
       },
       save: (identity, then) => {
         const ticks = environment.directory.disk.ticksFor({ kind: 'fsyncNames' });

@@ -15,6 +15,8 @@ import {
   COORDINATOR,
   type CoordinatorRole,
 } from '../../scenario/parts/clients';
+import type { Deployment } from '../production/deployment';
+import { LibraryClient } from '../production/library-client';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;
@@ -25,10 +27,16 @@ export interface ClientSetting {
   readonly clients: ClientsOptions | undefined;
 }
 
-export function clientProgram(host: Host, setting: ClientSetting): Program {
+export function clientProgram(
+  host: Host,
+  setting: ClientSetting,
+  deployment?: Deployment,
+): Program {
   const { coordinator, lone, clients } = setting;
   if (clients === undefined || host.self === COORDINATOR)
     return new StandaloneCoordinator(host, lone);
+  if (clientNumber(host.self) <= (clients.libraryCount ?? 0))
+    return new LibraryClient(host, () => deployment!.seeds());
   const contacts = {
     node: setting.nodes,
     client: [host.self],

@@ -4,6 +4,7 @@
  */
 
 import { type Address, nodeName, parseAddress } from '../address';
+import { ClientService } from '../client/client-service';
 import type { Host, TimerKind } from '../host';
 import { Catalog, type Message } from '../message';
 import { Node, nodeMessages, type NodeStatus } from '../node';
@@ -45,6 +46,7 @@ const SETTLE_ROUNDS = 240;
 export class ActiveNode {
   readonly host: Host;
   readonly node: Node;
+  readonly clients: ClientService;
   readonly router: RequestRouter;
   readonly scan: ClusterScan;
   readonly deduplicator: Deduplicator;
@@ -59,7 +61,7 @@ export class ActiveNode {
     session: NodeSession,
     readonly identityStore: IdentityStore,
   ) {
-    const { settings, isSpare } = session.options;
+    const { settings, isSpare, address } = session.options;
     const { identity, peers } = identityStore;
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
@@ -96,6 +98,17 @@ export class ActiveNode {
       keysFrom: (point, count) => node.keysFrom(point, count),
       status: () => node.status().store!,
     });
+    this.clients = new ClientService(
+      host,
+      { cluster: identity.cluster, store: settings.store!, ring: settings.ring },
+      {
+        node,
+        router: this.router,
+        scan: this.scan,
+        isConnected,
+        contactOf: (number) => (number === host.self ? address : peers.get(number)),
+      },
+    );
     this.ownership = new Ownership(
       host,
       identityStore,

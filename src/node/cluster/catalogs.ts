@@ -1,5 +1,6 @@
 /** The messages and events of a simulated `ClusterNode`. */
 
+import { clientRequestMessages, nodeReplyMessages } from '../client/client-messages';
 import type { Field } from '../fields';
 import { text } from '../fields';
 import { Catalog } from '../message';
@@ -33,6 +34,8 @@ function json<T>(): Field<T> {
 
 export const clusterNodeMessages = Catalog.union(
   peerMessages,
+  clientRequestMessages,
+  nodeReplyMessages,
   Catalog.of<GreetingMessage>({
     greeting: { number: 244, fields: { body: json() }, isDivisible: true },
     greetingReply: { number: 245, fields: { body: json() }, isDivisible: true },

@@ -102,6 +102,12 @@ export function addressOf({ host, port }: Contact): string {
   return `${host}:${port}`;
 }
 
+/** The inverse of `addressOf`. */
+export function parseContact(address: string): Contact {
+  const colon = address.lastIndexOf(':');
+  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) };
+}
+
 export function contactOf({ host, port }: Contact): Contact {
   return { host, port };
 }

@@ -23,7 +23,7 @@ export function operationOptions(input: OptionsInput): OperationOptions | undefi
  * @param expiresAt the expiry time on the wall clock; 0 if the value never expires
  */
 export function blindWriteOptions(version: Version, expiresAt: number): OperationOptions {
-  // `expiresAt` overrides the length of the TTL, but is ignored if `ttlTicks` is 0.
-  const ttlTicks = expiresAt === 0 ? 0 : 1;
+  // `expiresAt` is ignored if `ttlTicks` is 0.
+  const ttlTicks = expiresAt === 0 ? 0 : Math.max(1, expiresAt - version.timestamp);
   return { quorum: 0, ttlTicks, seen: 0, seenLogical: 0, version, expiresAt, isBlind: true };
 }

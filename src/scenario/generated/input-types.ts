@@ -300,6 +300,12 @@ export interface WorkloadWords {
    * and so on.
    */
   readonly clients?: Count;
+  /**
+   * Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They
+   * ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts.
+   * Needs `preset: production`. Default: 0.
+   */
+  readonly libraryClients?: Count;
   /** Rate at which each client sends requests, without waiting for responses (open loop). */
   readonly ratePerClient?: Rate;
   /**

@@ -88,6 +88,7 @@ export const ring: FieldsOf<NamedRing> = {
 
 export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> = {
   count: whole(1, 1000),
+  libraryCount: optional(whole(0, 1000)),
   keys: object({
     count: whole(1, 1000000),
     distribution: oneOf('uniform', 'zipf'),

@@ -13,6 +13,11 @@ export interface ClientsOptions {
   /** Number of clients, 1 to 1000. Client i contacts node i first, wrapping around if needed. */
   readonly count: number;
   /**
+   * How many of the clients, starting with the first, run the client library. They ignore the
+   * settings for stamps, timeouts and retries. Needs the production preset. Default: 0.
+   */
+  readonly libraryCount?: number;
+  /**
    * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
    * for each operation to end before it schedules the next.
    */

@@ -13,8 +13,11 @@ const NODES_MAX = 1000;
  * @throws InputError if a scenario combines the `production` preset with a setting that the real
  * server does not support
  */
-export function requirePreset({ cluster, tickMicros }: Scenario): void {
-  if (cluster.preset === undefined) return;
+export function requirePreset({ cluster, tickMicros, workload }: Scenario): void {
+  if (cluster.preset === undefined) {
+    if ('course' in workload || (workload.clients?.libraryCount ?? 0) === 0) return;
+    throw new InputError('libraryClients', 'needs `preset: production` under `cluster`');
+  }
   const requirements = {
     '`tick: 1ms`': tickMicros === 1000,
     '`start: joining`': cluster.start === 'joining',

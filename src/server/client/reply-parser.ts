@@ -26,6 +26,9 @@ export class ReplyParser {
   /** The arrays whose elements are being read, outermost first. */
   private readonly arrays: OpenArray[] = [];
 
+  /** @param bulkBytesMax the size limit of a bulk string */
+  constructor(private readonly bulkBytesMax = VALUE_BYTES_MAX) {}
+
   push(chunk: Buffer): void {
     this.incoming.push(chunk);
   }
@@ -84,7 +87,7 @@ export class ReplyParser {
     if (length === '-1') return { isError: false, bytes: undefined };
     if (!/^[0-9]+$/.test(length)) throw new ProtocolError('invalid bulk length');
     const bytes = Number(length);
-    if (bytes > VALUE_BYTES_MAX)
+    if (bytes > this.bulkBytesMax)
       throw new ProtocolError(`bulk string of ${length} bytes is too large`);
     this.valueBytes = bytes;
     return this.takeValue(bytes);

@@ -3,12 +3,12 @@
  * ioredis, which takes about 25% longer per request and would skew measurements.
  */
 
-import { connect, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import type { Socket } from 'node:net';
 import { InputError } from '../../common/input-error';
-import { type Contact, serverNameOf } from '../net/tls';
+import type { Contact } from '../net/tls';
 import { Queue } from '../resp/queue';
 import { array, bulk, toByteString } from '../resp/reply';
+import { describeSocketError, openSocket } from './client-socket';
 import { type RespReply, ReplyParser } from './reply-parser';
 
 /**
@@ -17,13 +17,7 @@ import { type RespReply, ReplyParser } from './reply-parser';
  */
 export const REPLY_TIMEOUT_MS = 10_000;
 
-export const CONNECTION_REFUSED = 'connection refused';
-const REASONS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: CONNECTION_REFUSED,
-  ECONNRESET: 'connection lost',
-  EPIPE: 'connection lost',
-  ENOTFOUND: 'host not found',
-};
+export { CONNECTION_REFUSED } from './client-socket';
 
 export interface ClientCredentials {
   readonly password?: string | undefined;
@@ -49,10 +43,7 @@ export class RespClient {
     private readonly server: Contact,
     ca: Buffer | undefined,
   ) {
-    const socket: Socket =
-      ca === undefined
-        ? connect({ ...server, noDelay: true })
-        : connectTls({ ...server, ca, servername: serverNameOf(server.host) }).setNoDelay(true);
+    const socket = openSocket(server, ca && { ca });
     this.socket = socket;
     socket.setTimeout(REPLY_TIMEOUT_MS);
     socket.on('timeout', () => {
@@ -66,7 +57,7 @@ export class RespClient {
       this.read(chunk);
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      this.disconnect(REASONS[error.code ?? ''] ?? error.message);
+      this.disconnect(describeSocketError(error));
     });
     socket.on('close', () => {
       this.disconnect('connection lost');

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { ReplyQueue } from './reply-queue';
 import type { ClientMemory } from './client-memory';
 import { type CommandCall, parseKeyword } from './commands/command';
+import { COMMANDS } from './commands/command-table';
 import type { OrderedStore } from './ordered-store';
 import { error } from './reply';
 import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './request-parser';
@@ -172,7 +173,10 @@ export class Connection {
     }
     server.requests.add();
     const { protocol } = session;
-    const { hold, respond } = this.reserveReply(requestBytes(request));
+    const { hold, respond } = this.reserveReply(
+      requestBytes(request),
+      COMMANDS.get(name)?.isUnordered,
+    );
     dispatchRequest({ name, args, protocol, session, store, server, hold, respond }, rejection);
     if (session.hasQuit) this.isEnding = true;
   }
@@ -181,8 +185,8 @@ export class Connection {
    * Reserves this request's position in the reply queue, and counts `bytes` toward the connection's
    * memory usage until the reply is ready.
    */
-  private reserveReply(bytes: number): Pick<CommandCall, 'hold' | 'respond'> {
-    const enqueue = this.replies.reserve();
+  private reserveReply(bytes: number, isUnordered = false): Pick<CommandCall, 'hold' | 'respond'> {
+    const enqueue = isUnordered ? this.replies.reserveUnordered() : this.replies.reserve();
     let held = bytes;
     this.requestBytes += bytes;
     return {

@@ -41,7 +41,7 @@ export class OrderedStore {
   read(key: string, done: Done<StoreResult>): void {
     this.submitInKeyOrder(key, undefined, done, (ended) => {
       this.store.read(key, (answer) => {
-        this.admission.observeRead(answer.outcome === 'ok' ? answer.value.length : 0);
+        this.observeRead(answer.outcome === 'ok' ? answer.value.length : 0);
         ended(answer);
       });
     });
@@ -69,6 +69,20 @@ export class OrderedStore {
     this.submitBarrier(0, done, (ended) => {
       this.store.count(ended);
     });
+  }
+
+  /** Runs an operation that is subject to the in-flight limits, but not to the order of its key. */
+  submitUnordered<Result>(
+    bytes: AdmittedOperation['bytes'],
+    run: (ended: Done<Result>) => void,
+    done: Done<Result>,
+  ): void {
+    this.admission.submit(this.track(bytes, run, done), this.awaitingAdmission);
+  }
+
+  /** Reports the size of a value that was read, from which the size of later reads is estimated. */
+  observeRead(bytes: number): void {
+    this.admission.observeRead(bytes);
   }
 
   /**
@@ -134,24 +148,36 @@ export class OrderedStore {
     done: Done<StoreResult>,
     run: (ended: Done<StoreResult>) => void,
   ): void {
+    const operation = this.track(bytes, run, (answer) => {
+      this.submitNextOf(key);
+      done(answer);
+    });
+    const queued = this.keys.get(key);
+    if (queued === undefined) {
+      this.keys.set(key, new Queue());
+      this.admission.submit(operation, this.awaitingAdmission);
+    } else queued.push(operation);
+  }
+
+  /** Counts an operation toward the connection's limits until it finishes. */
+  private track<Result>(
+    bytes: AdmittedOperation['bytes'],
+    run: (ended: Done<Result>) => void,
+    done: Done<Result>,
+  ): AdmittedOperation {
     const cost = this.admission.costOf(bytes);
     this.unfinished++;
     this.unfinishedBytes += cost;
     const start = (release: () => void) => {
-      run((answer) => {
+      run((result) => {
         release();
         this.unfinished--;
         this.unfinishedBytes -= cost;
-        this.submitNextOf(key);
-        done(answer);
+        done(result);
         this.resume?.();
       });
     };
-    const queued = this.keys.get(key);
-    if (queued === undefined) {
-      this.keys.set(key, new Queue());
-      this.admission.submit({ bytes, start }, this.awaitingAdmission);
-    } else queued.push({ bytes, start });
+    return { bytes, start };
   }
 
   private submitNextOf(key: string): void {

@@ -12,15 +12,17 @@ const BYTES_MAX = 1_048_576;
 /** Keeps one connection's replies in request order, even if the requests complete out of order. */
 export class ReplyQueue {
   private readonly slots = new Queue<ReplySlot>();
+  /** The number of pending replies that take their position only when they are ready. */
+  private unordered = 0;
   /** Total size of the unsent replies. */
   bytes = 0;
 
   get isEmpty(): boolean {
-    return this.slots.length === 0;
+    return this.slots.length + this.unordered === 0;
   }
 
   get isFull(): boolean {
-    return this.slots.length >= REPLIES_MAX || this.bytes >= BYTES_MAX;
+    return this.slots.length + this.unordered >= REPLIES_MAX || this.bytes >= BYTES_MAX;
   }
 
   /**
@@ -32,6 +34,15 @@ export class ReplyQueue {
     return (reply) => {
       slots.reply = reply;
       this.bytes += reply.length;
+    };
+  }
+
+  /** Like `reserve`, for a reply that does not hold up later ones while it is pending. */
+  reserveUnordered(): (reply: string) => void {
+    this.unordered++;
+    return (reply) => {
+      this.unordered--;
+      this.reserve()(reply);
     };
   }
 

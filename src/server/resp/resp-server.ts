@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
 import { type Info, mergeInfo } from '../info';
 import type { KeyValueStore } from '../key-value-store';
+import type { LibraryHandler } from '../library-handler';
 import type { RingControl } from '../admin/ring-control';
 import { TrafficCounter } from '../net/traffic-counter';
 import { AdmissionControl } from './admission-control';
@@ -29,6 +30,8 @@ export interface RespOptions {
   readonly clientBytesMax?: number;
   /** Enables the RING command. */
   readonly ring?: RingControl;
+  /** Enables the RINGSIM command. */
+  readonly library?: LibraryHandler;
 }
 
 const CONNECTIONS_MAX = 10_000;
@@ -68,10 +71,12 @@ export class RespServer {
     },
   );
   private readonly ring: RingControl | undefined;
+  private readonly library: LibraryHandler | undefined;
   private readonly context: ServerContext = {
     requests: new RateCounter(),
     info: () => this.info(),
     ring: () => this.ring,
+    library: () => this.library,
     settings: () => ({
       databases: '1',
       maxclients: String(this.connectionsMax),
@@ -86,8 +91,9 @@ export class RespServer {
     private readonly store: KeyValueStore,
     options: RespOptions = {},
   ) {
-    const { password, connectionsMax, timeoutMs, clientBytesMax, ring } = options;
+    const { password, connectionsMax, timeoutMs, clientBytesMax, ring, library } = options;
     this.ring = ring;
+    this.library = library;
     this.memory = new ClientMemory(
       clientBytesMax ?? Math.floor(getHeapStatistics().heap_size_limit * CLIENT_HEAP_SHARE),
     );

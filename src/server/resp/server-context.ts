@@ -1,5 +1,6 @@
 import type { Info } from '../info';
 import type { RingControl } from '../admin/ring-control';
+import type { LibraryHandler } from '../library-handler';
 import type { RateCounter } from './rate-counter';
 
 /** The server state that commands can access. */
@@ -11,6 +12,8 @@ export interface ServerContext {
   readonly settings: () => Readonly<Record<string, string>>;
   /** Returns undefined if the server does not support the RING command. */
   readonly ring: () => RingControl | undefined;
+  /** Returns undefined if the server does not support the RINGSIM command. */
+  readonly library: () => LibraryHandler | undefined;
 }
 
 /**

@@ -67,6 +67,10 @@ const mix: typeof shares = {
 };
 
 const clientKeys = {
+  libraryClients: count(
+    'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts. Needs `preset: production`.',
+    { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
+  ),
   ratePerClient: interval(
     'Rate at which each client sends requests, without waiting for responses (open loop).',
     {

@@ -5,6 +5,7 @@ import { commandCommand } from './introspection';
 import { CONNECTION_COMMANDS } from './connection-commands';
 import { KEY_COMMANDS } from './key-commands';
 import { ringCommand } from './ring-command';
+import { ringsimCommand } from './ringsim-command';
 import { SERVER_COMMANDS } from './server-commands';
 import { STRING_COMMANDS } from './string-commands';
 
@@ -15,6 +16,7 @@ const table = new Map(
     ...CONNECTION_COMMANDS,
     ...SERVER_COMMANDS,
     ringCommand,
+    ringsimCommand,
   ].map((command) => [command.name, command]),
 );
 const introspection = commandCommand(table);

@@ -37,6 +37,8 @@ export interface RespCommand {
   readonly summary: string;
   readonly group: 'string' | 'generic' | 'connection' | 'server';
   readonly isWrite?: true;
+  /** Whether the reply is sent as soon as it is ready, instead of in request order. */
+  readonly isUnordered?: true;
   /** Key positions: first, last (negative counts from the end) and step. */
   readonly keys?: readonly [number, number, number];
   /** Executes the command. It may throw a CommandError only before it has had any effect. */

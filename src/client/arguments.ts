@@ -1,0 +1,67 @@
+/** Validates the arguments of the client library, which JavaScript callers may get wrong. */
+
+import { splitHostPort } from '../common/host-port';
+import { addressOf } from '../node/cluster/identity';
+import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../node/store/record';
+import { ClientError } from './client-error';
+
+/** The longest delay that `setTimeout` supports. */
+const TIMEOUT_MS_MAX = 0x7fff_ffff;
+const PORT_MAX = 65_535;
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
+export function parseAddresses(given: unknown): string[] {
+  const list: unknown = typeof given === 'string' ? given.split(',') : given;
+  if (!Array.isArray(list) || list.length === 0)
+    throw invalid('address', "must be host:port or a list of them, such as 'localhost:7001'");
+  return [...new Set(list.map((text) => parseAddress(String(text).trim())))];
+}
+
+function parseAddress(text: string): string {
+  const { host = '', port: digits = '0' } = splitHostPort(text) ?? {};
+  const port = Number(digits);
+  if (port >= 1 && port <= PORT_MAX) return addressOf({ host, port });
+  throw invalid('address', `must be host:port, got ${JSON.stringify(text)}`);
+}
+
+export function checkKey(key: unknown): string {
+  if (typeof key !== 'string' || key === '') throw invalid('key', 'must be a non-empty string');
+  if (key.startsWith(INTERNAL_KEY_PREFIX)) throw invalid('key', 'must not start with U+0000');
+  if (LONE_SURROGATE.test(key)) throw invalid('key', 'must not contain a lone surrogate');
+  checkSize('key', Buffer.byteLength(key), KEY_BYTES_MAX);
+  return key;
+}
+
+/** Returns the value's bytes as a Latin-1 string (one character per byte). */
+export function encodeValue(value: unknown): string {
+  if (typeof value !== 'string' && !ArrayBuffer.isView(value))
+    throw invalid('value', 'must be a string or a Uint8Array');
+  const bytes =
+    typeof value === 'string'
+      ? Buffer.from(value)
+      : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  checkSize('value', bytes.length, VALUE_BYTES_MAX);
+  return bytes.toString('latin1');
+}
+
+export function checkTimeout(timeoutMs: number): number {
+  return checkMilliseconds('timeoutMs', timeoutMs, TIMEOUT_MS_MAX);
+}
+
+/** Returns 0 for a value that never expires. */
+export function checkTtl(ttlMs: number | undefined): number {
+  return ttlMs === undefined ? 0 : checkMilliseconds('ttlMs', ttlMs, Number.MAX_SAFE_INTEGER);
+}
+
+function checkMilliseconds(name: string, value: number, max: number): number {
+  if (Number.isInteger(value) && value >= 1 && value <= max) return value;
+  throw invalid(name, `must be an integer from 1 to ${max}, got ${String(value)}`);
+}
+
+function checkSize(name: string, bytes: number, max: number): void {
+  if (bytes > max) throw invalid(name, `has ${bytes} bytes, but the limit is ${max}`);
+}
+
+function invalid(name: string, problem: string): ClientError {
+  return new ClientError('INVALID_ARGUMENT', `${name} ${problem}`);
+}

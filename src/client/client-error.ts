@@ -1,0 +1,37 @@
+/**
+ * Why a call did not succeed.
+ *
+ * - `INVALID_ARGUMENT`: an address, key, value or option is invalid.
+ * - `UNAVAILABLE`: `connect` could not reach any node.
+ * - `AUTHENTICATION`: the password given to `connect` is wrong or missing.
+ * - `TIMEOUT`: no attempt succeeded within the time limit.
+ * - `NO_SPACE`: the key's replicas are out of memory or disk space.
+ * - `ABORTED`: the call's `AbortSignal` was aborted.
+ * - `CLOSED`: the client was closed.
+ */
+export type ClientErrorCode =
+  | 'INVALID_ARGUMENT'
+  | 'UNAVAILABLE'
+  | 'AUTHENTICATION'
+  | 'TIMEOUT'
+  | 'NO_SPACE'
+  | 'ABORTED'
+  | 'CLOSED';
+
+/** The error with which `connect` and all methods of a client reject. */
+export class ClientError extends Error {
+  override readonly name = 'ClientError';
+  /** Why the call did not succeed. */
+  readonly code: ClientErrorCode;
+  /**
+   * Whether a write may have taken effect, or may still do so. If false, the call had no effect.
+   */
+  readonly mayBeApplied: boolean;
+
+  /** @internal */
+  constructor(code: ClientErrorCode, message: string, mayBeApplied = false) {
+    super(message);
+    this.code = code;
+    this.mayBeApplied = mayBeApplied;
+  }
+}

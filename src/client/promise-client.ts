@@ -1,0 +1,126 @@
+/** Adapts a `ClusterClient` to the promise-based interface of the library. */
+
+import type { CallResult, ClientCall } from '../node/client/cluster-client';
+import type { SocketHost } from '../server/client/socket-host';
+import { checkKey, checkTimeout, checkTtl, encodeValue } from './arguments';
+import { ClientError } from './client-error';
+import type { NodeProblems } from './node-problems';
+import type { CallOptions, Client, PutOptions } from './types';
+
+const PAGE_KEYS = 1_000;
+
+export class PromiseClient implements Client {
+  private isClosed = false;
+  /**
+   * The request numbers of the calls in progress for each signal. Calls share one listener, because
+   * Node.js warns about a signal that has more than ten.
+   */
+  private readonly signals = new Map<AbortSignal, Set<number>>();
+
+  constructor(
+    private readonly host: SocketHost,
+    private readonly problems: NodeProblems,
+    private readonly timeoutMs: number,
+  ) {}
+
+  async get(key: string, options?: CallOptions): Promise<string | undefined> {
+    return (await this.getBytes(key, options))?.toString('utf8');
+  }
+
+  async getBytes(key: string, options?: CallOptions): Promise<Buffer | undefined> {
+    const { outcome, value } = await this.call({ kind: 'read', key: checkKey(key) }, options);
+    return outcome === 'ok' ? Buffer.from(value, 'latin1') : undefined;
+  }
+
+  async put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<void> {
+    const ttlTicks = checkTtl(options?.ttlMs);
+    await this.call(
+      { kind: 'put', key: checkKey(key), value: encodeValue(value), ttlTicks, expiresAt: 0 },
+      options,
+    );
+  }
+
+  async delete(key: string, options?: CallOptions): Promise<boolean> {
+    const { outcome } = await this.call({ kind: 'delete', key: checkKey(key) }, options);
+    return outcome === 'ok';
+  }
+
+  async *scan(options?: CallOptions): AsyncIterable<string> {
+    let from = 0;
+    do {
+      const page = await this.call({ kind: 'scan', from, count: PAGE_KEYS }, options);
+      yield* page.keys;
+      from = page.number;
+    } while (from !== 0);
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.host.close();
+  }
+
+  private call(call: ClientCall, options: CallOptions | undefined): Promise<CallResult> {
+    const timeoutMs = checkTimeout(options?.timeoutMs ?? this.timeoutMs);
+    const signal = options?.signal;
+    const interrupted = this.interruption(signal, false);
+    if (interrupted !== undefined) throw interrupted;
+    const requests = signal && this.requestsOf(signal);
+    return new Promise((resolve, reject) => {
+      const request = this.host.submit(call, timeoutMs, (result) => {
+        if (signal !== undefined) this.release(signal, request);
+        if (result.outcome === 'ok' || result.outcome === 'missing') resolve(result);
+        else reject(this.errorOf(result, signal, timeoutMs));
+      });
+      requests?.add(request);
+    });
+  }
+
+  private requestsOf(signal: AbortSignal): Set<number> {
+    const known = this.signals.get(signal);
+    if (known !== undefined) return known;
+    signal.addEventListener('abort', this.onAbort);
+    const requests = new Set<number>();
+    this.signals.set(signal, requests);
+    return requests;
+  }
+
+  private release(signal: AbortSignal, request: number): void {
+    const requests = this.signals.get(signal)!;
+    requests.delete(request);
+    if (requests.size > 0) return;
+    this.signals.delete(signal);
+    signal.removeEventListener('abort', this.onAbort);
+  }
+
+  private readonly onAbort = ({ target }: Event): void => {
+    this.host.client.abandon([...this.signals.get(target as AbortSignal)!]);
+  };
+
+  private errorOf(
+    result: CallResult,
+    signal: AbortSignal | undefined,
+    timeoutMs: number,
+  ): ClientError {
+    const { outcome, reason, isAbandoned } = result;
+    const mayBeApplied = outcome === 'unknown';
+    if (isAbandoned !== true) {
+      const resource = reason === 'full' ? 'disk space' : 'memory';
+      const message = `the key's replicas are out of ${resource}; delete keys or add ${resource}`;
+      return new ClientError('NO_SPACE', message, mayBeApplied);
+    }
+    const causes = [...(reason === '' ? [] : [reason]), ...this.problems.list()].join('; ');
+    const message = `timed out after ${timeoutMs} ms${causes === '' ? '' : `: ${causes}`}`;
+    return (
+      this.interruption(signal, mayBeApplied) ?? new ClientError('TIMEOUT', message, mayBeApplied)
+    );
+  }
+
+  private interruption(
+    signal: AbortSignal | undefined,
+    mayBeApplied: boolean,
+  ): ClientError | undefined {
+    if (this.isClosed) return new ClientError('CLOSED', 'the client is closed', mayBeApplied);
+    if (signal?.aborted !== true) return undefined;
+    return new ClientError('ABORTED', 'the call was aborted', mayBeApplied);
+  }
+}

@@ -1,0 +1,101 @@
+/** A simulated application that uses the client library: a `ClusterClient` and its `ClientHost`. */
+
+import { type Address, clientNumber, nodeName, parseAddress } from '../../node/address';
+import { answeredEvent, askedEvent, type OperationEnd } from '../../node/client/client-events';
+import type { ClientRequestMessage, NodeReplyMessage } from '../../node/client/client-messages';
+import {
+  CALL_TIMEOUT_TICKS,
+  type CallResult,
+  type ClientCall,
+  ClusterClient,
+} from '../../node/client/cluster-client';
+import { addressOf, type Contact, parseContact } from '../../node/cluster/identity';
+import type { Host, Program, TimerKind } from '../../node/host';
+import type { Message } from '../../node/message';
+import type { Operation } from '../../node/store/messages';
+
+/**
+ * A message together with the port of the node that sends or receives it, because the simulated
+ * network addresses only machines.
+ */
+export type WithPort<T> = T & { readonly port: number };
+
+export class LibraryClient implements Program {
+  private readonly client: ClusterClient;
+
+  /** @param seeds returns the current addresses of the seed nodes, as a DNS name would */
+  constructor(
+    private readonly host: Host,
+    seeds: () => readonly Contact[],
+  ) {
+    this.client = new ClusterClient(
+      {
+        monotonicNow: host.monotonicNow.bind(host),
+        setTimer: host.setTimer.bind(host),
+        cancel: host.cancel.bind(host),
+        seeds: () => seeds().map(addressOf),
+        send: (node, message) => {
+          const { host: name, port } = parseContact(node);
+          const packet: WithPort<ClientRequestMessage> = { ...message, port };
+          host.send(parseAddress(name)!, packet);
+        },
+        onRing: () => undefined,
+      },
+      clientNumber(host.self),
+    );
+  }
+
+  start(): void {
+    this.client.start();
+  }
+
+  leave(): void {
+    return;
+  }
+
+  onCommand(command: Message): void {
+    if (command.kind !== 'operation') return;
+    const operation = asLibraryOperation(command as Operation);
+    this.host.record(askedEvent(operation));
+    this.client.submit(operation.request, callOf(operation), CALL_TIMEOUT_TICKS, (result) => {
+      this.host.record(answeredEvent(operation, endOf(operation, result)));
+    });
+  }
+
+  onMessage(from: Address, message: Message): boolean {
+    const reply = message as WithPort<NodeReplyMessage>;
+    this.client.onMessage(addressOf({ host: nodeName(from), port: reply.port }), reply);
+    return true;
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    this.client.onTimer(kind, data);
+  }
+
+  onDisk(): void {
+    return;
+  }
+
+  inspect(): unknown {
+    return { owners: this.client.owners() };
+  }
+}
+
+/** Turns a create or an update into a put, because the library has no conditional writes. */
+function asLibraryOperation(of: Operation): Operation {
+  return of.operation === 'create' || of.operation === 'update' ? { ...of, operation: 'put' } : of;
+}
+
+function callOf({ operation, key, value, options }: Operation): ClientCall {
+  if (operation === 'read' || operation === 'delete') return { kind: operation, key };
+  return { kind: 'put', key, value, ttlTicks: options?.ttlTicks ?? 0, expiresAt: 0 };
+}
+
+function endOf(asked: Operation, { outcome, reason, value: found }: CallResult): OperationEnd {
+  const isRead = asked.operation === 'read';
+  const value = isRead ? found : asked.value;
+  if (outcome === 'missing') return { outcome: 'fail', reason: 'no such key', value };
+  if (outcome !== 'failed') return { outcome, reason, value };
+  // In a history, a read fails only if its key does not exist.
+  return { outcome: isRead ? 'unknown' : 'fail', reason, value };
+}

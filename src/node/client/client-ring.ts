@@ -1,0 +1,44 @@
+/** A client's copy of the ring, which maps keys to the `host:port` addresses of their replicas. */
+
+import type { Address } from '../address';
+import { addressOf } from '../cluster/identity';
+import { TokenRing } from '../ring/placement/token-ring';
+import { createTokenSpace } from '../ring/placement/token-space';
+import type { ClientRingMessage } from './client-messages';
+
+export class ClientRing {
+  private readonly tokens: TokenRing;
+  private readonly addresses = new Map<Address, string>();
+
+  /** @param previous the ring that this one replaces; its tokens are reused if they are the same */
+  constructor(
+    readonly message: ClientRingMessage,
+    previous: ClientRing | undefined,
+  ) {
+    const { owners, checksum } = message;
+    this.tokens =
+      previous?.message.checksum === checksum
+        ? previous.tokens
+        : TokenRing.of(
+            createTokenSpace(message),
+            owners.map(({ address, place }) => ({ address, place, incarnation: 0 })),
+          );
+    for (const owner of owners) {
+      if (owner.port !== 0) this.addresses.set(owner.address, addressOf(owner));
+    }
+  }
+
+  get owners(): Iterable<string> {
+    return this.addresses.values();
+  }
+
+  /** The replicas of a key, primary first. */
+  replicasOf(key: string): string[] {
+    const found: string[] = [];
+    for (const { address } of this.tokens.preferenceList(key, this.message.replicas)) {
+      const known = this.addresses.get(address);
+      if (known !== undefined) found.push(known);
+    }
+    return found;
+  }
+}

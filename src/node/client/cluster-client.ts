@@ -1,0 +1,296 @@
+/**
+ * The logic of the client library and the proxy, without I/O. The client learns the ring from any
+ * node, sends each call to a replica of its key, and retries through other nodes until the call's
+ * deadline. Every node can execute every request, so an outdated ring costs only a network hop.
+ *
+ * A write takes two steps, as in the ABD register (Attiya, Bar-Noy and Dolev, 1995). In the prepare
+ * step, a node reads the key from a quorum and assigns a higher version. The commit step stores the
+ * write with that version. The client keeps the version, so it can repeat the commit through any
+ * node without applying the write twice, and its own clock is never used. A replica that has a newer
+ * version acknowledges the commit, because that version belongs to a concurrent or later write.
+ */
+
+import type { Host, TimerId, TimerKind } from '../host';
+import type { Reason } from '../store/messages';
+import {
+  type ClientReply,
+  type ClientRequestMessage,
+  type ClientRingMessage,
+  type ClientStep,
+  type NodeReplyMessage,
+  stepResult,
+  type StepResult,
+} from './client-messages';
+import { ClientRing } from './client-ring';
+import { RetryLoop } from './retry-loop';
+
+/** A client's environment. Nodes are identified by their `host:port` addresses. */
+export interface ClientHost extends Pick<Host, 'monotonicNow' | 'setTimer' | 'cancel'> {
+  /** The nodes that the user named; at least one. The list may change over time. */
+  seeds(): readonly string[];
+  /** Sends a message without any delivery guarantee. Never calls the client synchronously. */
+  send(node: string, message: ClientRequestMessage): void;
+  /** Called when a node has described the ring. `isForeign` means that it is another cluster's. */
+  onRing(node: string, isForeign: boolean): void;
+}
+
+export type ClientCall =
+  | { readonly kind: 'read' | 'delete'; readonly key: string }
+  | {
+      readonly kind: 'put';
+      readonly key: string;
+      readonly value: string;
+      /** See `ClientPrepare`. */
+      readonly ttlTicks: number;
+      readonly expiresAt: number;
+    }
+  /** See `ClientScan`. */
+  | { readonly kind: 'scan'; readonly from: number; readonly count: number };
+
+export interface CallResult extends StepResult {
+  /** Whether the call ended at its deadline or was canceled, rather than by a node's reply. */
+  readonly isAbandoned?: true;
+}
+
+interface Call {
+  readonly request: number;
+  readonly call: ClientCall;
+  readonly done: (result: CallResult) => void;
+  readonly deadline: TimerId;
+  /** The current step; undefined while the call is queued. */
+  step: ClientStep | undefined;
+  /** The number of times that the commit step has been sent. */
+  commits: number;
+  /** The reason for the latest rejection. */
+  reason: Reason;
+}
+
+/** The default time limit of a call, including all its retries. */
+export const CALL_TIMEOUT_TICKS = 10_000;
+/**
+ * The timeout of a step's first attempt. Each retry waits this much longer, so that retries do not
+ * multiply the load on a slow cluster.
+ */
+const ATTEMPT_TICKS = 1_000;
+const ATTEMPT_TICKS_MAX = 6_000;
+const BACKOFF_TICKS = 2;
+const BACKOFF_DOUBLINGS_MAX = 8;
+const SKIP_TICKS = 10_000;
+const ROUND_TICKS = 1_000;
+const ROUNDS_PER_REFRESH = 5;
+/**
+ * Limits on the calls in progress. Further calls wait in a queue, because in a socket's buffer
+ * their attempts would time out and be sent again.
+ */
+const ACTIVE_CALLS_MAX = 512;
+const ACTIVE_BYTES_MAX = 8 * 1024 * 1024;
+
+const DEADLINE: TimerKind = { name: 'callDeadline', layer: 'store' };
+const ROUND: TimerKind = { name: 'clientRound', layer: 'store' };
+const RING_REQUEST: ClientRequestMessage = { kind: 'clientRingRequest' };
+
+export class ClusterClient {
+  private ring: ClientRing | undefined;
+  private readonly retries: RetryLoop<Call, string>;
+  /** All unfinished calls, keyed by request number. */
+  private readonly calls = new Map<number, Call>();
+  private readonly queued = new Set<Call>();
+  /** Yields the queued calls in order. It must not be advanced while the queue is empty. */
+  private readonly queueHead = this.queued.values();
+  private activeBytes = 0;
+  /** Nodes that have not responded. They are probed, and avoided until they respond again. */
+  private readonly silent = new Set<string>();
+  private rounds = 0;
+  /** Whether a reply with a newer epoch has already caused a ring request in this round. */
+  private isRefreshing = false;
+
+  /** @param client the client id, from 1 to `CLIENTS_MAX` */
+  constructor(
+    private readonly host: ClientHost,
+    private readonly client: number,
+  ) {
+    this.retries = new RetryLoop(host, {
+      skipTicks: SKIP_TICKS,
+      contactsOf: ({ call }) => this.contactsOf(call),
+      timeoutOf: (attempt) => Math.min(attempt * ATTEMPT_TICKS, ATTEMPT_TICKS_MAX),
+      send: (call, node) => {
+        if (call.step!.kind === 'clientCommit') call.commits++;
+        host.send(node, call.step!);
+      },
+      onFailure: ({ call, contact, number }, reason) => {
+        if (reason === '') this.silent.add(contact);
+        else call.reason = reason;
+        return BACKOFF_TICKS << Math.min(number - 1, BACKOFF_DOUBLINGS_MAX);
+      },
+    });
+  }
+
+  start(): void {
+    this.onRound();
+  }
+
+  /** The addresses of the ring owners; empty until the ring is known. */
+  owners(): string[] {
+    return [...(this.ring?.owners ?? [])];
+  }
+
+  /**
+   * Starts a call. Calls `done` exactly once, and never synchronously.
+   * @param request a number that no other call with this client id uses
+   */
+  submit(request: number, call: ClientCall, timeoutTicks: number, done: Call['done']): void {
+    const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
+    const state: Call = { request, call, done, deadline, step: undefined, commits: 0, reason: '' };
+    if (this.hasRoom) this.activate(state);
+    else this.queued.add(state);
+    this.calls.set(request, state);
+  }
+
+  /**
+   * Ends calls without waiting for their results.
+   * @param requests calls in progress, oldest first; by default, all of them
+   */
+  abandon(requests: readonly number[] = [...this.calls.keys()]): void {
+    // Start with the queued calls, which would otherwise be sent as the active ones end.
+    for (const request of requests.toReversed()) {
+      const call = this.calls.get(request)!;
+      const outcome = call.commits > 0 ? 'unknown' : 'failed';
+      this.end(call, { ...stepResult(outcome, call.reason), isAbandoned: true });
+    }
+  }
+
+  onMessage(from: string, message: NodeReplyMessage): void {
+    this.silent.delete(from);
+    if (message.kind === 'clientRing') this.onRing(from, message);
+    else this.onReply(from, message);
+  }
+
+  /** Called when the connection to a node fails. Retries its calls without waiting for timeouts. */
+  onDisconnected(node: string): void {
+    this.silent.add(node);
+    this.retries.skip(node);
+    for (const { call } of this.retries.attempts()) this.retries.onRejected(call.request, node, '');
+  }
+
+  onTimer(kind: TimerKind, request: number): void {
+    if (kind === ROUND) this.onRound();
+    else if (kind === DEADLINE) this.abandon([request]);
+    else this.retries.onTimer(kind, request);
+  }
+
+  private get hasRoom(): boolean {
+    const active = this.calls.size - this.queued.size;
+    return active < ACTIVE_CALLS_MAX && this.activeBytes < ACTIVE_BYTES_MAX;
+  }
+
+  private activate(state: Call): void {
+    const { request, call } = state;
+    const { client } = this;
+    const cluster = this.ring?.message.cluster ?? 0;
+    this.activeBytes += valueOf(call).length;
+    if (call.kind === 'scan') {
+      const { from, count } = call;
+      this.begin(state, { kind: 'clientScan', cluster, client, request, from, count });
+    } else if (call.kind === 'read') {
+      this.begin(state, { kind: 'clientRead', cluster, client, request, key: call.key });
+    } else {
+      const { kind: operation, key } = call;
+      const { ttlTicks, expiresAt } = call.kind === 'put' ? call : { ttlTicks: 0, expiresAt: 0 };
+      const kind = 'clientPrepare';
+      this.begin(state, { kind, cluster, client, request, operation, key, ttlTicks, expiresAt });
+    }
+  }
+
+  private begin(call: Call, step: ClientStep): void {
+    call.step = step;
+    this.retries.end(call.request);
+    this.retries.begin(call.request, call);
+  }
+
+  /** Handles the reply to any attempt of a call's current step, including one that timed out. */
+  private onReply(from: string, reply: ClientReply): void {
+    const { request, outcome, reason, version, expiresAt } = reply;
+    if (!this.isRefreshing && reply.epoch > (this.ring?.message.epoch ?? -1)) {
+      this.isRefreshing = true;
+      this.host.send(from, RING_REQUEST);
+    }
+    const call = this.calls.get(request);
+    const step = call?.step;
+    if (call === undefined || step?.kind !== reply.step) return;
+    if (outcome === 'ok' && step.kind === 'clientPrepare') {
+      const { cluster, client, operation, key } = step;
+      const value = valueOf(call.call);
+      const kind = 'clientCommit';
+      this.begin(call, {
+        kind,
+        cluster,
+        client,
+        request,
+        operation,
+        key,
+        value,
+        version,
+        expiresAt,
+      });
+    } else if (outcome === 'ok' || outcome === 'missing') this.end(call, reply);
+    else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
+    // A rejected retry has an unknown outcome, because an earlier attempt may have been applied.
+    else this.end(call, call.commits > 1 ? stepResult('unknown', reason) : reply);
+  }
+
+  private end(call: Call, result: CallResult): void {
+    this.host.cancel(call.deadline);
+    this.retries.end(call.request);
+    this.calls.delete(call.request);
+    if (!this.queued.delete(call)) this.activeBytes -= valueOf(call.call).length;
+    while (this.queued.size > 0 && this.hasRoom) {
+      const next = this.queueHead.next().value!;
+      this.queued.delete(next);
+      this.activate(next);
+    }
+    call.done(result);
+  }
+
+  /**
+   * The nodes to try for a call. The seeds come last. They are needed if the client cannot reach
+   * the addresses that the nodes advertise to each other, as with a container's published ports.
+   */
+  private contactsOf(call: ClientCall): string[] {
+    const nodes = call.kind === 'scan' ? this.owners() : (this.ring?.replicasOf(call.key) ?? []);
+    for (const seed of this.host.seeds()) if (!nodes.includes(seed)) nodes.push(seed);
+    return nodes;
+  }
+
+  /** Adopts a ring even if its epoch is lower, which happens after a restore from backups. */
+  private onRing(from: string, message: ClientRingMessage): void {
+    const isForeign = (this.ring?.message.cluster ?? message.cluster) !== message.cluster;
+    if (isForeign) this.onDisconnected(from);
+    else this.ring = new ClientRing(message, this.ring);
+    this.host.onRing(from, isForeign);
+  }
+
+  /** Probes the silent nodes, and from time to time refreshes the ring from the next node in turn. */
+  private onRound(): void {
+    const { host, silent } = this;
+    host.setTimer(ROUND_TICKS, ROUND);
+    this.isRefreshing = false;
+    const nodes = new Set([...this.owners(), ...host.seeds()]);
+    for (const node of silent) {
+      if (nodes.has(node)) this.retries.skip(node);
+      else silent.delete(node);
+    }
+    const probed = new Set(this.ring === undefined ? nodes : silent);
+    if (++this.rounds % ROUNDS_PER_REFRESH === 0)
+      probed.add([...nodes][(this.rounds / ROUNDS_PER_REFRESH) % nodes.size]!);
+    for (const node of probed) host.send(node, RING_REQUEST);
+  }
+}
+
+function valueOf(call: ClientCall): string {
+  return call.kind === 'put' ? call.value : '';
+}
+
+/** Whether the replicas rejected a write for a reason that a retry would meet again. */
+function isPermanent(reason: Reason): boolean {
+  return reason === 'out of memory' || reason === 'full';
+}

@@ -1,0 +1,28 @@
+/** Opens a client's TCP or TLS connection to a node. */
+
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { type Contact, serverNameOf } from '../net/tls';
+
+export interface TlsOptions {
+  /** The PEM-encoded CA certificate that verifies the server; by default, the system's CAs. */
+  readonly ca?: Buffer | undefined;
+}
+
+export const CONNECTION_REFUSED = 'connection refused';
+const REASONS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: CONNECTION_REFUSED,
+  ECONNRESET: 'connection lost',
+  EPIPE: 'connection lost',
+  ENOTFOUND: 'host not found',
+};
+
+/** @param tls undefined for a plain TCP connection */
+export function openSocket({ host, port }: Contact, tls: TlsOptions | undefined): Socket {
+  if (tls === undefined) return connect({ host, port, noDelay: true });
+  return connectTls({ host, port, ca: tls.ca, servername: serverNameOf(host) }).setNoDelay(true);
+}
+
+export function describeSocketError(error: NodeJS.ErrnoException): string {
+  return REASONS[error.code ?? ''] ?? error.message;
+}

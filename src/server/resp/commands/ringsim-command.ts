@@ -1,0 +1,54 @@
+/**
+ * The RINGSIM command, which carries one message of the client library. The reply is a bulk string
+ * that holds the node's message. Replies are sent in completion order, so that a slow request does
+ * not delay the others on its connection.
+ */
+
+import {
+  type ClientRequestMessage,
+  clientRequestMessages,
+  type NodeReplyMessage,
+  nodeReplyMessages,
+} from '../../../node/client/client-messages';
+import { INTERNAL_KEY_PREFIX } from '../../../node/store/record';
+import { encodeToByteString } from '../encode-message';
+import { bulk } from '../reply';
+import { type CommandCall, CommandError, type RespCommand } from './command';
+
+function ringsim({ args, store, server, respond }: CommandCall): void {
+  const execute = server.library();
+  if (execute === undefined)
+    throw new CommandError('ERR RINGSIM is not available on this server; connect to a node');
+  const request = parseMessage(args.length === 2 ? args[1]! : Buffer.concat(args.slice(1)));
+  store.submitUnordered<NodeReplyMessage>(
+    request.kind === 'clientCommit' ? request.value.length : undefined,
+    (ended) => {
+      execute(request, (reply) => {
+        if (reply.kind === 'clientReply' && reply.step === 'clientRead')
+          store.observeRead(reply.value.length);
+        ended(reply);
+      });
+    },
+    (reply) => {
+      respond(bulk(encodeToByteString(nodeReplyMessages, reply)));
+    },
+  );
+}
+
+function parseMessage(bytes: Buffer): ClientRequestMessage {
+  const message = clientRequestMessages.decode(bytes) as ClientRequestMessage | undefined;
+  if (message === undefined)
+    throw new CommandError('ERR invalid RINGSIM message; the client may be newer than this node');
+  if ('key' in message && (message.key === '' || message.key.startsWith(INTERNAL_KEY_PREFIX)))
+    throw new CommandError('ERR invalid key: must not be empty or start with a NUL byte');
+  return message;
+}
+
+export const ringsimCommand: RespCommand = {
+  name: 'ringsim',
+  arity: -2,
+  summary: 'Executes a binary request of the ringsim client library; for internal use.',
+  group: 'server',
+  isUnordered: true,
+  run: ringsim,
+};

@@ -1,0 +1,218 @@
+import {
+  type ClientRequestMessage,
+  type ClientRingMessage,
+  type ClientStep,
+  stepResult,
+  type StepResult,
+} from '../../../src/node/client/client-messages';
+import {
+  type CallResult,
+  type ClientCall,
+  ClusterClient,
+} from '../../../src/node/client/cluster-client';
+import { ringOf } from '../../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
+import { NO_VERSION } from '../../../src/node/store/record';
+import { FakeHost } from '../../support/fake-host';
+
+const SEED = 'seed:1';
+const SPACE = { hash: 'murmur3', tokens: 8, ties: 'address' } as const;
+const PUT: ClientCall = { kind: 'put', key: 'k', value: 'v', ttlTicks: 0, expiresAt: 0 };
+const READ: ClientCall = { kind: 'read', key: 'k' };
+const OK = stepResult('ok');
+
+const prepared = (timestamp: number) =>
+  stepResult('ok', '', { version: { ...NO_VERSION, timestamp } });
+const tokensOf = (nodes: readonly number[]) => ringOf(createTokenSpace(SPACE), nodes);
+const replicasOf = (nodes: readonly number[], key = 'k') =>
+  tokensOf(nodes)
+    .preferenceList(key, 3)
+    .map(({ address }) => `n${address}:1`);
+
+function ringMessage(nodes: readonly number[], epoch = 0, cluster = 7): ClientRingMessage {
+  const owners = nodes.map((address) => ({
+    address,
+    place: address,
+    host: `n${address}`,
+    port: 1,
+  }));
+  const { checksum } = tokensOf(nodes);
+  return { kind: 'clientRing', cluster, epoch, checksum, ...SPACE, replicas: 3, owners };
+}
+
+const NODES = [1, 2, 3, 4, 5];
+const [FIRST, SECOND, THIRD] = replicasOf(NODES) as [string, string, string];
+
+/** A client that knows a ring of five nodes. The test plays the nodes. */
+class Fixture {
+  readonly results: CallResult[] = [];
+  readonly steps: { readonly node: string; readonly step: ClientStep }[] = [];
+  readonly ringRequests: string[] = [];
+  readonly client: ClusterClient;
+  private readonly clock = new FakeHost(1);
+  private requests = 0;
+
+  constructor() {
+    const { clock } = this;
+    const send = (node: string, step: ClientRequestMessage) => {
+      if (step.kind === 'clientRingRequest') this.ringRequests.push(node);
+      else this.steps.push({ node, step });
+    };
+    this.client = new ClusterClient(
+      {
+        monotonicNow: () => clock.now,
+        setTimer: clock.setTimer.bind(clock),
+        cancel: clock.cancel.bind(clock),
+        seeds: () => [SEED],
+        send,
+        onRing: () => undefined,
+      },
+      1,
+    );
+    this.client.start();
+    this.client.onMessage(this.ringRequests.pop()!, ringMessage(NODES));
+  }
+
+  get nodes(): string[] {
+    return this.steps.map(({ node }) => node);
+  }
+
+  submit(call: ClientCall, timeout = 10_000): this {
+    this.client.submit(++this.requests, call, timeout, (result) => this.results.push(result));
+    return this;
+  }
+
+  /** Answers an attempt, by default the latest. */
+  answer(result: StepResult, attempt = -1, epoch = 0): this {
+    const { node, step } = this.steps.at(attempt)!;
+    this.client.onMessage(node, {
+      kind: 'clientReply',
+      request: step.request,
+      step: step.kind,
+      epoch,
+      ...result,
+    });
+    return this;
+  }
+
+  disconnect(): this {
+    this.client.onDisconnected(this.nodes.at(-1)!);
+    return this.wait(10);
+  }
+
+  wait(ticks: number): this {
+    for (const end = this.clock.now + ticks; this.clock.now < end;) {
+      this.clock.now++;
+      for (const { kind, data } of this.clock.dueTimers('store')) this.client.onTimer(kind, data);
+    }
+    return this;
+  }
+}
+
+test('sends each call to the primary replica of its key', () => {
+  const keys = Array.from({ length: 40 }, (_, i) => `key${i}`);
+  const a = new Fixture();
+  for (const key of keys) a.submit({ kind: 'read', key });
+  expect(a.nodes).toEqual(keys.map((key) => replicasOf(NODES, key)[0]));
+  expect(new Set(a.nodes).size).toBe(5);
+});
+
+test('fails over to the other replicas and then to a seed, and avoids the failed nodes later', () => {
+  const a = new Fixture()
+    .submit(READ)
+    .disconnect()
+    .wait(2_010)
+    .answer(stepResult('failed', 'no quorum'));
+  a.wait(10).answer(OK).submit(READ);
+  expect(a.nodes).toEqual([FIRST, SECOND, THIRD, SEED, SEED]);
+  expect(a.results).toMatchObject([{ outcome: 'ok' }]);
+});
+
+test('repeats a commit with the same id and version, and ignores a second version', () => {
+  const a = new Fixture().submit(PUT).wait(1_010).answer(prepared(5)).answer(prepared(9), 0);
+  a.disconnect().answer(OK);
+  const [commit, retry, ...more] = a.steps.slice(2);
+  expect(commit).toMatchObject({ node: SECOND, step: { value: 'v', version: { timestamp: 5 } } });
+  expect(retry).toEqual({ node: THIRD, step: commit!.step });
+  expect(more).toEqual([]);
+  expect(a.results).toMatchObject([{ outcome: 'ok' }]);
+});
+
+test('accepts the late reply to an attempt that has timed out', () => {
+  const a = new Fixture().submit(READ).wait(1_010).answer(OK, 0).answer(OK);
+  expect(a.results).toMatchObject([{ outcome: 'ok' }]);
+});
+
+test('a delete reports what its prepare step found, however often it is committed', () => {
+  const a = new Fixture()
+    .submit({ kind: 'delete', key: 'k' })
+    .answer(prepared(5))
+    .disconnect()
+    .answer(OK);
+  a.submit({ kind: 'delete', key: 'k' }).answer(stepResult('missing'));
+  expect(a.results).toMatchObject([{ outcome: 'ok' }, { outcome: 'missing' }]);
+  expect(a.steps.map(({ step }) => step.kind.slice(6))).toEqual([
+    'Prepare',
+    'Commit',
+    'Commit',
+    'Prepare',
+  ]);
+});
+
+test('a write that times out has an unknown outcome only if it was committed', () => {
+  const a = new Fixture().submit(PUT, 500).answer(stepResult('failed', 'no quorum'));
+  a.submit(PUT, 500).answer(prepared(5)).wait(500);
+  expect(a.results).toMatchObject([
+    { outcome: 'failed', reason: 'no quorum', isAbandoned: true },
+    { outcome: 'unknown', isAbandoned: true },
+  ]);
+  const sent = a.steps.length;
+  expect(a.wait(3_000).steps).toHaveLength(sent);
+});
+
+test('a write that full replicas reject fails, unless an earlier attempt may have been applied', () => {
+  const full = stepResult('failed', 'out of memory');
+  const a = new Fixture().submit(PUT).answer(prepared(5)).answer(full);
+  a.submit(PUT).answer(prepared(6)).disconnect().answer(full);
+  expect(a.results).toMatchObject([full, { outcome: 'unknown', reason: 'out of memory' }]);
+});
+
+test('asks once for the ring when replies carry a newer epoch, and routes by the new ring', () => {
+  const a = new Fixture().submit(READ).answer(OK, -1, 2).submit(READ).answer(OK, -1, 2);
+  expect(a.ringRequests).toEqual([FIRST]);
+  a.client.onMessage(FIRST, ringMessage([6, 7, 8], 2));
+  expect(a.submit(READ).nodes.at(-1)).toBe(replicasOf([6, 7, 8])[0]);
+});
+
+test('an idle client refreshes the ring from each node in turn', () => {
+  const { ringRequests } = new Fixture().wait(30_000);
+  expect(ringRequests.sort()).toEqual([...NODES.map((node) => `n${node}:1`), SEED]);
+});
+
+test('avoids a silent node until it answers a probe', () => {
+  const a = new Fixture().submit(READ).disconnect().answer(OK).wait(12_000).submit(READ).answer(OK);
+  expect(a.ringRequests.filter((node) => node === FIRST).length).toBeGreaterThan(10);
+  a.client.onMessage(FIRST, ringMessage(NODES));
+  expect(a.wait(10_000).submit(READ).nodes).toEqual([FIRST, SECOND, SECOND, FIRST]);
+});
+
+test('keeps its ring and fails over if a node belongs to another cluster', () => {
+  const a = new Fixture().submit(READ);
+  a.client.onMessage(FIRST, ringMessage([6], 9, 8));
+  expect(a.wait(10).steps).toMatchObject([{ node: FIRST }, { node: SECOND, step: { cluster: 7 } }]);
+});
+
+test.each([
+  ['calls', READ, 512],
+  ['bytes', { ...PUT, value: 'v'.repeat(1024 * 1024) }, 8],
+])('limits the %s in progress, and starts queued calls in order', (_, call, limit) => {
+  const a = new Fixture();
+  for (let i = 0; i < limit + 3; i++) a.submit(call);
+  expect(a.steps).toHaveLength(limit);
+  a.client.abandon([limit + 1]);
+  a.client.abandon([1]);
+  expect(a.steps.slice(limit)).toMatchObject([{ step: { request: limit + 2 } }]);
+  a.client.abandon();
+  expect(a.steps).toHaveLength(limit + 1);
+  expect(a.results).toHaveLength(limit + 3);
+});
