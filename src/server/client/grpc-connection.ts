@@ -34,9 +34,10 @@ export function grpcConnector(protoFile: string): Connector {
     const connection = new GrpcConnection(server, access, methods);
     const result = await connection.call(internal.Heartbeat, {});
     if (!(result instanceof Error)) return connection;
+    const cause = result.details.replace(/^.*Last error: (Error: )?|\. Resolution note.*$/g, '');
     const problem = connection.isConnected
-      ? result.details
-      : `cannot connect; check that this is the node's --grpc-port and that both sides use the same TLS settings (${result.details})`;
+      ? cause
+      : `cannot connect (${cause}); check that this is the node's --grpc-port and that both sides use the same TLS settings`;
     connection.close();
     throw new ConnectionError(addressOf(server), problem);
   };

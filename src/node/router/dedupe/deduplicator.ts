@@ -41,6 +41,8 @@ interface Round {
 
 const RETRY: TimerKind = { name: 'dedupeRetry', layer: 'store' };
 const FIRST_RETRY_TICKS = 100;
+/** A large plan gets more time before it is resent, so that resending does not overload a link. */
+const CHARACTERS_PER_TICK = 1_000;
 
 export class Deduplicator {
   readonly votes: VoteTable;
@@ -63,7 +65,8 @@ export class Deduplicator {
    */
   choose(id: string, key: string, plan: WritePlan, done: Attempt['done']): void {
     const endsAt = this.host.monotonicNow() + this.options.operationTimeoutTicks;
-    this.begin({ id, key, plan, done, endsAt, delay: FIRST_RETRY_TICKS });
+    const transferTicks = Math.floor((plan.previous[0]?.length ?? 0) / CHARACTERS_PER_TICK);
+    this.begin({ id, key, plan, done, endsAt, delay: FIRST_RETRY_TICKS + transferTicks });
   }
 
   onMessage(from: Address, message: DedupeMessage): void {
