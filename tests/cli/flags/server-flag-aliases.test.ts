@@ -1,6 +1,6 @@
 import yargs from 'yargs';
 import type { Command } from '../../../src/cli/commands/command';
-import { load } from '../../../src/cli/commands/load';
+import { load } from '../../../src/cli/commands/load/load';
 import { serve } from '../../../src/cli/commands/serve/serve';
 
 const REQUIRED = '--node-id n1 --port 7001 --data-dir d1';

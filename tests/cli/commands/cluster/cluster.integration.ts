@@ -42,7 +42,7 @@ test('nodes exit with the command on SIGKILL or SIGTERM, and restart with their 
   );
 });
 
-test('applies a config file, and serves the gRPC load generator', async () => {
+test('applies a config file, and serves load over gRPC and the client library', async () => {
   const port = await freePorts(2, 100);
   a.here.write('sharded.yaml', 'cluster: { replication: { n: 1, r: 1, w: 1 } }');
   const flags = ['--grpc', '--config', 'sharded.yaml'];
@@ -50,20 +50,27 @@ test('applies a config file, and serves the gRPC load generator', async () => {
   await printed(/^To connect: /);
   expect(lines[0]).toMatch(/ Data is not replicated\.$/);
 
-  const load = (...more: string[]) =>
-    runCli(a.here, 'load', '--protocol', 'grpc', '--ops', '300', '--keys', '20', ...more);
-  const mixed = await load(
-    '--port',
-    `${port + 100}`,
-    '--port',
-    `${port + 101}`,
-    '--delete-ratio',
-    '0.2',
-  );
-  expect(mixed.stdout).toMatch(/^reads +[1-9].*\nwrites +[1-9].*\ndeletes +[1-9].*\nall +300 /m);
-  expect(mixed.stdout).toMatch(/^[0-9]+ deletes wrote nothing/m);
-  expect((await load('--port', `${port + 100}`, '--read-ratio', '0')).code).toBe(0);
-  const wrongPort = await load('--port', `${port}`);
+  const load = (protocol: string, at: number, ...more: string[]) =>
+    runCli(
+      a.here,
+      'load',
+      '--protocol',
+      protocol,
+      '--port',
+      `${at}`,
+      '--ops',
+      '300',
+      '--keys',
+      '20',
+      ...more,
+    );
+  for (const [protocol, at] of Object.entries({ grpc: port + 101, client: port })) {
+    const { stdout } = await load(protocol, at, '--delete-ratio', '0.2');
+    expect(stdout).toMatch(/^reads +[1-9].*\nwrites +[1-9].*\ndeletes +[1-9].*\nall +300 /m);
+    expect(stdout).toMatch(/^[0-9]+ reads returned no value.*\n[0-9]+ deletes wrote nothing/m);
+  }
+  expect((await load('grpc', port + 100, '--read-ratio', '0')).code).toBe(0);
+  const wrongPort = await load('grpc', port);
   expect(wrongPort.stderr).toContain("check that this is the node's --grpc-port");
 
   let copies = 0;

@@ -1,28 +1,28 @@
 /** `load`: benchmarks a real cluster. */
 
 import type { Argv } from 'yargs';
-import { InputError, escapeControlCharacters, quoteInput } from '../../common/input-error';
+import { InputError, escapeControlCharacters, quoteInput } from '../../../common/input-error';
 import {
   type Latencies,
   generateLoad as generate,
   type LoadOptions,
   type LoadResult,
-} from '../../server/client/load-generator';
-import { type Connector, connectResp } from '../../server/client/load-connection';
-import { PROTO_FILE } from '../../io/bundled-proto';
-import { GRPC_PORT_OFFSET } from './cluster/cluster-plan';
-import { command, requireNoPositionals } from './command';
+} from '../../../server/client/load-generator';
+import { type Connector, connectResp } from '../../../server/client/load-connection';
+import { PROTO_FILE } from '../../../io/bundled-proto';
+import { GRPC_PORT_OFFSET } from '../cluster/cluster-plan';
+import { command, requireNoPositionals } from '../command';
 import {
   readClientCredentials,
   withConnectionHint,
   withCredentialFlags,
   withHostFlag,
-} from '../flags/connection-flags';
-import { DEFAULT_SEED } from '../../io/default-seed';
-import { parseSeed } from '../flags/seeds';
-import { type Column, formatTable } from '../terminal/table';
-import { printLine, Progress } from '../terminal/terminal';
-import { parseIntegerFlag } from '../flags/integer-flag';
+} from '../../flags/connection-flags';
+import { DEFAULT_SEED } from '../../../io/default-seed';
+import { parseSeed } from '../../flags/seeds';
+import { type Column, formatTable } from '../../terminal/table';
+import { printLine, Progress } from '../../terminal/terminal';
+import { parseIntegerFlag } from '../../flags/integer-flag';
 
 const CLIENTS_MAX = 1000;
 const OPERATIONS_MAX = 1_000_000_000;
@@ -30,7 +30,7 @@ const KEYS_MAX = 1_000_000_000;
 const VALUE_BYTES_MAX = 1_048_576;
 const PROGRESS_MS = 200;
 const DEFAULT_PORT = 7001;
-const PROTOCOLS = ['resp', 'grpc'] as const;
+const PROTOCOLS = ['resp', 'grpc', 'client'] as const;
 
 export const load = command({
   name: 'load',
@@ -95,7 +95,8 @@ async function runWithProgress(options: Omit<LoadOptions, 'onProgress'>): Promis
 
 async function loadConnector(protocol: (typeof PROTOCOLS)[number]): Promise<Connector> {
   if (protocol === 'resp') return connectResp;
-  const { grpcConnector } = await import('../../server/client/grpc-connection.js');
+  if (protocol === 'client') return (await import('./library-connection.js')).connectLibrary;
+  const { grpcConnector } = await import('../../../server/client/grpc-connection.js');
   return grpcConnector(PROTO_FILE);
 }
 
@@ -157,7 +158,7 @@ function loadFlags(flags: Argv) {
       choices: PROTOCOLS,
       default: 'resp',
       requiresArg: true,
-      describe: 'How the clients connect: with the Redis protocol or gRPC',
+      describe: 'How the clients connect: with the Redis protocol, gRPC or the client library',
     } as const)
     .option('clients', {
       alias: 'threads',
