@@ -36,7 +36,10 @@ export class ClientServices {
   ) {
     const { id, port, version = '', password } = options;
     const { identityStore, node } = active;
-    const info = () => clusterInfo(withNodeIds(active, active.status()));
+    const info = () => ({
+      ...clusterInfo(withNodeIds(active, active.status())),
+      foreign_nodes: active.foreignNodes().join(' '),
+    });
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({
       Server: server,
@@ -90,6 +93,7 @@ export class ClientServices {
       id,
       version,
       status: this.active.status(),
+      foreignNodes: this.active.foreignNodes().length,
       outcomes: this.store.outcomes,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
     };

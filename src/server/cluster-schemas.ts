@@ -57,6 +57,7 @@ export const replySchema = z.object({
   rejection: z.string().max(4096).optional(),
   duplicate: contact.optional(),
   owners: z.array(number).optional(),
+  heardFrom: z.array(name).optional(),
 });
 
 export const legacyHelloSchema = peer.extend({

@@ -58,6 +58,7 @@ export class NodeServer {
         secret: secret === undefined ? undefined : new ClusterSecret(secret),
         certificates,
       },
+      lookup: options.lookup,
       record: (event) => {
         this.onEvent(event);
       },

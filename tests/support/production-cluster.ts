@@ -1,5 +1,6 @@
 import { Application } from '../../src/experiment/application';
 import { cluster } from '../../src/experiment/cluster';
+import type { Discovery } from '../../src/experiment/production/deployment';
 import type { Address } from '../../src/node/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
@@ -15,7 +16,7 @@ export class ProductionCluster {
   private readonly application: Application;
   private faults = 0;
 
-  constructor(options: ScenarioWords, seed = '1') {
+  constructor(options: ScenarioWords, seed = '1', discovery?: Discovery) {
     const scenario = cluster(
       { preset: 'production', duration: '60min', network: { latency: '2ms' }, ...options },
       { seed },
@@ -25,6 +26,7 @@ export class ProductionCluster {
       on: ({ node, data }) => this.log.push({ node, ...(data as StartupEvent) }),
     };
     this.application = new Application(scenario, seed, [sink], { hasFingerprint: false });
+    this.application.deployment!.discovery = discovery;
   }
 
   wait(seconds: number): this {

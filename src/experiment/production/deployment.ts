@@ -27,7 +27,15 @@ interface Server {
   program?: ServerProgram;
 }
 
+/** Replaces the fixed `--join` list of every node, to simulate DNS names and port ranges. */
+export interface Discovery {
+  readonly flags: (node: Address) => Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect'>;
+  /** Returns the machines that a name currently resolves to on a node. */
+  readonly lookup: (node: Address, name: string) => readonly string[];
+}
+
 export class Deployment {
+  discovery: Discovery | undefined;
   private readonly servers = new Map<Address, Server>();
   private readonly founders: readonly Address[];
 
@@ -57,6 +65,7 @@ export class Deployment {
       setTimer: host.setTimer.bind(host),
       record: host.record.bind(host),
       abort: host.abort.bind(host),
+      lookup: (name) => this.discovery?.lookup(host.self, name) ?? [],
       restart: (reset) => {
         if (reset !== undefined) {
           directory.disk.wipe();
@@ -117,6 +126,7 @@ export class Deployment {
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
       isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
       settings: scenario.cluster,
+      ...this.discovery?.flags(node),
     };
   }
 

@@ -1,10 +1,10 @@
 /** One simulated `serve` process: a `ClusterNode` and its `ClusterHost`, at a port of a simulated machine. */
 
-import { type Address, nodeName, parseAddress } from '../../node/address';
+import { type Address, parseAddress } from '../../node/address';
 import type { GreetingMessage } from '../../node/cluster/catalogs';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { ClusterNode } from '../../node/cluster/cluster-node';
-import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
+import type { Candidate, Contact, StoredIdentity } from '../../node/cluster/identity';
 import type { Host, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
 import type { DataDirectory } from './data-directory';
@@ -22,6 +22,8 @@ interface Route {
    * the port may receive.
    */
   readonly toSession: number | undefined;
+  /** For a discovery message and its reply, the address that was dialed, which may be a DNS name. */
+  readonly dialed?: Contact | undefined;
 }
 
 export type Packet = Message & { readonly route: Route };
@@ -33,15 +35,19 @@ export type Packet = Message & { readonly route: Route };
 export interface ProcessEnvironment extends Pick<Host, 'disk' | 'setTimer' | 'record' | 'abort'> {
   readonly directory: DataDirectory;
   restart(reset?: Candidate): never;
+  /** Returns the machines that a DNS name currently resolves to. */
+  lookup?(name: string): readonly string[];
 }
 
 const IDENTITY_SAVED: TimerKind = { name: 'identitySaved', layer: 'store' };
+const RESOLVED: TimerKind = { name: 'resolved', layer: 'membership' };
 const SAVE_RETRY_TICKS = 250;
 
 export class SimulatedProcess {
   readonly node: ClusterNode;
   private unsaved: StoredIdentity | undefined;
   private readonly onSaved: (() => void)[] = [];
+  private readonly resolving: string[] = [];
 
   constructor(
     private readonly machine: Host,
@@ -65,18 +71,18 @@ export class SimulatedProcess {
    */
   onPacket(from: Address, packet: Packet): void {
     const { node } = this;
-    const { fromPort, fromSession, toPort, toSession = node.session.id } = packet.route;
+    const { fromPort, fromSession, toPort, toSession = node.session.id, dialed } = packet.route;
     if (toPort !== this.port || toSession !== node.session.id) return;
     const message = packet as Message as GreetingMessage;
     switch (message.kind) {
       case 'greeting': {
         const body = node.onGreeting(message.body);
         if (body !== undefined)
-          this.send(from, fromPort, fromSession, { kind: 'greetingReply', body });
+          this.send(from, fromPort, fromSession, { kind: 'greetingReply', body }, dialed);
         return;
       }
       case 'greetingReply':
-        node.onReply({ host: nodeName(from), port: fromPort }, message.body);
+        node.onReply(dialed!, message.body);
         return;
       default:
         if (fromSession === toSession) node.onOwnMessage(packet);
@@ -86,7 +92,12 @@ export class SimulatedProcess {
 
   onTimer(kind: TimerKind, data: number): void {
     if (kind === IDENTITY_SAVED) this.finishSave();
+    else if (kind === RESOLVED) this.finishLookup(this.resolving.shift()!);
     else this.node.onTimer(kind, data);
+  }
+
+  private finishLookup(name: string): void {
+    this.node.onResolved(name, this.environment.lookup?.(name) ?? []);
   }
 
   private finishSave(): void {
@@ -105,12 +116,14 @@ export class SimulatedProcess {
     toPort: number,
     toSession: number | undefined,
     message: Message | GreetingMessage,
+    dialed?: Contact,
   ): void {
     const route = {
       fromPort: this.port,
       fromSession: this.node.session.id,
       toPort,
       toSession,
+      dialed,
     };
     const packet: Packet = { ...message, route };
     this.machine.send(to, packet);
@@ -126,8 +139,14 @@ export class SimulatedProcess {
       wallNow: machine.wallNow.bind(machine),
       cancel: machine.cancel.bind(machine),
       halt: environment.abort,
-      greet: ({ host, port }, body) => {
-        this.send(parseAddress(host)!, port, undefined, { kind: 'greeting', body });
+      greet: (contact, body) => {
+        const to = parseAddress(environment.lookup?.(contact.host)[0] ?? contact.host);
+        if (to !== undefined)
+          this.send(to, contact.port, undefined, { kind: 'greeting', body }, contact);
+      },
+      resolve: (name) => {
+        this.resolving.push(name);
+        environment.setTimer(1, RESOLVED);
       },
       sendTo: ({ host, port, session }, message) => {
         this.send(parseAddress(host)!, port, session, message);

@@ -58,7 +58,7 @@ export class ActiveNode {
   private hasSettled = false;
 
   constructor(
-    session: NodeSession,
+    private readonly session: NodeSession,
     readonly identityStore: IdentityStore,
   ) {
     const { settings, isSpare, address } = session.options;
@@ -119,6 +119,11 @@ export class ActiveNode {
   status(): NodeStatus {
     const status = this.node.status();
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
+  }
+
+  /** The `--join` addresses at which a member of another cluster is running. */
+  foreignNodes(): string[] {
+    return this.session.seeds.foreignNodes;
   }
 
   /** Returns the current and pending ring owners, or undefined during recovery or a rebuild. */

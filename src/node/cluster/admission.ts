@@ -30,6 +30,7 @@ import {
 import type { IdentityStore } from './identity-store';
 import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
+import { DISCOVERY_ROUNDS, type Seed } from './seeds';
 import type { NodeSession } from './session';
 
 /** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
@@ -97,9 +98,14 @@ export class Admission {
     const missing = peers.present.filter(({ number }) => !peers.isConnected(number));
     // Dial the disconnected peers. Also dial the --join addresses, because a peer may have moved to
     // one of them.
-    if (missing.length > 0 || peers.all.length === 0)
-      session.greet([...missing, ...this.unlinkedSeeds()], profile);
-    if (++this.rounds % KEEP_ALIVE_ROUNDS !== 0) return;
+    if (missing.length > 0 || peers.all.length === 0) {
+      const listed = this.unlinkedSeeds().filter(({ origin }) => origin === 'listed');
+      session.greet([...missing, ...listed], profile);
+    }
+    // Probe a name or port range less often but forever, so that a second cluster is detected.
+    if (++this.rounds % DISCOVERY_ROUNDS === 0 && session.seeds.isOpen)
+      session.greet(this.unlinkedSeeds(), profile);
+    if (this.rounds % KEEP_ALIVE_ROUNDS !== 0) return;
     const connected = peers.present.filter(({ number }) => peers.isConnected(number));
     // Request the full peer table from only one peer at a time, in round-robin order.
     const turn = (this.rounds / KEEP_ALIVE_ROUNDS) % connected.length;
@@ -143,6 +149,8 @@ export class Admission {
     const { sender } = reply;
     const rejection = reply.rejection ?? this.rejectionOf(sender);
     if (rejection !== undefined) {
+      const isForeign = (sender.member ?? this.identity).cluster !== this.identity.cluster;
+      if (isForeign && this.session.isListed(contact)) this.session.seeds.markForeign(contact);
       if (this.mayBeClaimedBy(sender) && this.claims.add(reply)) this.yieldTo(sender);
       this.onDisconnected(contact, rejection);
       return;
@@ -184,15 +192,15 @@ export class Admission {
     const { address } = this.identity;
     const former = [...this.ownRecords.values(), ...(address === undefined ? [] : [address])];
     const heard = [...this.heard.values()].map(({ profile }) => profile);
-    return [...this.peers.present, ...this.session.options.join, ...former, ...heard].filter(
+    return [...this.peers.present, ...this.session.seeds.all, ...former, ...heard].filter(
       ({ port }) => port !== 0,
     );
   }
 
-  private unlinkedSeeds(): Contact[] {
-    const { join, address } = this.session.options;
-    const known = [address, ...this.peers.present];
-    return join.filter((seed) => !known.some((each) => isSameAddress(each, seed)));
+  private unlinkedSeeds(): Seed[] {
+    const { options, seeds } = this.session;
+    const known = [options.address, ...this.peers.present];
+    return seeds.all.filter((seed) => !known.some((each) => isSameAddress(each, seed)));
   }
 
   private rejectionOf(sender: Profile): string | undefined {

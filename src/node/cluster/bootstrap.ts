@@ -6,6 +6,11 @@
  * cluster, and only after every listed node has reported that it belongs to no cluster. Nodes that
  * share a `--join` list therefore create exactly one cluster. A wiped node cannot create a second
  * cluster while any listed node still has its data, even if that node is down.
+ *
+ * A DNS name or port range may show each node only some of the others. Every node then remembers
+ * whom it has heard from and includes that in its replies, and the creator must account for all of
+ * those nodes. Of two would-be creators that share a founder, the one that reached it second learns
+ * of the other and waits for it, so only the one with the lower id can create a cluster.
  */
 
 import {
@@ -15,8 +20,16 @@ import {
   SILENCE_TICKS,
   STARTUP_WAIT_TICKS,
 } from './greeting';
-import { addressOf, type Candidate, type Contact, type Identity, type Peer } from './identity';
+import {
+  addressOf,
+  type Candidate,
+  type Contact,
+  type Identity,
+  isSameAddress,
+  type Peer,
+} from './identity';
 import { numberFor } from './node-numbers';
+import type { Seed } from './seeds';
 import { randomId, type NodeSession } from './session';
 
 /**
@@ -24,17 +37,23 @@ import { randomId, type NodeSession } from './session';
  * The margin avoids reusing the numbers of later boots that those peers did not see.
  */
 const BOOTS_SKIPPED = 16;
+/** How long a port of a range may stay silent before it counts as unused. */
+const UNUSED_PORT_TICKS = 10_000;
 
 type Cluster = Pick<Identity, 'cluster' | 'founders' | 'restores' | 'peers'>;
 
 export class Bootstrap {
   private readonly startedAt: number;
-  /** The addresses to contact: the seed nodes and all nodes discovered so far. */
-  private readonly contacts = new Map<string, Contact>();
+  /** The addresses to contact besides the seeds: the nodes to rejoin and those discovered so far. */
+  private readonly discovered = new Map<string, Contact>();
   /**
    * The latest handshake reply from each address; undefined if the last connection to it failed.
    */
   private readonly replies = new Map<string, GreetingReply | undefined>();
+  /** The addresses whose latest handshake was rejected. */
+  private readonly rejected = new Set<string>();
+  /** The ids of the members and would-be founders seen so far; empty unless the seed list is open. */
+  private readonly heardFrom = new Set<string>();
   /** For each node id, when that node last reported that it belongs to no cluster. */
   private readonly emptyAt = new Map<string, number>();
   /**
@@ -52,11 +71,11 @@ export class Bootstrap {
     private readonly done: (identity: Identity) => void,
   ) {
     this.startedAt = session.now;
-    for (const contact of this.seeds) this.contacts.set(addressOf(contact), contact);
+    for (const contact of candidate.rejoin) this.discovered.set(addressOf(contact), contact);
   }
 
   onRound(): void {
-    this.session.greet([...this.contacts.values()], this.profile);
+    this.session.greet(this.contacts, this.profile);
     this.decide();
   }
 
@@ -64,8 +83,10 @@ export class Bootstrap {
     const rejection = this.session.settingsMismatch(sender);
     this.isListed ||= isListed;
     if (sender.member === undefined) this.emptyAt.set(sender.id, this.session.now);
+    if (rejection === undefined || sender.member !== undefined) this.remember(sender);
     this.discover([sender]);
-    return { sender: this.profile, sentAt, founders: [], peers: [], rejection };
+    const heardFrom = this.session.seeds.isOpen ? [...this.heardFrom] : undefined;
+    return { sender: this.profile, sentAt, founders: [], peers: [], rejection, heardFrom };
   }
 
   onReply(contact: Contact, reply: GreetingReply): void {
@@ -78,6 +99,8 @@ export class Bootstrap {
       return;
     }
     this.replies.set(addressOf(contact), reply);
+    this.rejected.delete(addressOf(contact));
+    this.remember(sender);
     const isInvited = session.isListed(contact) && this.candidate.rejoin.length === 0;
     // Ignore the reply if its sender has since reported that it belongs to no cluster. That sender
     // has lost its data, and may now be creating a new cluster with this node.
@@ -98,10 +121,13 @@ export class Bootstrap {
   onDisconnected(contact: Contact, rejection?: string): void {
     const { session } = this;
     this.replies.set(addressOf(contact), undefined);
-    if (rejection !== undefined) {
+    if (rejection === undefined) this.rejected.delete(addressOf(contact));
+    else {
+      this.rejected.add(addressOf(contact));
       // With --bootstrap-expect, keep running after a rejection, because the other node may be the
-      // misconfigured one.
-      if (session.options.bootstrapExpect === undefined && session.isListed(contact)) {
+      // misconfigured one. So may a node that was found through a port range or a shared name.
+      const isNamed = (seed: Seed) => seed.origin === 'listed' && isSameAddress(seed, contact);
+      if (session.options.bootstrapExpect === undefined && session.seeds.all.some(isNamed)) {
         session.halt(`cannot join ${addressOf(contact)}: ${rejection}`);
       }
       session.reportFailure(contact, rejection);
@@ -109,8 +135,14 @@ export class Bootstrap {
     this.decide();
   }
 
+  /** The addresses that must have a node: all seeds except the unused ports of a range. */
   private get seeds(): Contact[] {
-    return [...this.session.options.join, ...this.candidate.rejoin];
+    const used = this.session.seeds.all.filter((seed) => !this.isUnused(seed));
+    return [...used, ...this.candidate.rejoin];
+  }
+
+  private get contacts(): Contact[] {
+    return [...this.session.seeds.all, ...this.discovered.values()];
   }
 
   private get expects(): number | undefined {
@@ -126,19 +158,35 @@ export class Bootstrap {
     return peers.find(({ id }) => id === this.candidate.id);
   }
 
+  private isUnused(seed: Seed): boolean {
+    const { now, seeds } = this.session;
+    const address = addressOf(seed);
+    if (seed.origin !== 'range' || this.rejected.has(address) || this.nodeAt(seed)) return false;
+    const hasFailed = this.replies.has(address) && this.replies.get(address) === undefined;
+    return hasFailed || now - seeds.changedAt >= UNUSED_PORT_TICKS;
+  }
+
+  private remember({ id, member, expects }: Profile): void {
+    if (this.session.seeds.isOpen && (member !== undefined || expects !== undefined))
+      this.heardFrom.add(id);
+  }
+
   private discover(contacts: readonly Contact[]): void {
-    const added = contacts.filter((each) => each.port !== 0 && !this.contacts.has(addressOf(each)));
-    for (const contact of added) this.contacts.set(addressOf(contact), contact);
+    const known = new Set(this.contacts.map(addressOf));
+    const added = contacts.filter((each) => each.port !== 0 && !known.has(addressOf(each)));
+    for (const contact of added) this.discovered.set(addressOf(contact), contact);
     this.session.greet(added, this.profile);
   }
 
   private decide(): void {
     const { now } = this.session;
     const hasWaited = now - this.startedAt >= STARTUP_WAIT_TICKS;
-    const haveAllResponded = this.replies.size >= this.contacts.size;
+    const haveAllResponded =
+      this.session.seeds.isResolved &&
+      this.contacts.every((each) => this.replies.has(addressOf(each)));
     if (this.offers.size > 0) {
       if (haveAllResponded || now - this.firstOfferAt >= STARTUP_WAIT_TICKS) this.join();
-    } else if (this.seeds.length === 0) {
+    } else if (this.session.seeds.all.length + this.candidate.rejoin.length === 0) {
       // Wait before creating a single-node cluster. If this node has lost its data, its former
       // peers are still dialing it and need time to connect.
       if (hasWaited) this.create([this.profile]);
@@ -159,24 +207,39 @@ export class Bootstrap {
    * with the same `--bootstrap-expect` value.
    */
   private founders(): Profile[] {
-    const nodes = [...this.contacts.values()].flatMap((contact) => this.nodeAt(contact) ?? []);
+    const nodes = this.contacts.flatMap((contact) => this.nodeAt(contact) ?? []);
     const willing = [...nodes, this.profile].filter(({ expects }) => expects === this.expects);
     return [...new Map(willing.map((node) => [node.id, node])).values()];
   }
 
+  /** Returns the ids that this node or a reachable node has heard from, but that are not founders. */
+  private absentees(): string[] {
+    const reachable = this.contacts.filter((contact) => this.nodeAt(contact) !== undefined);
+    const reported = reachable.flatMap(
+      (each) => this.replies.get(addressOf(each))!.heardFrom ?? [],
+    );
+    const ids = new Set([...this.heardFrom, ...reported]);
+    for (const { id } of this.founders()) ids.delete(id);
+    return [...ids];
+  }
+
   private mayCreate(): boolean {
     const { expects, session, candidate } = this;
-    if (expects === undefined || !this.isListed) return false;
+    if (expects === undefined || !this.isListed || !session.seeds.isResolved) return false;
     const defers = (node: Profile | undefined) =>
       node?.expects === expects && (node.session === session.id || node.id > candidate.id);
-    return (
-      this.seeds.every((seed) => defers(this.nodeAt(seed))) && this.founders().length >= expects
-    );
+    const founders = this.founders();
+    if (founders.length < expects || !this.seeds.every((seed) => defers(this.nodeAt(seed))))
+      return false;
+    return !session.seeds.isOpen || (founders.every(defers) && this.absentees().length === 0);
   }
 
   private reportWaiting(): void {
     const silent = this.seeds.filter((seed) => this.nodeAt(seed) === undefined);
-    if (this.expects === undefined) for (const seed of silent) this.session.reportFailure(seed);
+    if (this.expects === undefined) {
+      for (const seed of silent)
+        if (!this.rejected.has(addressOf(seed))) this.session.reportFailure(seed);
+    }
     this.session.report('waiting', this.obstacle(silent));
   }
 
@@ -200,6 +263,9 @@ export class Bootstrap {
     const other = nodes.find((node) => node.expects !== expects);
     if (other !== undefined)
       return `${other.id} was not started with --bootstrap-expect ${expects}`;
+    const absent = this.absentees();
+    if (absent.length > 0)
+      return `waiting for ${absent.join(', ')} (seen earlier, or by other nodes) before creating a cluster. If a node is gone permanently, restart the nodes that are waiting`;
     return `found ${this.founders().length} of ${expects} expected nodes; all need the same --join list`;
   }
 
@@ -224,11 +290,28 @@ export class Bootstrap {
       this.session.reportDuplicate(blocking.duplicate!);
       return;
     }
+    if (this.isAmbiguous(offers)) return;
     const bootIn = (offer: GreetingReply) => this.recordIn(offer)?.boot ?? -1;
     const { sender, founders, peers } = offers.reduce((a, b) => (bootIn(b) > bootIn(a) ? b : a));
     const { cluster, restores } = sender.member!;
     this.session.report('joined', `joining the cluster of ${sender.id}`);
     this.enter({ cluster, founders, restores, peers });
+  }
+
+  /** Reports whether the offers come from several clusters, none of which knows this node. */
+  private isAmbiguous(offers: readonly GreetingReply[]): boolean {
+    const { session } = this;
+    const clusters = new Map(offers.map(({ sender }) => [sender.member!.cluster, sender]));
+    if (clusters.size === 1 || offers.some((offer) => this.recordIn(offer))) return false;
+    // Forget old offers, so that this node joins the remaining cluster once the others are stopped.
+    for (const { sender, sentAt } of offers)
+      if (session.now - sentAt >= SILENCE_TICKS) this.offers.delete(sender.id);
+    const addresses = [...clusters.values()].map(addressOf).join(' and ');
+    session.report(
+      'waiting',
+      `${addresses} belong to different clusters; --join must cover only one cluster`,
+    );
+    return true;
   }
 
   private enter(cluster: Cluster): void {

@@ -14,6 +14,14 @@ export interface Endpoint extends Contact {
   readonly session: number;
 }
 
+/** An entry of the `--join` list. */
+export interface JoinTarget extends Contact {
+  /** The last port of a range that starts at `port`; undefined for a single port. */
+  readonly lastPort?: number;
+  /** Whether `host` is a DNS name rather than an IP address. */
+  readonly isName?: boolean;
+}
+
 /**
  * The I/O interface of a cluster node. Unlike `Host`, it provides no node number, boot number or
  * storage id, because the node determines them during startup.
@@ -25,6 +33,8 @@ export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 
    * are never delivered.
    */
   greet(contact: Contact, greeting: Greeting): void;
+  /** Looks up a DNS name. The host later calls the node's `onResolved`, even if the lookup fails. */
+  resolve(name: string): void;
   /**
    * Sends a message to a peer. The message is dropped if the peer has restarted, so that its
    * session id no longer matches `endpoint`.
@@ -51,7 +61,7 @@ export interface ClusterNodeOptions {
   readonly id: string;
   /** The address at which other nodes reach this one. */
   readonly address: Contact;
-  readonly join: readonly Contact[];
+  readonly join: readonly JoinTarget[];
   readonly bootstrapExpect: number | undefined;
   readonly isSpare: boolean;
   readonly settings: NodeSettings;

@@ -13,6 +13,7 @@ import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { type Greeting, type GreetingReply, ROUND_TICKS } from './greeting';
 import type { Candidate, Contact, Identity, StoredIdentity } from './identity';
 import { IdentityStore } from './identity-store';
+import { SEEDS_MAX } from './seeds';
 import { randomId, NodeSession } from './session';
 
 const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };
@@ -41,6 +42,7 @@ export class ClusterNode {
   start(stored: StoredIdentity | undefined): void {
     const { host, session } = this;
     host.setTimer(ROUND_TICKS, ROUND);
+    session.seeds.onRound();
     if (stored === undefined) {
       // Save the storage id before bootstrapping, so that a founding node that restarts midway is
       // not mistaken for one that has lost its data.
@@ -71,6 +73,15 @@ export class ClusterNode {
     this.phase?.onDisconnected(contact, rejection);
   }
 
+  /** @param addresses the IP addresses of a name in `--join`; empty if the lookup failed */
+  onResolved(name: string, addresses: readonly string[]): void {
+    if (this.session.seeds.onResolved(name, addresses)) return;
+    this.session.report(
+      'waiting',
+      `ignoring the DNS answer for ${name}, which expands to more than ${SEEDS_MAX} addresses`,
+    );
+  }
+
   isAdmitted(peer: Address, session: number): boolean {
     return this.active?.identityStore.peers.admitted(peer)?.session === session;
   }
@@ -89,6 +100,7 @@ export class ClusterNode {
       return;
     }
     this.host.setTimer(ROUND_TICKS, ROUND);
+    this.session.seeds.onRound();
     this.phase?.onRound();
     this.active?.onRound();
   }

@@ -74,6 +74,11 @@ export interface GreetingReply {
    * back and the responder's data is intact.
    */
   readonly owners?: readonly Address[] | undefined;
+  /**
+   * The ids of the cluster members and would-be founders that the responder has heard from. Included
+   * only while the responder belongs to no cluster and its `--join` list has a name or port range.
+   */
+  readonly heardFrom?: readonly string[] | undefined;
 }
 
 export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {

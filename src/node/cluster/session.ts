@@ -8,6 +8,7 @@ import type { PeerFailedEvent, StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import type { Profile } from './greeting';
 import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
+import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 
 /**
@@ -21,6 +22,7 @@ export function randomId(random: Random): number {
 export class NodeSession {
   readonly id: number;
   readonly settings: SharedSettings;
+  readonly seeds: SeedList;
   /**
    * The last connection error logged for each address, kept to avoid logging the same error on
    * every retry.
@@ -34,6 +36,7 @@ export class NodeSession {
   ) {
     this.id = randomId(host.random);
     this.settings = sharedSettings(options.settings);
+    this.seeds = new SeedList(host, options.join);
   }
 
   get now(): number {
@@ -46,7 +49,7 @@ export class NodeSession {
   }
 
   isListed(contact: Contact): boolean {
-    return this.options.join.some((listed) => isSameAddress(listed, contact));
+    return this.seeds.all.some((listed) => isSameAddress(listed, contact));
   }
 
   /**

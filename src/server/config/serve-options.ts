@@ -1,3 +1,5 @@
+import type { LookupFunction } from 'node:net';
+import type { JoinTarget } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../node/cluster/identity';
 import type { RecordedEvent } from '../../node/message';
 import type { Certificates } from '../net/tls';
@@ -22,7 +24,9 @@ export interface ServeOptions {
   readonly grpc?: GrpcOptions | undefined;
   /** The address at which other nodes reach this one. Defaults to the listen address. */
   readonly advertise?: Contact | undefined;
-  readonly join: readonly Contact[];
+  readonly join: readonly JoinTarget[];
+  /** Resolves the hostnames of peers. Defaults to the system's resolver. */
+  readonly lookup?: LookupFunction | undefined;
   readonly bootstrapExpect?: number | undefined;
   /**
    * Whether the node joins as a spare, which owns no token ranges until an operator adds it to the

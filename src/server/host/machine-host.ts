@@ -1,6 +1,7 @@
 /** The `Host` of a real node: system clocks, timers, randomness, files and peer connections. */
 
 import { randomInt } from 'node:crypto';
+import type { LookupFunction } from 'node:net';
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
 import type { ClusterNode } from '../../node/cluster/cluster-node';
 import type { Greeting } from '../../node/cluster/greeting';
@@ -9,6 +10,7 @@ import type { TimerId, TimerKind } from '../../node/host';
 import type { Message, RecordedEvent } from '../../node/message';
 import { FileDisk } from './file-disk';
 import { IdentityWriter } from './identity-writer';
+import { Dialer } from '../net/dialer';
 import type { Credentials } from '../net/outbound-connection';
 import { Peers } from '../net/peers';
 
@@ -31,6 +33,7 @@ class NodeExit extends Error {
 export interface MachineHostOptions {
   readonly directory: string;
   readonly credentials: Credentials;
+  readonly lookup?: LookupFunction | undefined;
   readonly record: (event: RecordedEvent) => void;
   readonly exited: (exit: SessionExit) => void;
 }
@@ -40,6 +43,7 @@ export class MachineHost implements ClusterHost {
   readonly disk: FileDisk;
   readonly peers: Peers;
   readonly random = { below: (bound: number) => randomInt(bound) };
+  private readonly dialer: Dialer;
   private readonly identity: IdentityWriter;
   private readonly timers = new Map<TimerId, NodeJS.Timeout | NodeJS.Immediate>();
   private lastTimer = 0;
@@ -48,7 +52,8 @@ export class MachineHost implements ClusterHost {
   private node: ClusterNode | undefined;
 
   constructor(private readonly options: MachineHostOptions) {
-    this.peers = new Peers(options.credentials, this.call);
+    this.dialer = new Dialer(options.credentials.certificates, options.lookup);
+    this.peers = new Peers(options.credentials, this.dialer, this.call);
     this.disk = new FileDisk(options.directory, (token, result) => {
       this.call((node) => {
         node.onDisk(token, result);
@@ -101,6 +106,14 @@ export class MachineHost implements ClusterHost {
 
   greet(contact: Contact, greeting: Greeting): void {
     this.peers.greet(contact, greeting);
+  }
+
+  resolve(name: string): void {
+    void this.dialer.resolve(name).then((addresses) => {
+      this.call((node) => {
+        node.onResolved(name, addresses);
+      });
+    });
   }
 
   sendTo(endpoint: Endpoint, message: Message): void {

@@ -13,6 +13,7 @@ export interface MetricsSnapshot {
   readonly id: string;
   readonly version: string;
   readonly status: NodeStatus;
+  readonly foreignNodes: number;
   readonly outcomes: OutcomeCounts;
   readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
 }
@@ -44,7 +45,14 @@ export class Metrics {
   }
 
   /** Returns all metrics in the Prometheus text format. */
-  render({ id, version, status, outcomes, traffic }: MetricsSnapshot): Promise<string> {
+  render({
+    id,
+    version,
+    status,
+    foreignNodes,
+    outcomes,
+    traffic,
+  }: MetricsSnapshot): Promise<string> {
     const scrape = new Scrape();
     scrape
       .gauge(
@@ -55,6 +63,12 @@ export class Metrics {
       )
       .set({ node: id, version }, 1);
     addStatus(scrape, status);
+    scrape
+      .gauge(
+        'ringsim_foreign_nodes',
+        'Number of --join addresses at which a member of another cluster is running.',
+      )
+      .set(foreignNodes);
     addOperations(scrape, outcomes);
     scrape.registry.registerMetric(this.latency);
     const events = scrape.counter(

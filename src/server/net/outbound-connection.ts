@@ -5,8 +5,7 @@
 
 import type { Socket } from 'node:net';
 import type { Greeting, GreetingReply } from '../../node/cluster/greeting';
-import type { Contact } from '../../node/cluster/identity';
-import { type Certificates, connectToPeer } from './tls';
+import type { Certificates } from './tls';
 import { replySchema } from '../cluster-schemas';
 import { encodeFrames } from './frames';
 import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
@@ -41,7 +40,6 @@ export interface OutboundListener {
 }
 
 export class OutboundConnection {
-  readonly socket: Socket;
   /**
    * The peer's session ID, which changes when it restarts; undefined until the handshake completes.
    */
@@ -57,14 +55,12 @@ export class OutboundConnection {
   private unansweredSince: number | undefined;
 
   constructor(
-    contact: Contact,
+    readonly socket: Socket,
     private readonly firstGreeting: Greeting,
-    { secret, certificates }: Credentials,
+    secret: ClusterSecret | undefined,
     private readonly listener: OutboundListener,
   ) {
-    const socket = connectToPeer(contact, certificates);
     let rejection: string | undefined;
-    this.socket = socket;
     initiateHandshake(
       socket,
       { ...toLegacyHello(firstGreeting.sender), greeting: firstGreeting },

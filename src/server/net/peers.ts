@@ -13,6 +13,7 @@ import { addressOf, type Contact } from '../../node/cluster/identity';
 import type { Message } from '../../node/message';
 import { isTrusted } from './tls';
 import { greetingSchema } from '../cluster-schemas';
+import type { Dialer } from './dialer';
 import { FrameReader } from './frames';
 import { fromLegacyHello, toLegacyWelcome } from './legacy-handshake';
 import {
@@ -38,6 +39,7 @@ export class Peers {
   /** @param call runs an action on the node, unless the node has stopped */
   constructor(
     private readonly credentials: Credentials,
+    private readonly dialer: Dialer,
     private readonly call: (action: (node: ClusterNode) => void) => void,
   ) {}
 
@@ -148,7 +150,8 @@ export class Peers {
 
   private dial(contact: Contact, greeting: Greeting): void {
     const address = addressOf(contact);
-    const connection = new OutboundConnection(contact, greeting, this.credentials, {
+    const socket = this.dialer.connect(contact);
+    const connection = new OutboundConnection(socket, greeting, this.credentials.secret, {
       reply: (reply) => {
         this.call((node) => {
           node.onReply(contact, reply);

@@ -1,7 +1,13 @@
 /** TLS for client and peer connections. */
 
-import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls, createServer, type Server, TLSSocket } from 'node:tls';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  createServer,
+  type Server,
+  TLSSocket,
+} from 'node:tls';
 import type { Contact } from '../../node/cluster/identity';
 
 /** The node's TLS credentials. All fields are PEM-encoded. */
@@ -35,14 +41,29 @@ export function serverNameOf(host: string): string | undefined {
   return isIP(host) === 0 ? host : undefined;
 }
 
+export interface NameOptions {
+  readonly lookup?: LookupFunction;
+  /** DNS names that resolve to the host. The peer's certificate may match one of them instead. */
+  readonly aliases?: readonly string[];
+}
+
 /** Connects to another node. */
-export function connectToPeer({ host, port }: Contact, certificates?: Certificates): Socket {
-  if (certificates === undefined) return connect({ host, port, noDelay: true });
+export function connectToPeer(
+  { host, port }: Contact,
+  certificates?: Certificates,
+  { lookup, aliases = [] }: NameOptions = {},
+): Socket {
+  if (certificates === undefined) return connect({ host, port, lookup, noDelay: true });
   const { cert, key, ca } = certificates;
   return connectTls({
     host,
     port,
+    lookup,
     servername: serverNameOf(host),
+    checkServerIdentity: (name, peer) =>
+      aliases.some((alias) => checkServerIdentity(alias, peer) === undefined)
+        ? undefined
+        : checkServerIdentity(name, peer),
     cert: Buffer.from(cert),
     key: Buffer.from(key),
     ca: ca && Buffer.from(ca),

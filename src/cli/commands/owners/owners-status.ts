@@ -40,6 +40,14 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     const field = (name: string) => lines.get(`${name}_${i}`) ?? '';
     problems.push({ problem: field('problem'), fix: field('fix'), command: field('command') });
   }
+  const foreign = listOf('foreign_nodes');
+  if (foreign.length > 0) {
+    problems.push({
+      problem: `Another cluster is running at these --join addresses: ${foreign.join(', ')}.`,
+      fix: 'Clusters never merge. Dump and stop the unwanted cluster, or narrow --join.',
+      command: '',
+    });
+  }
   // The `members` field includes nodes that are suspected to be down, so filter those out.
   const down = listOf('down');
   return {

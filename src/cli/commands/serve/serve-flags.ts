@@ -29,7 +29,7 @@ export function serveFlags(flags: Argv) {
         array: true,
         requiresArg: true,
         describe:
-          'Comma-separated host:port addresses of the nodes to join. Without this flag, a node with no data starts a new cluster',
+          'Comma-separated addresses of the nodes to join, as host:port or host:first-last; a DNS name may have several addresses. Without this flag, a node with no data starts a new cluster',
       } as const)
       .option('seed', {
         type: 'string',
@@ -41,7 +41,7 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         requiresArg: true,
         describe:
-          'Number of nodes to wait for before forming a new cluster; list them all in --join',
+          'Number of nodes to wait for before forming a new cluster; --join must cover them all',
       } as const)
       .option('spare', {
         type: 'boolean',

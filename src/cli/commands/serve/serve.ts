@@ -7,6 +7,7 @@ import type { RunningNode as Running, ServeOptions } from '../../../server/runni
 import { command } from '../command';
 import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parsePort } from '../../flags/host-port';
+import { parseJoinList } from '../../flags/join-list';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
@@ -26,9 +27,7 @@ export const serve = command({
   run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
     const port = parsePort('--port', portText);
     const grpc = parseGrpcOptions(flags.grpcPort);
-    const contacts = [...join, ...seed]
-      .flatMap((list) => list.split(','))
-      .map((text) => parseHostPort('--join', text));
+    const contacts = parseJoinList([...join, ...seed]);
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
         '--spare',

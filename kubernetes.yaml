@@ -1,0 +1,95 @@
+# A three-node cluster. See "Kubernetes" in docs/operations/deploy.md, which says how to create the
+# image and the secret, and how far this file has been tested.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ringsim-peers
+spec:
+  clusterIP: None
+  # A pod becomes ready only after it has joined, so its peers must be able to find it before that.
+  publishNotReadyAddresses: true
+  selector: { app: ringsim }
+  ports: [{ name: resp, port: 7000 }]
+---
+# The address for clients. It includes only healthy nodes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ringsim
+spec:
+  selector: { app: ringsim }
+  ports: [{ name: resp, port: 7000 }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: ringsim
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: ringsim }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: ringsim
+spec:
+  serviceName: ringsim-peers
+  replicas: 3
+  # The first pod cannot become ready alone, so ordered startup would never start the second.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: { app: ringsim }
+  template:
+    metadata:
+      labels: { app: ringsim }
+    spec:
+      securityContext: { runAsUser: 1000, runAsNonRoot: true, fsGroup: 1000 }
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: { app: ringsim }
+      containers:
+        - name: ringsim
+          image: ringsim
+          imagePullPolicy: IfNotPresent
+          args:
+            - --node-id=$(POD_NAME)
+            - --host=0.0.0.0
+            - --port=7000
+            - --advertise=$(POD_NAME).ringsim-peers:7000
+            - --data-dir=/data/node
+            - --password-file=/secrets/password
+            - --secret-file=/secrets/secret
+            - --bootstrap-expect=3
+            # Naming the first pod prevents a second cluster when DNS hides some of the pods.
+            - --join=ringsim-peers:7000,ringsim-0.ringsim-peers:7000
+            - --metrics-addr=0.0.0.0:9000
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: { fieldPath: metadata.name }
+          ports:
+            - { name: resp, containerPort: 7000 }
+            - { name: metrics, containerPort: 9000 }
+          # There is no liveness probe, because restarting a node does not fix a failed health check.
+          readinessProbe:
+            httpGet: { path: /healthz, port: metrics }
+            periodSeconds: 5
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: secrets, mountPath: /secrets, readOnly: true }
+      volumes:
+        - name: secrets
+          secret: { secretName: ringsim }
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
