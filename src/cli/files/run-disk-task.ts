@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { DiskResult } from '../../node/host';
 import { type DiskTask, RESUME } from '../../node/storage/disk-task';
 import { InputError } from '../../common/input-error';
-import { FileDisk } from '../../server/host/file-disk';
+import { type AllocateRead, FileDisk } from '../../server/host/file-disk';
 import { Progress } from '../terminal/terminal';
 
 const MIB = 1024 * 1024;
@@ -14,11 +14,19 @@ const MIB = 1024 * 1024;
  * @throws InputError if a disk operation fails. If the disk is full, the task is allowed to clean
  * up first.
  */
-export async function runDiskTask<T>(directory: string, task: DiskTask<T>): Promise<T> {
+export async function runDiskTask<T>(
+  directory: string,
+  task: DiskTask<T>,
+  allocate?: AllocateRead,
+): Promise<T> {
   let onResult: (result: DiskResult) => void;
-  const disk = new FileDisk(directory, (_, result) => {
-    onResult(result);
-  });
+  const disk = new FileDisk(
+    directory,
+    (_, result) => {
+      onResult(result);
+    },
+    allocate,
+  );
   const progress = new ReadProgress();
   let error: InputError | undefined;
   try {
@@ -49,6 +57,18 @@ export async function runDiskTask<T>(directory: string, task: DiskTask<T>): Prom
     progress.stop();
     await disk.close();
   }
+}
+
+/**
+ * Reuses one buffer for each file, which is safe only if the task opens each file once. Otherwise
+ * used chunks take about 60 MB until the garbage collector frees them.
+ */
+export function oneBufferPerFile(): AllocateRead {
+  const buffers = new Map<string, Buffer>();
+  return (path, bytes) => {
+    if (buffers.get(path)?.length !== bytes) buffers.set(path, Buffer.allocUnsafe(bytes));
+    return buffers.get(path)!;
+  };
 }
 
 class ReadProgress {

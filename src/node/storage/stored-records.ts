@@ -15,7 +15,7 @@ export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete';
 
 /**
  * Calls `visit` once for each client key with the record that recovery would load, which may be a
- * tombstone or expired. Does not modify any file. If a problem is returned, the visited records are
+ * tombstone or expired. Opens each file once, and modifies none. If a problem is returned, the visited records are
  * not the node's complete data.
  *
  * The files are replayed twice, so that memory holds only the keys in the WAL and no values.

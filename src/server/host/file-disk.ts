@@ -50,6 +50,8 @@ interface QueuedOperation {
   readonly operation: FileOperation;
 }
 
+export type AllocateRead = (path: string, bytes: number) => Buffer;
+
 export class FileDisk implements Disk {
   private readonly queue: QueuedOperation[] = [];
   private isBusy = false;
@@ -64,10 +66,14 @@ export class FileDisk implements Disk {
   /** Callbacks to run when the operation queue next becomes empty. */
   private readonly onIdle: (() => void)[] = [];
 
-  /** @param onResult receives the result of each operation, always after `submit` has returned */
+  /**
+   * @param onResult receives the result of each operation, always after `submit` has returned
+   * @param allocate provides the buffer for reading a range of a file
+   */
   constructor(
     private readonly directory: string,
     private readonly onResult: (token: DiskToken, result: DiskResult) => void,
+    private readonly allocate: AllocateRead = (_, bytes) => Buffer.allocUnsafe(bytes),
   ) {}
 
   submit(operation: DiskOperation): DiskToken {
@@ -172,7 +178,7 @@ export class FileDisk implements Disk {
         callbackify(overwrite)(path, operation.bytes, operation.offset ?? 0, done);
         return;
       case 'readFile':
-        callbackify(read)(path, operation.range, ignoringMissing(done));
+        callbackify(read)(path, operation.range, this.allocate, ignoringMissing(done));
         return;
       case 'unlink':
         unlink(path, ignoringMissing(done));
@@ -231,12 +237,13 @@ function writeAll(fd: number, bytes: Uint8Array): void {
 async function read(
   path: string,
   range: { offset: number; length: number } | undefined,
+  allocate: AllocateRead,
 ): Promise<Content> {
   const file = await openHandle(path, 'r');
   try {
     if (range === undefined) return { bytes: await file.readFile() };
     const { size } = await file.stat();
-    const bytes = Buffer.allocUnsafe(range.length);
+    const bytes = allocate(path, range.length);
     let filled = 0;
     while (filled < bytes.length) {
       const { bytesRead } = await file.read(

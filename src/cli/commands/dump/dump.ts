@@ -6,7 +6,7 @@ import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
 import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
 import { isAlive } from '../../../node/store/record';
-import { runDiskTask } from '../../files/run-disk-task';
+import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoppedNode } from '../../files/stopped-node';
 import {
@@ -97,7 +97,7 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
       if (isAlive(record, now))
         write({ key, value: Buffer.from(record.value, 'latin1'), expiresAt: record.expiresAt });
     });
-    const problem = await runDiskTask(directory, reading);
+    const problem = await runDiskTask(directory, reading, oneBufferPerFile());
     if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
   });
 }
