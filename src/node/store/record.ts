@@ -66,6 +66,15 @@ export function compareVersions(a: Version, b: Version): number {
   return compareTimes(a, b) || a.storageId - b.storageId || a.counter - b.counter;
 }
 
+/** Whether a record with version `a` contains or supersedes every write in version `b`. */
+export function covers(a: Version, b: Version): boolean {
+  return compareVersions(a, b) >= 0;
+}
+
+export function isSameVersion(a: Version, b: Version): boolean {
+  return covers(a, b) && covers(b, a);
+}
+
 /**
  * Like `compareVersions`, but a tombstone wins over a value with the same version. That case arises
  * when a value expires.

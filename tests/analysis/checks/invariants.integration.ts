@@ -12,7 +12,10 @@ import { WalStorage } from '../../../src/node/storage/wal-storage';
 import { Coordinator } from '../../../src/node/store/coordinator/coordinator';
 import { ExpiryScheduler } from '../../../src/node/store/replica/expiry';
 import * as quorum from '../../../src/node/store/coordinator/quorum';
-import { type ReceivedReply, newestFound } from '../../../src/node/store/coordinator/read-repair';
+import type { Host } from '../../../src/node/host';
+import type { LastWriteWins } from '../../../src/node/store/conflicts/last-write-wins';
+import { conflictResolutionOf } from '../../../src/node/store/conflicts/make-resolution';
+import { type ReceivedReply, mergeFound } from '../../../src/node/store/coordinator/read-repair';
 import type { StoredRecord, Version } from '../../../src/node/store/record';
 import { ReplyCache } from '../../../src/node/store/replica/reply-cache';
 import { Replica } from '../../../src/node/store/replica/replica';
@@ -228,7 +231,7 @@ const BENDS: readonly Bend[] = [
       patchMethod(Coordinator, 'startBlockingRepair', () => {
         return function (progress: { replies: readonly ReceivedReply[] }) {
           // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
-          this.endRead(progress, newestFound(progress.replies));
+          this.endRead(progress, mergeFound(conflictResolutionOf({}), progress.replies));
         };
       });
     },
@@ -266,10 +269,10 @@ const BENDS: readonly Bend[] = [
       network: { ...SLOW.network, duplicate: 0.3 },
     },
     bend: () => {
-      patchMethod(Replica, 'wins', (original) => {
-        return function (...args) {
-          // eslint-disable-next-line @typescript-eslint/no-unsafe-member-access -- private
-          return this.host.self === 2 || (original.apply(this, args) as boolean);
+      patchMethod(Replica, 'onRecovered', (original) => {
+        return function (this: { host: Host; conflicts: LastWriteWins }) {
+          if (this.host.self === 2) this.conflicts.adds = () => true;
+          original.call(this);
         };
       });
     },

@@ -3,6 +3,7 @@
 import { cluster, type Scenario } from '../../../src/index';
 import type { FileOperation } from '../../../src/node/host';
 import { WalStorage } from '../../../src/node/storage/wal-storage';
+import { LastWriteWins } from '../../../src/node/store/conflicts/last-write-wins';
 import { Replica } from '../../../src/node/store/replica/replica';
 import { patchMethod } from '../../support/patch-method';
 import { ANOMALIES } from '../../support/anomalies';
@@ -129,7 +130,7 @@ test('writesReachQuorum: shows the acknowledged write', () => {
 });
 
 test('versionsNeverFall: shows the write that stored the older version', () => {
-  patchMethod(Replica, 'wins', () => () => true);
+  patchMethod(LastWriteWins, 'adds', () => () => true);
   const late: Scenario['faults'] = [
     {
       id: 'slow',

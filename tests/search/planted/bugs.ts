@@ -18,9 +18,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     effect:
       'A replica acknowledges a tombstone before it is durable, and loses it in a power failure.',
     file: 'store/replica/tombstone-gc.ts',
-    right: '      } else this.replica.onCopy(from, key, record);',
+    right: '      } else this.replica.onCopy(from, key, tombstone(version));',
     wrong:
-      '      } else {\n        this.replica.onCopy(from, key, record);\n        held.push({ key, version });\n      }',
+      '      } else {\n        this.replica.onCopy(from, key, tombstone(version));\n        held.push({ key, version });\n      }',
   },
   {
     name: 'deleted again',
@@ -34,8 +34,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'late order to forget',
     effect: 'A late purge request removes a value that was written after the tombstone.',
     file: 'store/replica/tombstone-gc.ts',
-    right: 'stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong: 'stored !== undefined && compareVersions(stored.version, version) >= 0;',
+    right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
+    wrong: 'stored !== undefined && covers(stored.version, version);',
   },
   {
     name: 'offer answered too soon',
@@ -48,8 +48,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'older copy streamed',
     effect: 'A joining node skips streaming a key if it has any version of it, even an older one.',
     file: 'store/streaming/sessions.ts',
-    right: 'return stored !== undefined && compareVersions(stored.version, version) >= 0;',
-    wrong: 'return stored !== undefined && compareVersions(version, version) >= 0;',
+    right: 'return stored !== undefined && covers(stored.version, version);',
+    wrong: 'return stored !== undefined && covers(version, version);',
   },
   {
     name: 'any copy will do',
@@ -62,8 +62,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'newer tombstone forgotten',
     effect: 'A late purge request removes a newer tombstone.',
     file: 'store/replica/tombstone-gc.ts',
-    right: 'stored?.deleted === true && compareVersions(stored.version, version) === 0;',
-    wrong: 'stored?.deleted === true && compareVersions(stored.version, version) >= 0;',
+    right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
+    wrong: 'stored?.deleted === true && covers(stored.version, version);',
   },
   {
     name: 'late removal',
@@ -128,8 +128,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'asked again while storing',
     effect: 'A replica acknowledges a repeated tombstone that it has not finished storing.',
     file: 'store/replica/tombstone-gc.ts',
-    right: 'this.replica.get(key);\n      // A tombstone',
-    wrong: "this.replica['latest'](key);\n      // A tombstone",
+    right: 'this.replica.get(key);\n      // Acknowledge',
+    wrong: "this.replica['latest'](key);\n      // Acknowledge",
   },
   {
     name: 'bytes not counted',

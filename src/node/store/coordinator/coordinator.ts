@@ -21,8 +21,10 @@ import {
   type QuorumTarget,
   targetsOf,
 } from './quorum';
-import { type ReceivedReply, newestFound, findStaleNodes } from './read-repair';
-import { compareVersions, isAlive, newest, NO_VERSION } from '../record';
+import { type ReceivedReply, mergeFound, findStaleNodes } from './read-repair';
+import type { ConflictResolution } from '../conflicts/conflict-resolution';
+import { conflictResolutionOf } from '../conflicts/make-resolution';
+import { compareVersions, covers, isAlive, newest, NO_VERSION } from '../record';
 import type { StoredRecord, Version } from '../record';
 import { recordOf } from '../replica/replica';
 import type { Outcome, StoreEvent } from '../events';
@@ -148,6 +150,7 @@ export class Coordinator {
   private bytes = 0;
   private started = 0;
   private readonly readRules: QuorumRules;
+  private readonly conflicts: ConflictResolution;
 
   constructor(
     private readonly host: Host,
@@ -160,6 +163,7 @@ export class Coordinator {
     // that the unavailable replicas missed.
     this.readRules = { ...rules, countHints: true };
     this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
+    this.conflicts = conflictResolutionOf(options);
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
   }
 
@@ -253,7 +257,7 @@ export class Coordinator {
     for (const progress of this.repairs) {
       const { record, lacking } = progress.repair!;
       const held = entries.find(({ key }) => key === progress.operation.key);
-      if (held === undefined || compareVersions(held.version, record.version) < 0) continue;
+      if (held === undefined || !covers(held.version, record.version)) continue;
       if (!lacking.delete(from)) continue;
       markRepaired(progress, from, record);
       this.endIfRepaired(progress);
@@ -335,7 +339,7 @@ export class Coordinator {
       this.end(progress, isRead(operation) || mayBeApplied(progress) ? 'unknown' : 'fail');
     } else if (!isRead(operation)) this.end(progress, 'ok');
     else if (this.options.readRepair === 'blocking') this.startBlockingRepair(progress);
-    else this.endRead(progress, newestFound(replies));
+    else this.endRead(progress, mergeFound(this.conflicts, replies));
   }
 
   private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
@@ -353,7 +357,7 @@ export class Coordinator {
   private endIfRepaired(progress: OperationInProgress): void {
     const { replies, acknowledged, quorum, repair } = progress;
     const { record, lacking } = repair!;
-    const stale = findStaleNodes(replies, record);
+    const stale = findStaleNodes(this.conflicts, replies, record);
     if (lacking.size > 0 && !quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node))))
       return;
     for (const node of lacking) markRepaired(progress, node, record);
@@ -363,7 +367,7 @@ export class Coordinator {
 
   /** Sends the newest record to stale replicas, or completes the read if there are none. */
   private startBlockingRepair(progress: OperationInProgress): void {
-    const record = newestFound(progress.replies);
+    const record = mergeFound(this.conflicts, progress.replies);
     const stale = this.staleReplicas(progress, record);
     if (record === undefined || stale.length === 0) {
       this.endRead(progress, record);
@@ -389,7 +393,7 @@ export class Coordinator {
   ): Address[] {
     if (record === undefined) return [];
     const replicas = quorum.targets.filter(isReplica);
-    const stale = findStaleNodes(replies, record);
+    const stale = findStaleNodes(this.conflicts, replies, record);
     return stale.filter((node) => replicas.some(({ address }) => address === node));
   }
 
@@ -407,7 +411,7 @@ export class Coordinator {
     );
     progress.outcome = outcome;
     const found = isRead(operation)
-      ? (repair?.record ?? newestFound(replies))
+      ? (repair?.record ?? mergeFound(this.conflicts, replies))
       : oldestWritten(replies);
     const isPut = outcome === 'ok' && operation.operation === 'put';
     // An expired value may still be stored, but must not be returned.
@@ -420,7 +424,7 @@ export class Coordinator {
       version: found?.version ?? NO_VERSION,
       replaced: isPut ? replacedBy(progress) : undefined,
       expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
-      conflict: hasConflict ? newestFound(replies)?.version : undefined,
+      conflict: hasConflict ? mergeFound(this.conflicts, replies)?.version : undefined,
     });
     // If operations in progress exceed their memory budget, release this one without waiting for
     // late replies. While a replica is down, every operation would otherwise hold its value until
@@ -447,7 +451,7 @@ export class Coordinator {
     invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     if (progress.repair !== undefined) this.repairs.delete(progress);
     if (!this.isRepairEnabled(progress)) return;
-    const record = newestFound(replies);
+    const record = mergeFound(this.conflicts, replies);
     if (!isRead(operation)) this.storeHints(progress);
     else if (record !== undefined) {
       this.sendNewest(operation.key, record, this.staleReplicas(progress, record));

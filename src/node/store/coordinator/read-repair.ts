@@ -1,7 +1,8 @@
-/** Finds the newest record among the replies to a read, and the replicas that need read repair. */
+/** Merges the replies to a read, and finds the replicas that need read repair. */
 
 import type { Address } from '../../address';
-import { compareRecords, compareVersions, newest, type StoredRecord } from '../record';
+import type { ConflictResolution } from '../conflicts/conflict-resolution';
+import { covers, type StoredRecord } from '../record';
 import type { ReplicaReply } from '../messages';
 
 /** The first reply that a replica or fallback node sent to a request. */
@@ -10,9 +11,15 @@ export interface ReceivedReply {
   readonly reply: ReplicaReply;
 }
 
-export function newestFound(replies: readonly ReceivedReply[]): StoredRecord | undefined {
+export function mergeFound(
+  conflicts: ConflictResolution,
+  replies: readonly ReceivedReply[],
+): StoredRecord | undefined {
   let found: StoredRecord | undefined;
-  for (const { reply } of replies) found = newest(found, reply.found[0]);
+  for (const { reply } of replies) {
+    const record = reply.found[0];
+    if (record !== undefined) found = conflicts.merge(found, record);
+  }
   return found;
 }
 
@@ -20,12 +27,16 @@ export function newestFound(replies: readonly ReceivedReply[]): StoredRecord | u
  * Returns the nodes whose reply contained no record, or one older than `record`. Excludes nodes
  * that have no record because they purged a tombstone at least as new as `record`.
  */
-export function findStaleNodes(replies: readonly ReceivedReply[], record: StoredRecord): Address[] {
+export function findStaleNodes(
+  conflicts: ConflictResolution,
+  replies: readonly ReceivedReply[],
+  record: StoredRecord,
+): Address[] {
   const stale = replies.filter(({ reply: { reason, found, replaced } }) => {
     if (reason === 'wrong epoch') return false;
-    if (found[0] !== undefined) return compareRecords(found[0], record) < 0;
+    if (found[0] !== undefined) return conflicts.adds(record, found[0]);
     const forgotten = replaced?.[0];
-    return forgotten === undefined || compareVersions(forgotten.version, record.version) < 0;
+    return forgotten === undefined || !covers(forgotten.version, record.version);
   });
   return stale.map(({ from }) => from);
 }

@@ -16,7 +16,7 @@ import { type TokenRange, intersectRanges } from '../../ring/placement/token-ran
 import type { Owner, RingVersion } from '../../ring/ring-version';
 import { bytesOfEntries, entriesIn, listRange, type KeyListDependencies } from './key-lists';
 import type { RangeDigest, RangeDigests } from '../index/range-digests';
-import { compareVersions } from '../record';
+import { covers } from '../record';
 import type { StoreEvent } from '../events';
 import {
   type AntiEntropyMessage,
@@ -162,9 +162,10 @@ export class AntiEntropy {
     for (const list of lists) {
       for (const { key, version } of list.entries) {
         const stored = replica.get(key);
-        const order = stored === undefined ? -1 : compareVersions(stored.version, version);
-        if (order < 0 && this.isOwnedHere(key)) wanted.push(key);
-        else if (order > 0) offered.push({ key, version: stored!.version });
+        const isLacking = stored === undefined || !covers(stored.version, version);
+        if (isLacking && this.isOwnedHere(key)) wanted.push(key);
+        if (stored !== undefined && !covers(version, stored.version))
+          offered.push({ key, version: stored.version });
       }
       for (const entry of this.unlistedEntries(list)) offered.push(entry);
     }

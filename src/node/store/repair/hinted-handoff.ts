@@ -16,13 +16,10 @@ import { invariant } from '../../invariant';
 import { BURST_BYTES } from './record-exchange';
 import { isPastGrace, type TombstoneGraceOptions } from '../replica/expiry';
 import { allowance, type MemoryLimitOptions, recordBytes } from '../replica/memory-budget';
-import {
-  compareRecords,
-  compareVersions,
-  isAlive,
-  INTERNAL_KEY_PREFIX,
-  type StoredRecord,
-} from '../record';
+import { covers, isAlive, INTERNAL_KEY_PREFIX, type StoredRecord } from '../record';
+import type { ConflictResolution } from '../conflicts/conflict-resolution';
+import { conflictResolutionOf } from '../conflicts/make-resolution';
+import type { ClockOptions } from '../hybrid-clock';
 import { recordOf } from '../replica/replica';
 import type { SystemRecords, StoredCallback } from '../system-records';
 import { type StoreClock, unguardedClock } from '../wall-clock';
@@ -69,7 +66,7 @@ const HINTS_PER_BATCH = 1_000;
 /** The prefix of the storage keys of hints. */
 const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
 
-/** The hints stored for one replica. Only the newest record of each key is kept. */
+/** The hints stored for one replica. The hints for a key are merged into one record. */
 class ReplicaHints {
   readonly records = new HashTrie<StoredRecord>();
   /**
@@ -93,6 +90,7 @@ export class HintedHandoff {
   /** When each node was marked down, on this node's monotonic clock. */
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
+  private readonly conflicts: ConflictResolution;
   /** Estimated memory use of all hints, in bytes. */
   private bytes = 0;
   private handOffTimer: TimerId | undefined;
@@ -101,13 +99,17 @@ export class HintedHandoff {
   /** @param retryTicks the interval between delivery attempts to replicas that are up */
   constructor(
     private readonly host: Host,
-    private readonly options: HintOptions & TombstoneGraceOptions & MemoryLimitOptions,
+    private readonly options: HintOptions &
+      ClockOptions &
+      TombstoneGraceOptions &
+      MemoryLimitOptions,
     private readonly retryTicks: number,
     private readonly systemRecords: SystemRecords,
     private readonly view: HintsView,
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
     this.startedAt = host.monotonicNow();
+    this.conflicts = conflictResolutionOf(options);
   }
 
   /** Serves a request as the fallback node for a replica that is down. */
@@ -146,11 +148,11 @@ export class HintedHandoff {
     return recordBytes(key, record) - recordBytes(key, this.hints.get(home)?.records.get(key));
   }
 
-  /** Stores a hint, unless there is already a newer one for the same replica and key. */
+  /** Stores a hint, merged with any earlier one for the same replica and key. */
   private storeHint(home: Address, key: string, record: StoredRecord, then: StoredCallback): void {
     const { records } = this.hintsFor(home);
     const kept = records.get(key);
-    const hint = kept === undefined || compareRecords(record, kept) > 0 ? record : kept;
+    const hint = this.conflicts.merge(kept, record);
     this.set(home, key, hint);
     this.systemRecords.put(hintKey(home, key), hint, (ok) => {
       if (!ok) this.rollBack(home, key, hint, kept);
@@ -170,7 +172,7 @@ export class HintedHandoff {
     if (replicaHints === undefined) return;
     for (const { key, version } of entries) {
       const hint = replicaHints.records.get(key);
-      if (hint === undefined || compareVersions(version, hint.version) < 0) continue;
+      if (hint === undefined || !covers(version, hint.version)) continue;
       this.deleteHint(home, key);
       this.record({ kind: 'hintDelivered', key, home });
       replicaHints.inFlight--;
@@ -205,8 +207,7 @@ export class HintedHandoff {
     const [home] = name.slice(PREFIX.length).split(' ', 1);
     const key = name.slice(PREFIX.length + home!.length + 1);
     const { records } = this.hintsFor(Number(home));
-    const kept = records.get(key);
-    if (kept === undefined || compareRecords(record, kept) > 0) this.set(Number(home), key, record);
+    this.set(Number(home), key, this.conflicts.merge(records.get(key), record));
     this.scheduleTimers();
     return true;
   }

@@ -2,7 +2,7 @@
  * Stabilization re-replicates keys after a ring change. Each node that stores a key advertises its
  * version to the replicas not known to have it, sends the record to those that request it, and
  * retries until all have acknowledged. Only then does a node that no longer owns the key drop it.
- * Retries resend only the versions, and duplicates are harmless because the newest record wins.
+ * Retries resend only the versions, and duplicates are harmless because records are merged.
  */
 
 import type { Address } from '../../address';
@@ -12,7 +12,7 @@ import { NO_RING, type Owner, type RingVersion } from '../../ring/ring-version';
 import type { ExchangeOptions } from './record-exchange';
 import type { KeyListDependencies } from './key-lists';
 import type { Offers } from './offers';
-import { compareVersions } from '../record';
+import { covers } from '../record';
 import type { ReplicaIdentity, KeyVersion } from '../messages';
 
 /** Settings for re-replicating keys after a ring change. */
@@ -135,7 +135,7 @@ export class Stabilizer {
     const wanted: string[] = [];
     for (const { key, version } of entries) {
       const stored = replica.get(key);
-      if (stored === undefined || compareVersions(stored.version, version) < 0) wanted.push(key);
+      if (stored === undefined || !covers(stored.version, version)) wanted.push(key);
       else held.push({ key, version: stored.version });
     }
     exchange.sendHeld(from, held);
@@ -162,11 +162,10 @@ export class Stabilizer {
     for (const { key, version } of entries) {
       const stored = replica.get(key);
       if (stored === undefined) continue;
-      const order = compareVersions(version, stored.version);
       // If the peer has a newer version, request it, and keep the key pending until that record
       // arrives.
-      if (order > 0 && this.isOwnedHere(key)) wanted.push(key);
-      else if (order >= 0) this.onAcknowledged(key, from);
+      if (!covers(stored.version, version) && this.isOwnedHere(key)) wanted.push(key);
+      else if (covers(version, stored.version)) this.onAcknowledged(key, from);
     }
     exchange.sendWant(from, wanted);
     this.dropAcknowledged();

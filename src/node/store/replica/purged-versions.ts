@@ -4,7 +4,7 @@
  * receives messages that were sent before the restart.
  */
 
-import { compareVersions, type Version } from '../record';
+import { covers, type Version } from '../record';
 
 /**
  * The number of purged keys per map. When the current map is full, it replaces the previous one, so
@@ -34,6 +34,6 @@ export class PurgedVersions {
   /** Whether a purged tombstone of the key is at least as new as `version`. */
   supersedes(key: string, version: Version): boolean {
     const purged = this.get(key);
-    return purged !== undefined && compareVersions(version, purged) <= 0;
+    return purged !== undefined && covers(purged, version);
   }
 }

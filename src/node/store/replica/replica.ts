@@ -1,7 +1,7 @@
 /**
  * A replica stores records and executes coordinators' requests. It replies to a write once storage
- * has acknowledged it, and caches the reply so that duplicates have no effect. Conflicts are
- * resolved by last write wins, regardless of arrival order.
+ * has acknowledged it, and caches the reply so that duplicates have no effect. It merges each
+ * incoming record with the stored one, so the result does not depend on arrival order.
  *
  * A dropped key is hidden immediately, although it remains in storage until the removal completes.
  * The exception is a tombstone that is being purged, which reads still return.
@@ -15,7 +15,10 @@ import type { Storage, StorageToken } from '../../storage/storage';
 import { RequestMap } from '../request-map';
 import { type TombstoneGraceOptions, ExpiryScheduler } from './expiry';
 import { allowance, MemoryBudget, type MemoryLimitOptions, recordBytes } from './memory-budget';
-import { compareRecords, compareVersions, isAlive, NO_VERSION, tombstone } from '../record';
+import type { ConflictResolution } from '../conflicts/conflict-resolution';
+import { conflictResolutionOf } from '../conflicts/make-resolution';
+import { LastArrivalWins } from '../conflicts/last-write-wins';
+import { covers, isAlive, NO_VERSION, tombstone } from '../record';
 import type { StoredRecord, Version } from '../record';
 import { type ClockOptions, isTooFarAhead } from '../hybrid-clock';
 import { PurgedVersions } from './purged-versions';
@@ -124,6 +127,7 @@ export interface ReplicaListener {
 
 export class Replica {
   readonly memory: MemoryBudget;
+  private readonly conflicts: ConflictResolution;
   /** The records that storage has acknowledged, by key. Modified only by `setRecord`. */
   private readonly records = new HashTrie<StoredRecord>();
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
@@ -156,6 +160,10 @@ export class Replica {
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
     this.memory = new MemoryBudget(host, options);
+    this.conflicts =
+      options.ties === 'arrival'
+        ? new LastArrivalWins(options.clock === 'hybrid')
+        : conflictResolutionOf(options);
     this.replies = new ReplyCache(
       ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
       allowance(options, 'replyCache'),
@@ -163,9 +171,9 @@ export class Replica {
     this.expiryScheduler = new ExpiryScheduler(host, options, clock, {
       get: (key) => this.get(key),
       backlog: () => this.expiriesInFlight,
-      expire: (key, { version }) => {
+      expire: (key, record) => {
         this.expiriesInFlight++;
-        this.write(key, tombstone(version), { kind: 'expiry' });
+        this.write(key, this.conflicts.expire(record), { kind: 'expiry' });
       },
       graceEnded: (key) => {
         if (options.forgetUnheard === true) this.remove({ key, purged: this.get(key)!.version });
@@ -231,8 +239,8 @@ export class Replica {
     // Ignore a value that is older than a purged tombstone of the key. Still store an incoming
     // tombstone, because its sender waits for an acknowledgment.
     if (isSuperseded && !record.deleted) return;
-    if (stored === undefined || this.wins(record, stored)) {
-      if (!this.hasRoomForCopy(key, record)) return;
+    if (stored === undefined || this.conflicts.adds(record, stored)) {
+      if (!this.hasRoomForCopy(key, this.conflicts.merge(stored, record))) return;
       // If a newer tombstone of this key was already purged, store that version instead of the
       // incoming one. Otherwise a delayed write with a version between the two could resurrect the
       // key.
@@ -322,24 +330,18 @@ export class Replica {
       return;
     }
     const latest = this.latest(key);
-    const exists = isAlive(latest, now);
-    const order = latest === undefined ? 1 : compareVersions(version, latest.version);
-    const isBlind = request.options?.isBlind === true;
-    // An equal version means that this write is already stored, by a repair or before a restart. It
-    // must not be rejected as a conflict with itself. A blind write is also complete once a newer
-    // version has overwritten it.
-    const isDone = order === 0 || (isBlind && order < 0);
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
+    const decision = this.conflicts.decide(request, { latest, now, isLate });
     // If the stored version is in the future, check the write's timestamp against that version
     // instead of the local clock. Otherwise every write new enough to replace it would be rejected.
     const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
     if (isTooFarAhead(version, this.options, Math.max(now, floor)))
       this.reply(coordinators, request, 'clock ahead');
-    else if (!isDone && !isBlind && operation !== 'put' && exists === (operation === 'create')) {
-      this.rejectPrecondition(coordinators, request, exists ? 'exists' : 'no such key');
-    } else if (this.options.clock === 'hybrid' && ((order < 0 && !isDone) || isLate)) {
+    else if (decision === 'exists' || decision === 'no such key') {
+      this.rejectPrecondition(coordinators, request, decision);
+    } else if (decision === 'stale') {
       this.reply(coordinators, request, 'stale', latest);
-    } else if (!isDone && !this.hasRoomFor(request)) {
+    } else if (decision === 'store' && !this.hasRoomFor(request)) {
       this.reply(coordinators, request, 'out of memory');
     } else {
       this.waiting.set(request, coordinators);
@@ -372,7 +374,7 @@ export class Replica {
     if (reason !== '') return true;
     const { version } = record!;
     const here = this.get(key);
-    const isHere = here !== undefined && compareVersions(here.version, version) >= 0;
+    const isHere = here !== undefined && covers(here.version, version);
     return isHere || this.purged.supersedes(key, version);
   }
 
@@ -411,13 +413,12 @@ export class Replica {
   }
 
   /**
-   * Writes `record` to storage, or rewrites the current record if that is newer. If a newer write
-   * to the key is already in flight, waits for it instead, and tries again only if that write
-   * fails.
+   * Merges `record` with the current record and writes the result to storage. If a write in flight
+   * already covers `record`, waits for it instead, and tries again only if that write fails.
    */
   private write(key: string, record: StoredRecord, purpose: WriteOrigin): void {
     const coming = this.accepted.get(key);
-    if (coming !== undefined && !this.wins(record, coming.record)) {
+    if (coming !== undefined && !this.conflicts.adds(record, coming.record)) {
       coming.then.push((stored) => {
         if (stored) this.endWrite(key, purpose, true);
         else if (purpose.kind !== 'request') this.write(key, record, purpose);
@@ -425,11 +426,11 @@ export class Replica {
       });
       return;
     }
-    const winner = this.winner(this.latest(key), record);
-    const write = { key, record: winner, purpose, then: [] };
-    this.memory.add(recordBytes(key, winner));
+    const merged = this.conflicts.merge(this.latest(key), record);
+    const write = { key, record: merged, purpose, then: [] };
+    this.memory.add(recordBytes(key, merged));
     this.accepted.set(key, write);
-    this.writes.set(this.storage.put(key, winner), write);
+    this.writes.set(this.storage.put(key, merged), write);
   }
 
   private afterWrite({ key, then }: WriteInProgress, onEnd: () => void): void {
@@ -455,21 +456,11 @@ export class Replica {
     return this.accepted.get(key)?.record ?? this.get(key);
   }
 
-  private winner(present: StoredRecord | undefined, coming: StoredRecord): StoredRecord {
-    return present === undefined || this.wins(coming, present) ? coming : present;
-  }
-
-  /** Whether an incoming record supersedes the current one. */
-  private wins(coming: StoredRecord, present: StoredRecord): boolean {
-    if (this.options.ties !== 'arrival') return compareRecords(coming, present) > 0;
-    return coming.version.timestamp >= present.version.timestamp;
-  }
-
   private finishWrite(write: WriteInProgress, stored: boolean): void {
     const { key, record, purpose, then } = write;
     this.memory.add(-recordBytes(key, record));
     if (this.accepted.get(key) === write) this.accepted.delete(key);
-    if (stored) this.store(key, this.winner(this.records.get(key), record));
+    if (stored) this.store(key, this.conflicts.merge(this.records.get(key), record));
     this.endWrite(key, purpose, stored);
     for (const continuation of then) continuation(stored);
     this.listener.writeEnded();

@@ -9,7 +9,7 @@
 import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import { bytesOfEntry, type RecordExchange } from '../repair/record-exchange';
-import { compareRecords, compareVersions, type StoredRecord, tombstone } from '../record';
+import { covers, isSameVersion, type StoredRecord, tombstone, type Version } from '../record';
 import type { Replica } from './replica';
 import type { KeyVersion, TombstoneMessage } from '../messages';
 
@@ -118,13 +118,12 @@ export class TombstoneGc {
   onTombstones(from: Address, entries: readonly KeyVersion[]): void {
     const held: KeyVersion[] = [];
     for (const { key, version } of entries) {
-      const record = tombstone(version);
       const stored = this.replica.get(key);
       // Acknowledge at once if the tombstone or a newer record is already stored. Otherwise store
       // the tombstone; it is acknowledged when the write completes.
-      if (stored !== undefined && compareRecords(stored, record) >= 0) {
+      if (stored !== undefined && coversTombstone(stored, version)) {
         held.push({ key, version: stored.version });
-      } else this.replica.onCopy(from, key, record);
+      } else this.replica.onCopy(from, key, tombstone(version));
     }
     this.exchange.sendHeld(from, held);
   }
@@ -133,8 +132,7 @@ export class TombstoneGc {
   onForget(from: Address, entries: readonly KeyVersion[]): void {
     for (const { key, version } of entries) {
       const stored = this.replica.get(key);
-      const isSameTombstone =
-        stored?.deleted === true && compareVersions(stored.version, version) === 0;
+      const isSameTombstone = stored?.deleted === true && isSameVersion(stored.version, version);
       if (isSameTombstone) this.replica.purge(key);
     }
     this.send(from, 'forgotten', entries);
@@ -145,7 +143,7 @@ export class TombstoneGc {
     for (const { key, version } of entries) {
       if (!this.steps.has(key)) continue;
       const { version: localVersion } = this.replica.get(key)!;
-      if (compareVersions(version, localVersion) >= 0) this.onAcknowledged(from, key, 'tombstones');
+      if (covers(version, localVersion)) this.onAcknowledged(from, key, 'tombstones');
     }
   }
 
@@ -241,4 +239,9 @@ export class TombstoneGc {
       this.host.send(to, message);
     }
   }
+}
+
+/** A value does not cover the tombstone of its own version, which its expiry leaves. */
+function coversTombstone(stored: StoredRecord, version: Version): boolean {
+  return covers(stored.version, version) && (stored.deleted || !covers(version, stored.version));
 }

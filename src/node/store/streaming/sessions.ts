@@ -15,7 +15,7 @@ import {
   type KeyListDependencies,
   checksumKeys,
 } from '../repair/key-lists';
-import { compareVersions, type Version } from '../record';
+import { covers, type Version } from '../record';
 import {
   STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
@@ -279,7 +279,7 @@ export class StreamSessions {
 
   private hasVersion(key: string, version: Version): boolean {
     const stored = this.state.replica.get(key);
-    return stored !== undefined && compareVersions(stored.version, version) >= 0;
+    return stored !== undefined && covers(stored.version, version);
   }
 
   /**
