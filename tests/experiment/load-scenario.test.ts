@@ -41,7 +41,7 @@ test('`part` selects which part of a .conf file runs', () => {
 
 test.each<[string, string]>([
   ['missing.conf', ':1:1: cannot be read: '],
-  ['testcases', ':1:1: is a directory, not a scenario: pass the files in it'],
+  ['testcases', ':1:1: is a directory, not a scenario file'],
   ['bad.conf', ':2:1: '],
   ['large.conf', ':'],
 ])('%s is rejected', (name, problem) => {
