@@ -5,8 +5,8 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
-import { minimize } from './delta-debugging';
 import { pluginsOf } from '../../scenario/builder/plugins';
+import { minimize } from '../../common/delta-debugging';
 
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;

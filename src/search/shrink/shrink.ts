@@ -8,7 +8,7 @@ import { allNodes, type Scenario } from '../../scenario/model/scenario';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import type { FailureSignature } from '../failure-signature';
-import { minimize, bisect } from './delta-debugging';
+import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';

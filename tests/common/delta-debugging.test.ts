@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { minimize, bisect } from '../../../src/search/shrink/delta-debugging';
-import { scaledTrials } from '../../support/trials';
+import { minimize, bisect } from '../../src/common/delta-debugging';
+import { scaledTrials } from '../support/trials';
 
 /** Drives a search with a predicate and returns its result and the number of trials. */
 function answered<T, R>(search: Generator<T, R, boolean>, does: (found: T) => boolean) {
