@@ -22,6 +22,22 @@ export {
   type CustomProtocol,
 } from './scenario/builder/custom-protocol';
 export type { PluginOptions } from './scenario/builder/plugins';
+export {
+  checkLinearizability,
+  type LinearizabilityOptions,
+  type LinearizabilityResult,
+} from './analysis/linearizability/check';
+export type { Conflict } from './analysis/linearizability/conflict';
+export { formatConflict } from './analysis/linearizability/format-conflict';
+export type { Footprint, HistoryOperation, Model } from './analysis/linearizability/model';
+export { type CounterInput, counterModel } from './analysis/linearizability/models/counter';
+export { type KeyValueInput, keyValueModel } from './analysis/linearizability/models/key-value';
+export {
+  type CasRegisterInput,
+  casRegisterModel,
+  type RegisterInput,
+  registerModel,
+} from './analysis/linearizability/models/register';
 
 export type { Address, MemberName, NodeName } from './node/address';
 export type {

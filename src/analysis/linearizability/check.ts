@@ -1,0 +1,104 @@
+/** Checks a history for linearizability (Herlihy and Wing, 1990). */
+
+import { InputError } from '../../common/input-error';
+import { type Conflict, minimizeConflict, refuteLocally } from './conflict';
+import type { HistoryOperation, Model } from './model';
+import { Partition } from './partition';
+import { append, type Meter } from './search';
+
+/** Options for {@link checkLinearizability}. */
+export interface LinearizabilityOptions {
+  /**
+   * The number of search steps after which the verdict is `unknown`. A step is about one call of
+   * the model, so the verdict does not depend on the speed of the machine. Defaults to 20 million
+   * plus 200 per operation. Minimizing a conflict may take as many steps again.
+   */
+  readonly budget?: number | undefined;
+}
+
+/** The result of {@link checkLinearizability}. `steps` is the number of search steps used. */
+export type LinearizabilityResult<Operation = HistoryOperation> =
+  | { readonly verdict: 'pass'; readonly steps: number }
+  | { readonly verdict: 'fail'; readonly steps: number; readonly conflict: Conflict<Operation> }
+  | {
+      readonly verdict: 'unknown';
+      readonly steps: number;
+      /** The keys for which the budget ran out. All other keys are linearizable. */
+      readonly keys: readonly (string | undefined)[];
+    };
+
+const BUDGET = { base: 20_000_000, perOperation: 200 };
+/** What a key may use in the first round: steps per operation, and steps without progress. */
+const FIRST_ROUND = { perOperation: 256, stalled: 50_000 };
+const ROUND_GROWTH = 4;
+
+/**
+ * Checks whether the operations can be ordered so that the model accepts every output, and no
+ * operation comes before one that completed before it was invoked.
+ * @throws InputError if the model, the budget or the times of an operation are invalid
+ */
+export function checkLinearizability<
+  State,
+  Input,
+  Output,
+  Operation extends HistoryOperation<Input, Output>,
+>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation[],
+  { budget = BUDGET.base + BUDGET.perOperation * operations.length }: LinearizabilityOptions = {},
+): LinearizabilityResult<Operation> {
+  validate(model, operations, budget);
+  const meter: Meter = { steps: 0 };
+  const undecided = new Map<string | undefined, Operation[]>();
+  for (const operation of operations) append(undecided, operation.key, operation);
+  // Keys take turns with growing allowances, so that a hard key cannot hide a violation on another.
+  for (let scale = 1; undecided.size > 0; scale *= ROUND_GROWTH) {
+    for (const [key, ofKey] of undecided) {
+      if (meter.steps >= budget)
+        return { verdict: 'unknown', steps: meter.steps, keys: [...undecided.keys()] };
+      const allowance = () =>
+        Math.min(scale * FIRST_ROUND.perOperation * ofKey.length, budget - meter.steps);
+      const partition = new Partition(model, ofKey, meter);
+      const completed = partition.completed();
+      const result = partition.search(completed, {
+        steps: allowance(),
+        stalledSteps: scale * FIRST_ROUND.stalled,
+      });
+      if (result.verdict === 'pass') {
+        undecided.delete(key);
+        continue;
+      }
+      const { verdict, stuckAt } = result;
+      const refutation =
+        refuteLocally(partition, stuckAt, allowance()) ??
+        (verdict === 'fail' ? { refuted: completed, stuckAt } : undefined);
+      if (refutation === undefined) continue;
+      const conflict = minimizeConflict(partition, refutation, budget) as Conflict<Operation>;
+      return { verdict: 'fail', steps: meter.steps, conflict };
+    }
+  }
+  return { verdict: 'pass', steps: meter.steps };
+}
+
+function validate(
+  model: Partial<Model<unknown, unknown>>,
+  operations: readonly HistoryOperation[],
+  budget: number,
+): void {
+  if (model.initial === undefined || typeof model.step !== 'function')
+    throw new InputError(
+      'model',
+      'needs an `initial` state other than undefined, and a `step` function',
+    );
+  if (!(budget >= 1)) throw new InputError('budget', `must be at least 1, but is ${budget}`);
+  for (const [i, { invokedAt, completedAt = Infinity }] of operations.entries()) {
+    if (!Number.isFinite(invokedAt))
+      throw new InputError(`operations[${i}].invokedAt`, 'must be a finite number');
+    if (typeof completedAt !== 'number' || !(completedAt >= invokedAt)) {
+      throw new InputError(
+        `operations[${i}].completedAt`,
+        'must be a number no less than invokedAt, or undefined if the outcome is unknown',
+      );
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/** Compares states and values by content. */
+
+/**
+ * Returns a string that two values share only if they have the same content. Returns undefined if
+ * the value contains a function, a symbol or a class instance, whose content may be hidden.
+ */
+export function valueKey(value: unknown): string | undefined {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value === 'function' || typeof value === 'symbol') return undefined;
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (Array.isArray(value)) return listKey('', value);
+  // `instanceof` would reject objects from another realm, such as a Jest test.
+  const tag = Object.prototype.toString.call(value);
+  if (tag === '[object Map]' || tag === '[object Set]')
+    return listKey(tag, [...(value as Iterable<unknown>)]);
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return undefined;
+  const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return listKey('#', fields.flat());
+}
+
+function listKey(prefix: string, items: readonly unknown[]): string | undefined {
+  const keys = items.map(valueKey);
+  return keys.includes(undefined) ? undefined : `${prefix}[${keys.join()}]`;
+}
+
+export function isSameValue(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object') return a === b;
+  const key = valueKey(a);
+  return key === undefined ? a === b : key === valueKey(b);
+}
