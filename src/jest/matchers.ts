@@ -2,6 +2,7 @@
 
 import { checkMatchers } from './check-matchers';
 import { toHaveEventsInOrder } from './event-matchers';
+import { toBeLinearizable } from './linearizable-matcher';
 import { toHaveFalseRemovals, toHaveJoined, toHaveRemoved } from './membership-matchers';
 import { toHaveOutcome, toReplicate } from './store-matchers';
 
@@ -12,5 +13,6 @@ export const matchers = {
   toReplicate,
   toHaveOutcome,
   toHaveEventsInOrder,
+  toBeLinearizable,
   ...checkMatchers,
 };

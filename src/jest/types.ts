@@ -3,6 +3,8 @@
  * `expect`.
  */
 
+import type { LinearizabilityOptions } from '../analysis/linearizability/check';
+import type { Model } from '../analysis/linearizability/model';
 import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';
 import type { ExpectedOutcome, Replication } from './store-matchers';
@@ -52,4 +54,11 @@ export interface RingsimMatchers<R> extends CheckMatchers<R> {
    * fields are compared, and asymmetric matchers are supported.
    */
   toHaveEventsInOrder(events: readonly ExpectedEvent[]): R;
+  /**
+   * Asserts that the run's operations on each key are linearizable. A failure shows a minimal set
+   * of conflicting operations. An undecided result fails with or without `.not`.
+   */
+  toBeLinearizable(options?: CheckOptions['linearizable']): R;
+  /** Asserts that a list of operations, passed to `expect`, is linearizable under a model. */
+  toBeLinearizable(model: Model<unknown, unknown>, options?: LinearizabilityOptions): R;
 }

@@ -13,6 +13,7 @@ import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
 import { drawRing, hostNear, type HostPositions } from './panels/ring';
+import { showConflict } from './panels/conflict-timeline';
 import { showKeys } from './panels/key-table';
 import type { KeysResponse } from './worker/key-holdings';
 import { StateView } from './panels/node-state-tree';
@@ -110,6 +111,11 @@ export class RunView implements PlayerListener {
       player.setRange(range);
     });
     this.showChecks();
+    if (outcome.conflict !== undefined) {
+      showConflict(view, outcome.conflict, (event) => {
+        this.jump(event, undefined);
+      });
+    }
     this.addListeners();
     // Replay the cluster state and draw the timeline in separate tasks. Both are slow, and the page
     // must stay responsive.

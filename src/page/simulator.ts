@@ -2,6 +2,7 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
+import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { explainEvent } from '../analysis/explain/explain-event';
 import type { RenderedExplanation } from '../analysis/explain/types';
@@ -24,6 +25,7 @@ import type {
   WorkerResponse,
   ViewerOutcome,
   ViewerCheck,
+  ViewerConflict,
   ViewerRun,
   WorkerRequest,
 } from './worker/protocol';
@@ -86,7 +88,11 @@ function runOnce(given: ViewerRun): void {
   const scenario = instantiate(given);
   states = new NodeInspector(() => new Application(instantiate(given), seed));
   const evaluator = new RunEvaluator(scenario);
-  const application = new Application(scenario, seed, [...evaluator.sinks, history]);
+  const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
+    expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
+  );
+  const recorders = linearizable.map(({ recorder }) => recorder);
+  const application = new Application(scenario, seed, [...evaluator.sinks, ...recorders, history]);
   const { fingerprint } = application.simulation.log;
   const prints: number[] = [];
   const on = () => {
@@ -103,6 +109,7 @@ function runOnce(given: ViewerRun): void {
     result: evaluation.result,
     summary: evaluation.summary,
     checks: checksOf(evaluation),
+    conflict: linearizable.map(conflictOf).find((conflict) => conflict !== undefined),
     faults: faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
     ring: ringOrder(scenario),
     columns,
@@ -130,6 +137,16 @@ function checksOf({ grade, expected = [] }: RunEvaluation): ViewerCheck[] {
     return { name, result: viewerResult, isExpectedToFail: isToFail, text: reason, event, cause };
   });
   return [...tests, ...checks].sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
+}
+
+function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
+  const timeline = check.timeline();
+  if (timeline === undefined) return undefined;
+  const rows = timeline.rows.map(({ operation: { event }, ...row }) => ({
+    ...row,
+    event: event > history.length ? undefined : event - 1,
+  }));
+  return { ...timeline, rows };
 }
 
 /** Returns all nodes, ordered by their first token on the ring. */

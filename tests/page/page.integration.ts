@@ -57,6 +57,16 @@ describeInBrowser('the viewer in a browser', () => {
     },
   );
 
+  test('draws the operations that are not linearizable, and jumps to a clicked one', async () => {
+    a.here.write('x.yaml', `${readFileSync(STALE, 'utf8')}  - linearizable\n`);
+    await open('x.yaml');
+    const bars = await tab.page.locator('.conflict .bar:not(.context)').all();
+    const [write, read] = await Promise.all(bars.map((bar) => bar.boundingBox()));
+    expect(write!.x + write!.width).toBeLessThan(read!.x);
+    await tab.page.locator('.conflict button', { hasText: 'update "v1"' }).click();
+    await tab.page.locator('.event', { hasText: 'update of "cart"' }).waitFor();
+  });
+
   test('shows the times of a YAML scenario in seconds', async () => {
     await open(STALE);
     await tab.page.getByText(/^10\.072 s, event \d+$/).waitFor();

@@ -13,6 +13,7 @@ import { explainEvent, explainWith, firstPass, type Passes } from './explain-eve
 import type { RenderedExplanation } from './types';
 import { explainReplicas } from './explain-replicas';
 import { detectorTraitsOf } from './membership/detector-traits';
+import { conflictLines } from './consistency/linearizability-conflict';
 import { ValueOrigins } from './consistency/value-origins';
 import { MessageLoadCounter } from './network/message-load';
 import type { OperationEndEvent } from './consistency/stale-read';
@@ -58,7 +59,11 @@ export function* explainCheck(
     const explanation = isAvailabilityFailure
       ? yield* explainAvailability(scenario, expectation)
       : yield* explainVerdict(verdict, scenario, views, run.counts.events, about);
-    explained.push({ verdict, ...explanation });
+    const conflict =
+      expectation?.check === 'linearizable' && verdict.verdict === 'fail'
+        ? yield* conflictLines(scenario, expectation)
+        : [];
+    explained.push({ verdict, ...explanation, lines: [...conflict, ...explanation.lines] });
   }
   return explained;
 }

@@ -1,5 +1,6 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
+import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { Address } from '../../node/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
@@ -58,6 +59,14 @@ export interface FailureCause {
   readonly messages: readonly number[];
 }
 
+/** The operations that made a `linearizable` check fail. */
+export interface ViewerConflict extends Omit<ConflictTimeline<unknown>, 'rows'> {
+  readonly rows: readonly (Omit<TimelineRow<unknown>, 'operation'> & {
+    /** Index of the operation's last event; undefined if the viewer did not store that event. */
+    readonly event: number | undefined;
+  })[];
+}
+
 /** The results and events of a finished run. */
 export interface ViewerOutcome {
   readonly fingerprint: string;
@@ -70,6 +79,7 @@ export interface ViewerOutcome {
   readonly summary: string;
   /** The check results: failed checks first, then undecided ones, then passed ones. */
   readonly checks: readonly ViewerCheck[];
+  readonly conflict: ViewerConflict | undefined;
   readonly faults: readonly FaultBand[];
   /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];

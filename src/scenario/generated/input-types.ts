@@ -707,6 +707,19 @@ export interface CheckWords {
   };
   /** Once a read has returned a version of a key, no later read returns an older version. */
   readonly readsAreMonotone: NoWords;
+  /**
+   * The operations on each key appear to take effect one at a time, each between its call and
+   * its response.
+   */
+  readonly linearizable: {
+    /**
+     * Also require that `create`, `update` and `delete` test atomically whether the key exists.
+     * Otherwise they count as unconditional writes. Default: false.
+     */
+    readonly conditions?: boolean;
+    /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
+    readonly budget?: Count;
+  };
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: NoWords;
   /**

@@ -512,6 +512,19 @@ export interface CheckOptions {
   };
   /** Once a read has returned a version of a key, no later read returns an older version. */
   readonly readsAreMonotone: object;
+  /**
+   * The operations on each key appear to take effect one at a time, each between its call and
+   * its response.
+   */
+  readonly linearizable: {
+    /**
+     * Also require that `create`, `update` and `delete` test atomically whether the key exists.
+     * Otherwise they count as unconditional writes. Default: false.
+     */
+    readonly conditions?: boolean;
+    /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
+    readonly budget?: number;
+  };
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: object;
   /**
@@ -619,6 +632,10 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     withinTicks: optional(natural),
   },
   readsAreMonotone: {},
+  linearizable: {
+    conditions: optional(flag),
+    budget: optional(whole(1)),
+  },
   versionsNeverFall: {},
   quorumsMeet: {},
   quorumsKeepAcknowledged: {},
@@ -668,6 +685,7 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   writesReachQuorum: 'store',
   replicasAgree: 'store',
   readsAreMonotone: 'store',
+  linearizable: 'store',
   versionsNeverFall: 'store',
   quorumsMeet: 'store',
   quorumsKeepAcknowledged: 'store',

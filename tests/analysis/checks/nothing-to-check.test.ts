@@ -46,6 +46,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   deletesStayDeleted: [READ.replace('put: 20%, delete: 20%', 'put: 40%'), 'read', READ],
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],
+  linearizable: [WRITTEN, 'read', READ],
   quorumsMeet: [WRITTEN, 'read', READ],
   writesReachQuorum: [IDLE, 'acknowledged write', WRITTEN],
   quorumsKeepAcknowledged: [IDLE, 'acknowledged write', WRITTEN],

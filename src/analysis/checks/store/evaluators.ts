@@ -8,6 +8,7 @@ import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
 import { AvailabilityCheck } from './availability';
 import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { SinkRegistry } from '../sink-registry';
+import { LinearizableCheck } from './linearizable';
 import { OneVersionPerRequest } from './one-version-per-request';
 import { ScriptedOutcomes } from './outcome';
 import { QuorumsMeet } from './quorums-meet';
@@ -103,6 +104,11 @@ export function createStoreEvaluator(
         INVARIANTS[expectation.check],
       );
       return () => sink.verdict();
+    }
+    case 'linearizable': {
+      const check = new LinearizableCheck(scenario, expectation);
+      registry.add(check.recorder);
+      return () => check.verdict();
     }
     case 'availability': {
       const availability = registry.add(new AvailabilityCheck(expectation));

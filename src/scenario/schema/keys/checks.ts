@@ -6,6 +6,7 @@ import { REPLICAS_MAX } from '../../validate/store';
 import {
   count,
   duration,
+  flag,
   moment,
   node,
   nodeCount,
@@ -150,6 +151,20 @@ export const CHECKS = {
   readsAreMonotone: check(
     'store',
     'Once a read has returned a version of a key, no later read returns an older version.',
+  ),
+  linearizable: check(
+    'store',
+    'The operations on each key appear to take effect one at a time, each between its call and its response.',
+    {},
+    {
+      conditions: flag(
+        'Also require that `create`, `update` and `delete` test atomically whether the key exists. Otherwise they count as unconditional writes.',
+      ),
+      budget: count('Search steps after which the check is undecided.', {
+        min: 1,
+        implicitDefault: '20 million plus 200 per operation',
+      }),
+    },
   ),
   versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
   quorumsMeet: check(

@@ -1,0 +1,100 @@
+import { readFileSync } from 'node:fs';
+import { LinearizableCheck } from '../../../../src/analysis/checks/store/linearizable';
+import type { CheckOptions } from '../../../../src/scenario/generated/validators';
+import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { explainedCheck } from '../../../support/explained-runs';
+import { scenarioOf } from '../../../support/yaml-files';
+
+const SCENARIO = scenarioOf('duration: 1s\ncluster: { nodes: 3, replication: {} }\n');
+
+type Builder = ClientHistoryBuilder<LinearizableCheck['recorder']>;
+
+function verdictOf(build: (history: Builder) => void, options: CheckOptions['linearizable'] = {}) {
+  const check = new LinearizableCheck(SCENARIO, options);
+  build(new ClientHistoryBuilder(check.recorder));
+  return check.verdict();
+}
+
+test('a stale read fails, with the read as its first evidence', () => {
+  expect(
+    verdictOf((h) => h.writes(1, 2, 'k', 'a').writes(3, 4, 'k', 'b').reads(5, 6, 'k', 'a')),
+  ).toMatchObject({
+    verdict: 'fail',
+    reason:
+      'no order of the operations on "k" explains: update "b" at tick 4, read returned "a" at tick 6',
+    evidence: [6, 4],
+  });
+});
+
+test('operations within one tick keep their order', () => {
+  expect(verdictOf((h) => h.writes(1, 2, 'k', 'a').reads(2, 2, 'k', undefined)).verdict).toBe(
+    'fail',
+  );
+});
+
+test.each([
+  ['unknown', 'pass'],
+  ['fail', 'fail'],
+] as const)('reading a write with the outcome %s gives the verdict %s', (outcome, verdict) => {
+  const build = (h: Builder) =>
+    h.writes(1, 2, 'k', 'a', outcome).reads(3, 4, 'k', undefined).reads(5, 6, 'k', 'a');
+  expect(verdictOf(build).verdict).toBe(verdict);
+});
+
+test('whether a write found the key is checked only with `conditions`', () => {
+  const deletedTwice = (h: Builder) =>
+    h
+      .ends(h.begins('create', 'k', 'a'))
+      .deletes(1, 2, 'k')
+      .deletes(3, 4, 'k')
+      .reads(5, 6, 'k', undefined);
+  const notFound = (h: Builder) => {
+    h.ends(h.begins('put', 'k', 'a'));
+    h.does('answered', 1, { ...h.begins('delete', 'k'), outcome: 'fail', reason: 'no such key' });
+    h.reads(5, 6, 'k', 'a');
+  };
+  for (const build of [deletedTwice, notFound]) {
+    expect(verdictOf(build).verdict).toBe('pass');
+    expect(verdictOf(build, { conditions: true }).verdict).toBe('fail');
+  }
+  expect(verdictOf(deletedTwice).reason).toContain('unconditional');
+});
+
+describe('a value with a TTL of 10 ticks', () => {
+  const written = (h: Builder) => h.ends(h.at(1).puts('k', 'a', 10));
+
+  test.each([
+    [10, 'fail'],
+    [11, 'pass'],
+  ])('that is missing at tick %i gives the verdict %s', (tick, verdict) => {
+    expect(verdictOf((h) => written(h).reads(tick, tick, 'k', undefined)).verdict).toBe(verdict);
+  });
+
+  test('may expire early after a clock fault, but must not reappear', () => {
+    const missing = (h: Builder) =>
+      written(h).does('changed', 1, { text: 'clock steps' }).reads(2, 3, 'k', undefined);
+    expect(verdictOf(missing).verdict).toBe('pass');
+    expect(verdictOf((h) => missing(h).reads(4, 5, 'k', 'a')).verdict).toBe('fail');
+  });
+});
+
+test('an exhausted budget leaves the check undecided', () => {
+  const { verdict, reason } = verdictOf((h) => h.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'b'), {
+    budget: 1,
+  });
+  expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('raise `budget`')]);
+});
+
+test.each([
+  ['fault', 'fail'],
+  ['cure', 'pass'],
+])('explain shows the conflict of reads that go back in time: %s', (variant, expected) => {
+  const text = readFileSync(`testcases/anomalies/S02-new-then-old.${variant}.yaml`, 'utf8');
+  const scenario = scenarioOf(text.replace('readsAreMonotone', 'linearizable'));
+  const [{ verdict, lines } = { lines: [] }] = explainedCheck(scenario, '1', 'linearizable');
+  expect(verdict?.verdict).toBe(expected);
+  const conflicting = lines.flatMap((line) => /^ +\[=+\] +(.*) \(/.exec(line)?.[1] ?? []);
+  expect(conflicting).toEqual(
+    expected === 'pass' ? [] : ['n1: read returned "v1"', 'n3: read returned "v0"'],
+  );
+});

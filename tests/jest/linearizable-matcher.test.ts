@@ -1,0 +1,32 @@
+import '../../src/jest';
+import { loadScenario, registerModel, runScenario } from '../../src/index';
+import { messageOf } from '../support/observations';
+
+const runOf = (variant: string) =>
+  runScenario(loadScenario(`testcases/anomalies/S02-new-then-old.${variant}.yaml`));
+
+test('a run passes, or fails with its conflicting operations', () => {
+  const [good, bad] = [runOf('cure'), runOf('fault')];
+  expect(good).toBeLinearizable({ conditions: true });
+  expect(bad).not.toBeLinearizable();
+  const message = messageOf(() => {
+    expect(bad).toBeLinearizable();
+  });
+  expect(message).toMatch(/\[==\] +n3: read returned "v0"/);
+  for (const assertion of [expect(bad), expect(bad).not]) {
+    expect(() => {
+      assertion.toBeLinearizable({ budget: 1 });
+    }).toThrow('undecided');
+  }
+});
+
+test('a list of operations is checked against a model', () => {
+  const operations = [{ input: { type: 'read' }, output: 0, invokedAt: 1, completedAt: 2 }];
+  expect(operations).toBeLinearizable(registerModel(0));
+  expect(() => {
+    expect(operations).toBeLinearizable(registerModel());
+  }).toThrow('read returned 0 (1 to 2)');
+  expect(() => {
+    expect(operations).toBeLinearizable();
+  }).toThrow('model: needs an `initial` state');
+});
