@@ -1,20 +1,18 @@
 /** Concurrent clients that read, write and delete a few keys, and record the history. */
 
+import type { HistoryOperation } from '../../src/analysis/linearizability/model';
+import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
-import type { Operation } from './linearizability-checker';
 
-export interface HistoryEntry extends Operation {
+export interface HistoryEntry extends HistoryOperation<StoreInput, StoreOutput> {
   readonly key: string;
   readonly client: number;
   /** Port of the node that received the request. */
   readonly port: number;
-  /**
-   * The command that was sent. It differs from `kind` for a DEL of a missing key, which counts as a
-   * read.
-   */
-  readonly command: keyof typeof COMMANDS;
 }
+
+type Kind = keyof typeof COMMANDS;
 
 interface Connection {
   readonly port: number;
@@ -48,6 +46,7 @@ export class Clients {
   /** Logical clock that advances on every request and response. */
   private clock = 0;
   private puts = 0;
+  private keys = KEYS;
   private readonly connections = new Map<number, Connection>();
   /** Each client's latest request and its outcome, for error messages. */
   private readonly last = new Map<number, string>();
@@ -101,11 +100,18 @@ export class Clients {
 
   /** Reads all keys from one node. */
   async readAll(port: number): Promise<void> {
-    await this.sendEach(port, 'read', [...KEYS, ...COLD_KEYS]);
+    await this.sendEach(port, 'read', [...this.keys, ...COLD_KEYS]);
+  }
+
+  /** Switches the clients to fresh keys, and returns the keys that they will never use again. */
+  retireKeys(): readonly string[] {
+    const retired = this.keys;
+    this.keys = KEYS.map((key) => `${key}${this.clock}`);
+    return retired;
   }
 
   /** Applies one kind of operation to several keys at one node; by default, to the cold keys. */
-  async sendEach(port: number, kind: Operation['kind'], keys = COLD_KEYS): Promise<void> {
+  async sendEach(port: number, kind: Kind, keys = COLD_KEYS): Promise<void> {
     const client = await RespClient.connect({ host: 'localhost', port });
     for (const key of keys) await this.send({ port, client }, 0, key, kind);
     client.close();
@@ -114,7 +120,7 @@ export class Clients {
   private async runClient(number: number, random: Stream): Promise<void> {
     while (this.isRunning) {
       const connection = await this.connectionOf(number, random);
-      const key = KEYS[random.below(KEYS.length)]!;
+      const key = this.keys[random.below(KEYS.length)]!;
       const kind = KINDS[random.below(KINDS.length)]!;
       if (connection !== undefined) await this.send(connection, number, key, kind);
       await new Promise((resolve) => setTimeout(resolve, random.below(PAUSE_MS)));
@@ -144,7 +150,7 @@ export class Clients {
     { port, client: connection }: Connection,
     client: number,
     key: string,
-    asked: Operation['kind'],
+    asked: Kind,
   ): Promise<void> {
     const written = asked === 'put' ? `${client}.${++this.puts}` : undefined;
     const invokedAt = this.clock++;
@@ -160,21 +166,22 @@ export class Clients {
     this.last.set(client, `${request}: ${typeof outcome === 'string' ? outcome : 'ok'}`);
     const now = this.clock++;
     if (outcome === 'no effect' || (outcome === 'unknown' && asked === 'read')) return;
-    const entry = { key, client, port, command: asked, invokedAt };
-    if (outcome === 'unknown') {
-      this.history.push({ ...entry, kind: asked, completedAt: Infinity, value: written });
-      return;
-    }
-    this.successes++;
-    const kind = asked === 'delete' && outcome.value === undefined ? 'read' : asked;
-    const value = kind === 'read' ? outcome.value : written;
-    this.history.push({ ...entry, kind, completedAt: now, value });
+    const isUnknown = outcome === 'unknown';
+    if (!isUnknown) this.successes++;
+    // DEL is a read followed by a write, so its count is not atomic: 1 says only that the key was
+    // deleted, and 0 that it was found missing.
+    const input: StoreInput =
+      asked === 'put' ? { type: asked, value: written! } : { type: asked, isBlind: true };
+    const found = isUnknown ? undefined : (outcome.value ?? null);
+    const output = asked === 'read' ? found : found !== null;
+    const completedAt = isUnknown ? undefined : now;
+    this.history.push({ key, client, port, input, output, invokedAt, completedAt });
   }
 }
 
 async function execute(
   connection: RespClient,
-  kind: Operation['kind'],
+  kind: Kind,
   key: string,
   rest: readonly string[],
 ): Promise<Outcome> {

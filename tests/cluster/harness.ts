@@ -1,9 +1,11 @@
 /** Runs clients and faults against a cluster of real processes, and checks the client history. */
 
+import { checkLinearizability } from '../../src/analysis/linearizability/check';
+import { formatConflict } from '../../src/analysis/linearizability/format-conflict';
+import { storeModel } from '../../src/analysis/linearizability/models/store';
 import type { RandomRoot } from '../../src/simulation/random';
 import { Clients, type HistoryEntry } from './clients';
 import { FAULTS, type FaultStep } from './faults';
-import { LinearizabilityChecker } from './linearizability-checker';
 import { NodeProcess } from './node-process';
 
 interface HarnessOptions {
@@ -19,8 +21,11 @@ export const NODES = 3;
 const CLIENTS = 6;
 /** Number of successful operations before and after each fault. */
 const OPERATIONS_BETWEEN_FAULTS = 100;
-/** Number of history entries in a violation report. */
-const REPORTED_ENTRIES_MAX = 60;
+/**
+ * The clients switch to fresh keys after this many operations, so that the history to check stays
+ * short in a long run.
+ */
+const OPERATIONS_PER_KEY_SET = 20_000;
 
 export class ClusterHarness {
   private last = 'none';
@@ -30,7 +35,9 @@ export class ClusterHarness {
   /** Temporary nodes that faults added. */
   private readonly addedNodes: NodeProcess[] = [];
   private readonly clients: Clients;
-  private readonly checkers = new Map<string, LinearizabilityChecker>();
+  /** The operations on all keys that are still in use. */
+  private history: readonly HistoryEntry[] = [];
+  private nextKeySetAt = OPERATIONS_PER_KEY_SET;
 
   constructor(private readonly options: HarnessOptions) {
     this.clients = new Clients(CLIENTS, options.random, () =>
@@ -46,7 +53,7 @@ export class ClusterHarness {
 
   /**
    * Injects one fault under client load, and waits until all nodes are healthy again.
-   * @throws Error with the history of a key if that history is not linearizable
+   * @throws Error with the conflicting operations if the history is not linearizable
    */
   async injectFault({ fault, node: number, operations }: FaultStep): Promise<void> {
     const { clients, nodes } = this;
@@ -73,6 +80,11 @@ export class ClusterHarness {
     this.check(await clients.pause());
     this.counts.faults++;
     this.survived.set(fault, this.survived.get(fault)! + 1);
+    if (this.counts.operations < this.nextKeySetAt) return;
+    await this.readAll();
+    const retired = clients.retireKeys();
+    this.history = this.history.filter(({ key }) => !retired.includes(key));
+    this.nextKeySetAt += OPERATIONS_PER_KEY_SET;
   }
 
   /** How many times the cluster survived each fault, one line per fault. */
@@ -109,44 +121,27 @@ export class ClusterHarness {
     return NodeProcess.create({ application, directory, founders: this.nodes }, `node${number}`);
   }
 
-  private check(history: readonly HistoryEntry[]): void {
-    for (const key of new Set(history.map((entry) => entry.key))) {
-      const checker = this.checkers.get(key) ?? new LinearizabilityChecker();
-      this.checkers.set(key, checker);
-      const before = checker.values;
-      const entries = history.filter((entry) => entry.key === key);
-      const violation = checker.check(entries);
-      if (violation !== undefined)
-        throw new Error(this.formatViolation(before, entries, violation as HistoryEntry));
-    }
-    this.counts.operations += history.length;
-    this.counts.unknown += history.filter(({ completedAt }) => completedAt === Infinity).length;
+  /** Adds a batch of operations to the history, and checks the whole history. */
+  private check(batch: readonly HistoryEntry[]): void {
+    this.history = this.history.concat(batch);
+    this.counts.operations += batch.length;
+    this.counts.unknown += batch.filter(({ completedAt }) => completedAt === undefined).length;
+    const result = checkLinearizability(storeModel, this.history);
+    if (result.verdict === 'pass') return;
+    if (result.verdict === 'unknown')
+      throw new Error(
+        `the linearizability check ran out of its budget on key ${result.keys.join()}`,
+      );
+    const withNode = (entry: HistoryEntry) => {
+      const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
+      return { ...entry, client: `client ${entry.client} at ${node}` };
+    };
+    const { conflict } = result;
+    const lines = formatConflict(storeModel, {
+      ...conflict,
+      operations: conflict.operations.map(withNode),
+      context: conflict.context.map(withNode),
+    });
+    throw new Error(['linearizability violation', ...lines].join('\n'));
   }
-
-  /** Formats the history of a key up to a violation, in request order. */
-  private formatViolation(
-    before: readonly Value[],
-    entries: readonly HistoryEntry[],
-    violation: HistoryEntry,
-  ): string {
-    const asked = [...entries].sort((a, b) => a.invokedAt - b.invokedAt);
-    const shown = asked.filter(({ invokedAt }) => invokedAt < violation.completedAt);
-    return [
-      `linearizability violation on key ${violation.key}, observed by client ${violation.client}:`,
-      `  initial value: ${before.map(formatValue).join(' or ')}`,
-      ...shown.slice(-REPORTED_ENTRIES_MAX).map((entry) => {
-        const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
-        const end = entry.completedAt === Infinity ? 'unknown' : entry.completedAt;
-        const what = `${entry.command} ${entry.kind === 'read' ? 'returned ' : ''}${formatValue(entry.value)}`;
-        const mark = entry === violation ? ' <- violation' : '';
-        return `  ${entry.invokedAt}-${end} client ${entry.client} at ${node}: ${what}${mark}`;
-      }),
-    ].join('\n');
-  }
-}
-
-type Value = string | undefined;
-
-function formatValue(value: Value): string {
-  return value ?? '(nil)';
 }
