@@ -27,7 +27,7 @@ METAFILE = --metafile=dist/meta/$(@F).json
 # Loaded only by commands that read YAML or compile a plug-in.
 LAZY := --external:yaml --external:zod --external:esbuild
 
-CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client '@grpc/*' grpc-health-check protobufjs)
+CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs)
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@

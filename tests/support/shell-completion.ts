@@ -3,6 +3,7 @@ import { runCli } from './run-cli';
 import { ENVIRONMENT, type TempDirectory } from './cli-program';
 
 export const COMMANDS = [
+  'check',
   'cluster',
   'compare',
   'completion',

@@ -19,6 +19,7 @@ const GROUPS: Readonly<Record<string, Loaders>> = {
     view: async () => (await import('./view.js')).view,
     replay: async () => (await import('./replay.js')).replay,
     diff: async () => (await import('./diff.js')).diff,
+    check: async () => (await import('./check.js')).check,
   },
   'Scenarios and the ring': {
     init: async () => (await import('./init.js')).init,

@@ -1,0 +1,172 @@
+/** `check`: checks histories that other tools recorded for linearizability. */
+
+import type { Argv } from 'yargs';
+import {
+  checkLinearizability,
+  type LinearizabilityOptions,
+} from '../../analysis/linearizability/check';
+import { formatConflict } from '../../analysis/linearizability/format-conflict';
+import type { HistoryOperation } from '../../analysis/linearizability/model';
+import { escapeControlCharacters, InputError } from '../../common/input-error';
+import { decodeText } from '../../common/text-encoding';
+import { parseEdnValue } from '../../io/history-file/edn';
+import { MODEL_NAMES } from '../../io/history-file/file-models';
+import { type HistoryOptions, readHistory } from '../../io/history-file/read-history';
+import { readLimited } from '../../io/load-scenario';
+import { parseIntegerFlag } from '../flags/integer-flag';
+import { PROGRAM } from '../process/program-name';
+import { formatJson } from '../terminal/json';
+import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../terminal/terminal';
+import { collectPositionals, command, requirePositionals } from './command';
+
+const FILE_MIB_MAX = 128;
+const BUDGET_MAX = 1e14;
+const JSON_VERSION = 1;
+
+/** The possible results of a file. The first one that occurs determines the exit code. */
+const RESULTS = {
+  error: { exitCode: 2, label: 'unreadable' },
+  fail: { exitCode: 1, label: 'not linearizable' },
+  unknown: { exitCode: 3, label: 'undecided' },
+  pass: { exitCode: 0, label: 'linearizable' },
+} as const;
+type Result = keyof typeof RESULTS;
+
+interface FileReport {
+  /** The file's element in the JSON output. */
+  readonly data: { readonly verdict: Result } & Readonly<Record<string, unknown>>;
+  readonly lines: readonly string[];
+}
+
+export const check = command({
+  name: 'check',
+  words: '[files..]',
+  describe: 'Check Jepsen or Porcupine histories for linearizability',
+  flags: (flags: Argv) =>
+    flags
+      .positional('files', {
+        type: 'string',
+        array: true,
+        describe: "History files in EDN, JSON or Jepsen's log format",
+      } as const)
+      .option('model', {
+        choices: MODEL_NAMES,
+        requiresArg: true,
+        describe: 'Model to check against; by default, inferred from the operations',
+      } as const)
+      .option('initial', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Initial value, in EDN (default: nil, 0 for a counter, "" for kv)',
+      } as const)
+      .option('budget', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Search steps per file (default: 20 million plus 200 per operation)',
+      } as const)
+      .option('json', {
+        type: 'boolean',
+        default: false,
+        describe: 'Print the result as one JSON document',
+      } as const)
+      .example('$0 check testcases/histories/stale-read.edn', 'Check one history')
+      .example(
+        '$0 check --model cas-register --initial 0 *.edn',
+        'Check registers that start at 0',
+      ),
+  run: ({ files, _: rest, model, initial, budget, json }) => {
+    const example = `${PROGRAM} check history.edn`;
+    const given = requirePositionals(collectPositionals(files, rest, 'check'), 'history', example);
+    const options = {
+      model,
+      initial: initial === undefined ? undefined : parseEdnValue(initial, '--initial'),
+      budget:
+        budget === undefined ? undefined : parseIntegerFlag('--budget', budget, 1, BUDGET_MAX),
+    };
+    return checkFiles(given, options, json);
+  },
+});
+
+async function checkFiles(
+  files: readonly string[],
+  options: HistoryOptions & LinearizabilityOptions,
+  isJson: boolean,
+): Promise<number> {
+  if (!isJson)
+    printLine(
+      `Checking ${files.length} ${files.length === 1 ? 'history' : 'histories'} for linearizability`,
+    );
+  const histories: FileReport['data'][] = [];
+  for (const file of files) {
+    try {
+      const { data, lines } = checkFile(file, options);
+      histories.push(data);
+      if (!isJson) for (const line of lines) printLine(line);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      histories.push({ file, verdict: 'error', error: error.message });
+      warn(error.message);
+    }
+    await yieldToEventLoop();
+  }
+  const counts = Object.entries(RESULTS)
+    .map(([result, about]) => ({
+      ...about,
+      count: histories.filter(({ verdict }) => verdict === result).length,
+    }))
+    .filter(({ count }) => count > 0);
+  const { exitCode, label } = counts[0]!;
+  if (isJson) printLine(formatJson({ version: JSON_VERSION, histories }));
+  else {
+    const summary =
+      files.length === 1
+        ? `The history is ${label}.`
+        : counts.length === 1
+          ? `All ${files.length} histories are ${label}.`
+          : `Of ${files.length} histories: ${counts.map((each) => `${each.count} ${each.label}`).join(', ')}.`;
+    printProse((await loadColors())[exitCode === 0 ? 'green' : 'red'](summary));
+  }
+  return exitCode;
+}
+
+function checkFile(file: string, options: HistoryOptions & LinearizabilityOptions): FileReport {
+  const { modelName, model, operations, locate } = readHistory(file, readText(file), options);
+  const result = checkLinearizability(model, operations, options);
+  const { verdict, steps } = result;
+  const data = { file, verdict, model: modelName, operations: operations.length, steps };
+  const size = `${operations.length} operation${operations.length === 1 ? '' : 's'}`;
+  const title = escapeControlCharacters(
+    `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`,
+  );
+  if (result.verdict === 'pass') return { data, lines: [title] };
+  if (result.verdict === 'unknown')
+    return {
+      data,
+      lines: [title, `The search stopped after ${steps} steps. Raise --budget to continue.`],
+    };
+  const { conflict } = result;
+  const toData = ({ client, input, output, invokedAt, completedAt }: HistoryOperation) => ({
+    client,
+    operation: model.describe!(input, output),
+    invoked: locate(invokedAt),
+    completed: completedAt === undefined ? null : locate(completedAt),
+  });
+  return {
+    data: {
+      ...data,
+      conflict: {
+        ...conflict,
+        operations: conflict.operations.map(toData),
+        context: conflict.context.map(toData),
+      },
+    },
+    lines: [title, ...formatConflict(model, conflict, locate), ''],
+  };
+}
+
+function readText(file: string): string {
+  const bytesMax = FILE_MIB_MAX * 1024 * 1024;
+  const bytes = readLimited(file, bytesMax, 'a history: pass the files in it');
+  if (bytes.length <= bytesMax) return decodeText(file, bytes);
+  throw new InputError(file, `is larger than ${FILE_MIB_MAX} MiB; split the history by key`);
+}
