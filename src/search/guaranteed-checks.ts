@@ -28,7 +28,12 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   // Monotonic reads require read quorums to intersect, so that each read sees the previous read's
   // repair.
   const readsIntersect = 2 * store.readQuorum > store.replicas;
-  if (store.readRepair === 'blocking' && readsIntersect) checks.push('readsAreMonotone');
+  const isMonotonic = store.readRepair === 'blocking' && readsIntersect;
+  if (isMonotonic) checks.push('readsAreMonotone');
+  // Each node expires values by its own clock, so a value with a TTL can vanish and then reappear.
+  const writes = 'operations' in workload ? [...workload.operations, clients] : [];
+  const hasTtls = writes.some((each) => (each?.ttlTicks ?? 0) > 0);
+  if (isMonotonic && hasFullQuorums && !hasTtls) checks.push('linearizable');
   if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
     checks.push('oneVersionPerRequest');
   return checks.map((check) => ({ check }) as Expectation);
