@@ -51,6 +51,7 @@ export interface Model<State, Input, Output = unknown> {
    * sequence of these operations that is legal in that state is legal in all states.
    */
   usefulStates?(operations: readonly HistoryOperation<Input, Output>[]): {
+    /** Whether the state is useful. */
     has(state: State): boolean;
   };
 }
