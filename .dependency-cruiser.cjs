@@ -69,6 +69,19 @@ module.exports = {
       to: { path: '^src/(server|client)/' },
     },
     {
+      name: 'server-uses-the-node-boundary',
+      comment: 'Use a command (node/cluster/commands.ts) or a query, so that replay stays exact.',
+      severity: 'error',
+      from: { path: '^src/(server|cli)/' },
+      to: { path: '^src/node/cluster/(active-node|session|identity-store)\\.ts$' },
+    },
+    {
+      name: 'only-node-server-creates-a-node',
+      severity: 'error',
+      from: { path: '^src/(server|cli)/', pathNot: '^src/server/node-server\\.ts$' },
+      to: { path: '^src/node/cluster/cluster-node\\.ts$' },
+    },
+    {
       name: 'library-does-not-import-cli',
       severity: 'error',
       from: { path: '^src/(jest/|index\\.ts$)' },

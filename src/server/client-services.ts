@@ -5,7 +5,6 @@
 
 import type { Socket } from 'node:net';
 import { nodeName } from '../node/address';
-import type { ActiveNode } from '../node/cluster/active-node';
 import type { RecordedEvent } from '../node/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
@@ -18,6 +17,7 @@ import type { TrafficCounter } from './net/traffic-counter';
 import { type LatencyObserver, InstrumentedStore } from './metrics/instrumented-store';
 import type { MetricsSnapshot } from './metrics/metrics';
 import { clusterInfo, findHealthProblem } from './metrics/health';
+import type { ServingNode } from './serving-node';
 
 export class ClientServices {
   private readonly operator: RingOperator;
@@ -27,15 +27,12 @@ export class ClientServices {
   readonly resp: RespServer;
   private readonly sockets = new Set<Socket>();
 
-  /** @param call runs an action unless the node has stopped */
   constructor(
-    readonly active: ActiveNode,
+    readonly active: ServingNode,
     private readonly options: ServeOptions,
-    readonly call: (action: () => void) => void,
     observer: LatencyObserver | undefined,
   ) {
     const { id, port, version = '', password } = options;
-    const { identityStore, node } = active;
     const info = () => ({
       ...clusterInfo(withNodeIds(active, active.status())),
       foreign_nodes: active.foreignNodes().join(' '),
@@ -43,32 +40,24 @@ export class ClientServices {
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({
       Server: server,
-      Stats: { evicted_request_ids: active.deduplicator.votes.evictions },
+      Stats: { evicted_request_ids: active.evictedRequestIds() },
       Cluster: info(),
     });
-    this.store = new InstrumentedStore(new RouterStore(active, call), sections, observer);
+    this.store = new InstrumentedStore(new RouterStore(active), sections, observer);
     this.operator = new RingOperator({
       status: () => active.status(),
-      facts: () => node.ringFacts()!,
+      facts: () => active.ringFacts(),
       info,
-      ids: () =>
-        new Map(
-          [identityStore.identity, ...identityStore.peers.present].map((each) => [
-            each.id,
-            each.number,
-          ]),
-        ),
+      ids: () => active.ids(),
       command: (command) => {
-        call(() => {
-          node.onCommand(command);
-        });
+        active.execute('changeRing', command, () => undefined);
       },
     });
     this.resp = new RespServer(this.store, {
       password,
       connectionsMax: maxClientConnections(),
       ring: this.operator,
-      library: libraryHandler(active, call, this.store),
+      library: libraryHandler(active, this.store),
     });
   }
 
@@ -84,7 +73,7 @@ export class ClientServices {
   }
 
   healthProblem(): string | undefined {
-    return findHealthProblem(nodeName(this.active.host.self), this.active.status());
+    return findHealthProblem(nodeName(this.active.self), this.active.status());
   }
 
   metricsSnapshot(peerTraffic: TrafficCounter): MetricsSnapshot {

@@ -1,8 +1,8 @@
 /** Passes the requests of the client library to the node, and counts them in its metrics. */
 
 import type { ClientRequestMessage, NodeReplyMessage } from '../node/client/client-messages';
-import type { ActiveNode } from '../node/cluster/active-node';
 import type { InstrumentedStore, OperationName } from './metrics/instrumented-store';
+import type { ServingNode } from './serving-node';
 
 /** Executes a request. Calls `done` once, asynchronously. */
 export type LibraryHandler = (
@@ -10,29 +10,22 @@ export type LibraryHandler = (
   done: (reply: NodeReplyMessage) => void,
 ) => void;
 
-/** @param call runs an action unless the node has stopped */
 export function libraryHandler(
-  node: ActiveNode,
-  call: (action: () => void) => void,
+  node: ServingNode,
   metrics: Pick<InstrumentedStore, 'instrument'>,
 ): LibraryHandler {
   return (request, done) => {
     const operation = operationOf(request);
     const count = operation && metrics.instrument(operation, () => undefined);
-    let isSynchronous = true;
-    call(() => {
-      node.clients.onRequest(request, (reply) => {
-        // A write whose prepare step succeeds is counted when it is committed.
-        if (
-          reply.kind === 'clientReply' &&
-          (reply.step !== 'clientPrepare' || reply.outcome !== 'ok')
-        )
-          count?.(reply);
-        if (isSynchronous) setImmediate(done, reply);
-        else done(reply);
-      });
+    node.execute('library', request, (reply) => {
+      // A write whose prepare step succeeds is counted when it is committed.
+      if (
+        reply.kind === 'clientReply' &&
+        (reply.step !== 'clientPrepare' || reply.outcome !== 'ok')
+      )
+        count?.(reply);
+      done(reply);
     });
-    isSynchronous = false;
   };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
+import type { NodeBoundary } from '../node/cluster/boundary';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import { contactOf, type StoredIdentity } from '../node/cluster/identity';
@@ -17,6 +18,7 @@ import { ClusterSecret } from './net/cluster-secret';
 import type { ServeOptions } from './config/serve-options';
 import type { GrpcServer } from './grpc/grpc-server';
 import type { Metrics } from './metrics/metrics';
+import { servingNode } from './serving-node';
 
 const RECOVERY_POLL_MS = 10;
 
@@ -27,7 +29,7 @@ export interface NodeServerCallbacks {
 
 export class NodeServer {
   private readonly host: MachineHost;
-  private readonly node: ClusterNode;
+  private readonly node: NodeBoundary;
   private readonly tcpListener: NodeListener;
   private readonly collector: Metrics | undefined;
   /** Clients that connected before the node was ready. The listener bounds their number and age. */
@@ -110,7 +112,7 @@ export class NodeServer {
 
   healthProblem(): string | undefined {
     if (this.services !== undefined) return this.services.healthProblem();
-    return this.node.active === undefined ? this.startupStep : 'replaying the WAL';
+    return this.node.queries === undefined ? this.startupStep : 'replaying the WAL';
   }
 
   metrics(): Promise<string> | undefined {
@@ -138,10 +140,11 @@ export class NodeServer {
   }
 
   private serveIfRecovered(): void {
-    const { active } = this.node;
-    if (active?.status().store?.isRecovered !== true) return;
+    const { queries } = this.node;
+    if (queries?.status().store?.isRecovered !== true) return;
     clearInterval(this.recoveryPoll);
-    this.services = new ClientServices(active, this.options, this.host.call, this.collector);
+    const node = servingNode(queries, this.host.requests);
+    this.services = new ClientServices(node, this.options, this.collector);
     for (const [socket, onAccepted] of this.earlyClients) this.acceptClient(socket, onAccepted);
     this.earlyClients.clear();
     this.grpc?.updateHealth();
@@ -166,7 +169,7 @@ export class NodeServer {
       const { address, rejection } = event as PeerFailedEvent;
       this.options.onPeerFailure(address, rejection === '' ? undefined : rejection);
     }
-    this.options.log(event, (value) => withNodeIds(this.node.active, value));
+    this.options.log(event, (value) => withNodeIds(this.node.queries, value));
     this.services?.onEvent(event);
   }
 }

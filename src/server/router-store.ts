@@ -3,18 +3,14 @@
  * cluster-wide key scan.
  */
 
-import type { ActiveNode } from '../node/cluster/active-node';
 import type { ClientRequest, RoutedResult } from '../node/router/request-router';
 import type { StoreResult, KeyPage, KeyValueStore } from './key-value-store';
+import type { ServingNode } from './serving-node';
 
 type Done = (answer: StoreResult) => void;
 
 export class RouterStore implements KeyValueStore {
-  /** @param call runs an action unless the node has stopped */
-  constructor(
-    private readonly node: ActiveNode,
-    private readonly call: (action: () => void) => void,
-  ) {}
+  constructor(private readonly node: ServingNode) {}
 
   read(key: string, done: Done): void {
     this.submit({ operation: 'read', key, value: '' }, done);
@@ -29,15 +25,11 @@ export class RouterStore implements KeyValueStore {
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
-    this.call(() => {
-      this.node.scan.page(from, count, done);
-    });
+    this.node.execute('scan', { from, count }, done);
   }
 
   count(done: (keys: number | undefined) => void): void {
-    this.call(() => {
-      this.node.scan.size(done);
-    });
+    this.node.execute('count', undefined, done);
   }
 
   info(): ReturnType<KeyValueStore['info']> {
@@ -46,10 +38,8 @@ export class RouterStore implements KeyValueStore {
   }
 
   private submit(request: ClientRequest, done: Done): void {
-    this.call(() => {
-      this.node.router.submit(request, (result) => {
-        done(toStoreResult(request, result));
-      });
+    this.node.execute('route', request, (result) => {
+      done(toStoreResult(request, result));
     });
   }
 }

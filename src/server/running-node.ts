@@ -3,7 +3,6 @@
  * within the process when the node requests that.
  */
 
-import type { ActiveNode } from '../node/cluster/active-node';
 import type { StoredIdentity } from '../node/cluster/identity';
 import {
   describeMismatch,
@@ -18,6 +17,7 @@ import type { SessionExit } from './host/machine-host';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './config/serve-options';
 import { defaultSettings } from './config/settings';
+import type { ServingNode } from './serving-node';
 
 export type { ServeOptions } from './config/serve-options';
 
@@ -28,7 +28,7 @@ export class RunningNode {
    * The node instance that most recently began serving clients. An in-process restart replaces it.
    * Undefined until the first startup completes.
    */
-  active: ActiveNode | undefined;
+  active: ServingNode | undefined;
   private finished!: Promise<void>;
   private server: NodeServer | undefined;
   private endSession: ((exit?: SessionExit) => void) | undefined;

@@ -58,7 +58,8 @@ export class Clone {
           submit: (operation) => {
             const token = ++tokens;
             this.after(0, ({ node }) => {
-              node.onDisk(token, directory.disk.perform(operation) as DiskResult);
+              const result = directory.disk.perform(operation) as DiskResult;
+              node.handle({ kind: 'disk', token, result });
             });
             return token;
           },

@@ -61,7 +61,7 @@ export class ServerProgram implements Program {
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
-    this.main.node.onDisk(token, result);
+    this.main.node.handle({ kind: 'disk', token, result });
   }
 
   /**
@@ -83,7 +83,7 @@ export class ServerProgram implements Program {
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
     const { active, host, main } = this;
     if (request.port !== main.port || active?.node.status().store?.isRecovered !== true) return;
-    active.clients.onRequest(request, (reply) => {
+    main.requests.execute('library', request, (reply) => {
       const packet: WithPort<NodeReplyMessage> = { ...reply, port: main.port };
       host.send(from, packet);
     });
@@ -102,7 +102,8 @@ export class ServerProgram implements Program {
     const { ttlTicks = 0, version = NO_VERSION } = options ?? {};
     const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
     const stamped = compareVersions(version, NO_VERSION) > 0 ? options : undefined;
-    active.router.submit({ id, operation, key, value, expiresAt, stamped }, (result) => {
+    const routed = { id, operation, key, value, expiresAt, stamped };
+    this.main.requests.execute('route', routed, (result) => {
       id.answer = {
         kind: 'answer',
         client,

@@ -1,6 +1,7 @@
 /** One simulated `serve` process: a `ClusterNode` and its `ClusterHost`, at a port of a simulated machine. */
 
 import { type Address, parseAddress } from '../../node/address';
+import { NodeRequests } from '../../node/cluster/boundary';
 import type { GreetingMessage } from '../../node/cluster/catalogs';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { ClusterNode } from '../../node/cluster/cluster-node';
@@ -45,8 +46,11 @@ const SAVE_RETRY_TICKS = 250;
 
 export class SimulatedProcess {
   readonly node: ClusterNode;
+  readonly requests = new NodeRequests((input) => {
+    this.node.handle(input);
+  });
   private unsaved: StoredIdentity | undefined;
-  private readonly onSaved: (() => void)[] = [];
+  private saves = 0;
   private readonly resolving: string[] = [];
 
   constructor(
@@ -62,7 +66,7 @@ export class SimulatedProcess {
   }
 
   start(): void {
-    this.node.start(this.environment.directory.stored);
+    this.node.handle({ kind: 'start', stored: this.environment.directory.stored });
   }
 
   /**
@@ -75,29 +79,30 @@ export class SimulatedProcess {
     if (toPort !== this.port || toSession !== node.session.id) return;
     const message = packet as Message as GreetingMessage;
     switch (message.kind) {
-      case 'greeting': {
-        const body = node.onGreeting(message.body);
-        if (body !== undefined)
-          this.send(from, fromPort, fromSession, { kind: 'greetingReply', body }, dialed);
+      case 'greeting':
+        this.requests.greet(message.body, (body) => {
+          if (body !== undefined)
+            this.send(from, fromPort, fromSession, { kind: 'greetingReply', body }, dialed);
+        });
         return;
-      }
       case 'greetingReply':
-        node.onReply(dialed!, message.body);
+        node.handle({ kind: 'greetingReply', contact: dialed!, reply: message.body });
         return;
       default:
-        if (fromSession === toSession) node.onOwnMessage(packet);
-        else node.onMessage(from, fromSession, packet);
+        if (fromSession === toSession) node.handle({ kind: 'ownMessage', message: packet });
+        else node.handle({ kind: 'message', from, session: fromSession, message: packet });
     }
   }
 
   onTimer(kind: TimerKind, data: number): void {
     if (kind === IDENTITY_SAVED) this.finishSave();
     else if (kind === RESOLVED) this.finishLookup(this.resolving.shift()!);
-    else this.node.onTimer(kind, data);
+    else this.node.handle({ kind: 'timer', timer: kind, data });
   }
 
   private finishLookup(name: string): void {
-    this.node.onResolved(name, this.environment.lookup?.(name) ?? []);
+    const addresses = this.environment.lookup?.(name) ?? [];
+    this.node.handle({ kind: 'resolved', name, addresses });
   }
 
   private finishSave(): void {
@@ -108,7 +113,7 @@ export class SimulatedProcess {
     }
     directory.save(this.unsaved!);
     this.unsaved = undefined;
-    for (const then of this.onSaved.splice(0)) then();
+    this.node.handle({ kind: 'saved', count: this.saves });
   }
 
   private send(
@@ -154,11 +159,14 @@ export class SimulatedProcess {
       sendToSelf: (message) => {
         this.send(machine.self, this.port, this.node.session.id, message);
       },
-      save: (identity, then) => {
+      reply: (id, reply) => {
+        this.requests.onReply(id, reply);
+      },
+      save: (identity) => {
         const ticks = environment.directory.disk.ticksFor({ kind: 'fsyncNames' });
         if (this.unsaved === undefined) environment.setTimer(ticks, IDENTITY_SAVED);
         this.unsaved = identity;
-        if (then !== undefined) this.onSaved.push(then);
+        this.saves++;
       },
     };
   }

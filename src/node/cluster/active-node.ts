@@ -6,29 +6,21 @@
 import { type Address, nodeName, parseAddress } from '../address';
 import { ClientService } from '../client/client-service';
 import type { Host, TimerKind } from '../host';
-import { Catalog, type Message } from '../message';
-import { Node, nodeMessages, type NodeStatus } from '../node';
+import type { Message } from '../message';
+import { Node, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
 import { createTokenSpace } from '../ring/placement/token-space';
-import { ClusterScan, type ScanMessage, scanMessages } from '../router/cluster-scan';
+import { ClusterScan, type ScanMessage } from '../router/cluster-scan';
 import { BlindWrites } from '../router/blind-writes';
 import { Deduplicator } from '../router/dedupe/deduplicator';
-import { type DedupeMessage, dedupeMessages } from '../router/dedupe/messages';
+import type { DedupeMessage } from '../router/dedupe/messages';
 import { RequestRouter } from '../router/request-router';
 import type { OperationResponse } from '../store/messages';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
 import { Ownership } from './ownership';
-import { type ProgressMessage, progressMessages, progressOf, withProgress } from './ring-progress';
+import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
-
-/** The catalog of all messages that running cluster nodes exchange. */
-export const peerMessages = Catalog.union(
-  nodeMessages,
-  scanMessages,
-  progressMessages,
-  dedupeMessages,
-);
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current

@@ -1,13 +1,23 @@
-/** The messages and events of a simulated `ClusterNode`. */
+/** The messages and events of a `ClusterNode`. */
 
 import { clientRequestMessages, nodeReplyMessages } from '../client/client-messages';
 import type { Field } from '../fields';
 import { text } from '../fields';
 import { Catalog } from '../message';
-import { nodeEvents } from '../node';
-import { peerMessages } from './active-node';
+import { nodeEvents, nodeMessages } from '../node';
+import { scanMessages } from '../router/cluster-scan';
+import { dedupeMessages } from '../router/dedupe/messages';
 import { clusterEvents } from './cluster-events';
 import type { Greeting, GreetingReply } from './greeting';
+import { progressMessages } from './ring-progress';
+
+/** The catalog of all messages that running cluster nodes exchange. */
+export const peerMessages = Catalog.union(
+  nodeMessages,
+  scanMessages,
+  progressMessages,
+  dedupeMessages,
+);
 
 export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }

@@ -28,25 +28,24 @@ export interface JoinTarget extends Contact {
  */
 export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send'> {
   /**
-   * Sends a handshake request to an address. The host later calls the node's `onReply` or
-   * `onDisconnected`, or neither if the request is lost. Replies to requests from before a restart
-   * are never delivered.
+   * Sends a handshake request to an address. A `greetingReply` or `disconnected` input follows,
+   * or neither if the request is lost. Replies to requests from before a restart are never
+   * delivered.
    */
   greet(contact: Contact, greeting: Greeting): void;
-  /** Looks up a DNS name. The host later calls the node's `onResolved`, even if the lookup fails. */
+  /** Looks up a DNS name. A `resolved` input follows, even if the lookup fails. */
   resolve(name: string): void;
   /**
    * Sends a message to a peer. The message is dropped if the peer has restarted, so that its
    * session id no longer matches `endpoint`.
    */
   sendTo(endpoint: Endpoint, message: Message): void;
-  /** Delivers the message to `onOwnMessage` asynchronously. */
+  /** Delivers the message later, as an `ownMessage` input. */
   sendToSelf(message: Message): void;
-  /**
-   * Replaces the stored identity atomically, retrying on errors. Calls `then` once this identity or
-   * a later one is durable.
-   */
-  save(identity: StoredIdentity, then?: () => void): void;
+  /** Replies to the `command` or `greeting` input that has this ID. */
+  reply(id: number, reply: unknown): void;
+  /** Replaces the stored identity atomically, retrying on errors. A `saved` input follows. */
+  save(identity: StoredIdentity): void;
   /**
    * Restarts the node. If `reset` is given, first moves the data files aside and stores `reset` as
    * the node's new identity.

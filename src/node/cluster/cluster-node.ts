@@ -3,25 +3,27 @@
  * startup checks, and then serves requests.
  */
 
-import type { Address } from '../address';
-import type { DiskResult, DiskToken, TimerKind } from '../host';
-import type { Message } from '../message';
+import type { TimerKind } from '../host';
 import { ActiveNode } from './active-node';
 import { Admission } from './admission';
 import { Bootstrap } from './bootstrap';
+import type { NodeBoundary, NodeInput } from './boundary';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
-import { type Greeting, type GreetingReply, ROUND_TICKS } from './greeting';
-import type { Candidate, Contact, Identity, StoredIdentity } from './identity';
+import { executeCommand } from './commands';
+import { ROUND_TICKS } from './greeting';
+import type { Candidate, Identity, StoredIdentity } from './identity';
 import { IdentityStore } from './identity-store';
+import { type NodeQueries, queriesOf } from './queries';
 import { SEEDS_MAX } from './seeds';
 import { randomId, NodeSession } from './session';
 
 const ROUND: TimerKind = { name: 'greetingRound', layer: 'membership' };
 
-export class ClusterNode {
+export class ClusterNode implements NodeBoundary {
   readonly session: NodeSession;
   /** The components that serve requests; undefined until the node has passed its startup checks. */
   active: ActiveNode | undefined;
+  queries: NodeQueries | undefined;
   /**
    * The handler of the current startup phase. Undefined while a node with an empty data directory
    * is saving its initial identity.
@@ -35,11 +37,52 @@ export class ClusterNode {
     this.session = new NodeSession(host, options);
   }
 
-  /**
-   * Starts the node.
-   * @param stored the identity from the data directory, or undefined if the directory is empty
-   */
-  start(stored: StoredIdentity | undefined): void {
+  handle(input: NodeInput): void {
+    const { host, active, phase } = this;
+    switch (input.kind) {
+      case 'message':
+        if (this.queries?.isAdmitted(input.from, input.session) === true)
+          active!.onMessage(input.from, input.message);
+        return;
+      case 'ownMessage':
+        active?.onMessage(active.host.self, input.message);
+        return;
+      case 'command':
+        executeCommand(active!, input.name, input.argument, (reply) => {
+          host.reply(input.id, reply);
+        });
+        return;
+      case 'timer':
+        this.onTimer(input.timer, input.data);
+        return;
+      case 'disk':
+        active?.node.onDisk(input.token, input.result);
+        return;
+      case 'greeting':
+        host.reply(input.id, phase?.onGreeting(input.greeting));
+        return;
+      case 'greetingReply':
+        phase?.onReply(input.contact, input.reply);
+        return;
+      case 'disconnected':
+        phase?.onDisconnected(input.contact, input.rejection);
+        return;
+      case 'resolved':
+        this.onResolved(input.name, input.addresses);
+        return;
+      case 'saved':
+        this.session.onSaved(input.count);
+        return;
+      case 'saveFailed':
+        // An active node keeps serving while the host retries.
+        if (active === undefined) host.halt(input.reason);
+        return;
+      case 'start':
+        this.start(input.stored);
+    }
+  }
+
+  private start(stored: StoredIdentity | undefined): void {
     const { host, session } = this;
     host.setTimer(ROUND_TICKS, ROUND);
     session.seeds.onRound();
@@ -47,34 +90,14 @@ export class ClusterNode {
       // Save the storage id before bootstrapping, so that a founding node that restarts midway is
       // not mistaken for one that has lost its data.
       const candidate = { id: session.options.id, storageId: randomId(host.random), rejoin: [] };
-      host.save(candidate, () => {
+      session.save(candidate, () => {
         this.beginBootstrap(candidate);
       });
     } else if ('cluster' in stored) this.beginAdmission(stored);
     else this.beginBootstrap({ ...stored, id: session.options.id });
   }
 
-  /**
-   * Returns the reply to a peer's handshake request, or undefined if the node cannot respond yet.
-   */
-  onGreeting(greeting: Greeting): GreetingReply | undefined {
-    return this.phase?.onGreeting(greeting);
-  }
-
-  onReply(contact: Contact, reply: GreetingReply): void {
-    this.phase?.onReply(contact, reply);
-  }
-
-  /**
-   * Called when the connection to an address fails or closes. If the peer rejected the handshake,
-   * `rejection` is the reason.
-   */
-  onDisconnected(contact: Contact, rejection?: string): void {
-    this.phase?.onDisconnected(contact, rejection);
-  }
-
-  /** @param addresses the IP addresses of a name in `--join`; empty if the lookup failed */
-  onResolved(name: string, addresses: readonly string[]): void {
+  private onResolved(name: string, addresses: readonly string[]): void {
     if (this.session.seeds.onResolved(name, addresses)) return;
     this.session.report(
       'waiting',
@@ -82,19 +105,7 @@ export class ClusterNode {
     );
   }
 
-  isAdmitted(peer: Address, session: number): boolean {
-    return this.active?.identityStore.peers.admitted(peer)?.session === session;
-  }
-
-  onMessage(from: Address, session: number, message: Message): void {
-    if (this.isAdmitted(from, session)) this.active!.onMessage(from, message);
-  }
-
-  onOwnMessage(message: Message): void {
-    this.active?.onMessage(this.active.host.self, message);
-  }
-
-  onTimer(kind: TimerKind, data: number): void {
+  private onTimer(kind: TimerKind, data: number): void {
     if (kind !== ROUND) {
       this.active?.onTimer(kind, data);
       return;
@@ -103,10 +114,6 @@ export class ClusterNode {
     this.session.seeds.onRound();
     this.phase?.onRound();
     this.active?.onRound();
-  }
-
-  onDisk(token: DiskToken, result: DiskResult): void {
-    this.active?.node.onDisk(token, result);
   }
 
   private beginBootstrap(candidate: Candidate): void {
@@ -121,6 +128,7 @@ export class ClusterNode {
     this.phase = new Admission(this.session, identityStore, {
       activated: () => {
         this.active = new ActiveNode(this.session, identityStore);
+        this.queries = queriesOf(this.active);
         this.active.node.start();
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),

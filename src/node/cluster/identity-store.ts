@@ -42,7 +42,7 @@ export class IdentityStore {
 
   change(change: Partial<Identity>, then?: () => void): void {
     this.identity = { ...this.identity, ...change, peers: this.peers.all };
-    if (this.hasBooted) this.session.host.save(this.identity, then);
+    if (this.hasBooted) this.session.save(this.identity, then);
   }
 
   beginBoot(boot: number, then: () => void): void {

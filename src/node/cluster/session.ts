@@ -7,7 +7,7 @@ import type { Random } from '../host';
 import type { PeerFailedEvent, StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import type { Profile } from './greeting';
-import { addressOf, type Contact, contactOf, isSameAddress } from './identity';
+import { addressOf, type Contact, contactOf, isSameAddress, type StoredIdentity } from './identity';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 
@@ -29,6 +29,9 @@ export class NodeSession {
    */
   private readonly failures = new Map<string, string>();
   private lastReport = '';
+  private saves = 0;
+  /** The callbacks of the saves that are not durable yet, oldest first. */
+  private readonly unsaved: { readonly count: number; readonly then: () => void }[] = [];
 
   constructor(
     readonly host: ClusterHost,
@@ -46,6 +49,17 @@ export class NodeSession {
   profile(storageId: number): Profile {
     const { id, address } = this.options;
     return { id, ...contactOf(address), session: this.id, storageId, settings: this.settings };
+  }
+
+  /** Saves the identity. Calls `then` once this identity or a later one is durable. */
+  save(identity: StoredIdentity, then?: () => void): void {
+    this.saves++;
+    if (then !== undefined) this.unsaved.push({ count: this.saves, then });
+    this.host.save(identity);
+  }
+
+  onSaved(count: number): void {
+    while ((this.unsaved[0]?.count ?? Infinity) <= count) this.unsaved.shift()!.then();
   }
 
   isListed(contact: Contact): boolean {

@@ -7,16 +7,22 @@ import {
   subtractRange,
   type TokenRange,
 } from '../ring/placement/token-range';
-import { type StoredRecord, tombstone } from '../store/record';
+import { compareTimes, type HybridTime, type StoredRecord, tombstone } from '../store/record';
 
 /** About how many keys one page examines. */
 const KEYS_MAX = 1_000;
 /** A page ends once its keys and values reach this length. */
 const CHARACTERS_MAX = 1024 * 1024;
 
+export interface ChangesRequest {
+  readonly ranges: readonly TokenRange[];
+  /** The keys that the external replica has, each with the timestamp of its version. */
+  readonly known: readonly (readonly [string, HybridTime])[];
+}
+
 export interface ChangesPage {
-  /** The records by key. An expired value is listed as a tombstone. */
-  readonly records: ReadonlyMap<string, StoredRecord>;
+  /** The keys and their records. An expired value is listed as a tombstone. */
+  readonly records: readonly (readonly [string, StoredRecord])[];
   /** The token ranges that were not examined; empty after the last page. */
   readonly remaining: readonly TokenRange[];
 }
@@ -24,27 +30,32 @@ export interface ChangesPage {
 /**
  * Returns the first page of the local records in some token ranges, or undefined if this node is
  * rebuilding and may therefore lack acknowledged writes.
- * @param isWanted whether to include a record
  */
 export function localChanges(
   node: Pick<Node, 'keysFrom' | 'recordOf' | 'status'>,
-  ranges: readonly TokenRange[],
-  isWanted: (key: string, record: StoredRecord) => boolean,
+  { ranges, known }: ChangesRequest,
 ): ChangesPage | undefined {
   if (node.status().store!.isRebuilding) return undefined;
   const merged = mergeRanges(ranges);
-  const records = new Map<string, StoredRecord>();
+  const times = new Map(known);
+  const records: [string, StoredRecord][] = [];
   const { keys, next } = node.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
   let end = next === 0 ? Infinity : next;
   let characters = 0;
   for (const { key, point, version, holds } of keys.toSorted((a, b) => a.point - b.point)) {
     if (point >= end) break;
     const record = holds === 'value' ? node.recordOf(key)! : tombstone(version);
-    if (!rangesContain(merged, point) || !isWanted(key, record)) continue;
-    records.set(key, record);
+    if (!rangesContain(merged, point) || !isNewer(record, times.get(key))) continue;
+    records.push([key, record]);
     characters += key.length + record.value.length;
     // Keys with the same token stay on one page, because a range cannot separate them.
     if (characters >= CHARACTERS_MAX) end = point + 1;
   }
   return { records, remaining: subtractRange(merged, { first: 0, last: end - 1 }) };
+}
+
+function isNewer({ version, deleted }: StoredRecord, known: HybridTime | undefined): boolean {
+  const order = known === undefined ? 1 : compareTimes(version, known);
+  // An expired value becomes a tombstone with the same timestamp.
+  return order > 0 || (order === 0 && deleted);
 }

@@ -1,7 +1,7 @@
 /** Replaces internal node names (`n3`) with the IDs that operators chose (`node3`). */
 
 import { type NodeName, parseAddress } from '../../node/address';
-import type { ActiveNode } from '../../node/cluster/active-node';
+import type { NodeQueries } from '../../node/cluster/queries';
 
 /** The type `T` after its internal node names have been replaced with arbitrary ID strings. */
 export type WithIds<T> = T extends NodeName
@@ -21,12 +21,10 @@ const LISTABLE_ID = /^[^\s\p{C}]{1,253}$/u;
  * Returns a copy of `value` in which internal node names are replaced with node IDs.
  * @param value JSON-serializable data; names with no known ID are left unchanged
  */
-export function withNodeIds<T>(node: ActiveNode | undefined, value: T): WithIds<T> {
-  const { identity, peers } = node?.identityStore ?? {};
+export function withNodeIds<T>(node: NodeQueries | undefined, value: T): WithIds<T> {
   const replaceName = (_: string, each: unknown): unknown => {
     if (typeof each !== 'string' || !NAME.test(each)) return each;
-    const number = parseAddress(each)!;
-    const id = number === identity?.number ? identity.id : peers?.get(number)?.id;
+    const id = node?.idOf(parseAddress(each)!);
     return id !== undefined && LISTABLE_ID.test(id) ? id : each;
   };
   return JSON.parse(JSON.stringify(value), replaceName) as WithIds<T>;

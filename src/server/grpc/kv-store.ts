@@ -1,7 +1,6 @@
 /** The `KVStore` service. */
 
-import type { ClientWrite, WriteResult } from '../../node/router/blind-writes';
-import type { RoutedResult } from '../../node/router/request-router';
+import type { ClientWrite } from '../../node/router/blind-writes';
 import { keyOf, recordFields, valueFields, type ValueFields, valueOf } from './messages';
 import type { CallContext, Method } from './service';
 import { invalidArgument, readError, writeError } from './status';
@@ -27,9 +26,7 @@ export const kvStoreMethods: Readonly<Record<string, Method>> = {
 
 async function get(request: KeyRequest, { execute, services }: CallContext) {
   const key = keyOf(request);
-  const found = await execute<RoutedResult>('read', 0, ({ router }, done) => {
-    router.submit({ operation: 'read', key, value: '' }, done);
-  });
+  const found = await execute('route', { operation: 'read', key, value: '' });
   services.resp.admission.observeRead(found.value.length);
   if (found.outcome === 'ok') return { ...recordFields(found), exists: true };
   if (found.reason === 'no such key') return { exists: false };
@@ -60,10 +57,7 @@ async function write(
 ): Promise<string | undefined> {
   const key = keyOf(request);
   const id = `${request.client_id}/${request.request_id}`;
-  const { operation, value } = contents;
-  const result = await execute<WriteResult>(operation, value.length, ({ writes }, done) => {
-    writes.submit({ ...contents, key, id: id === '0/0' ? undefined : id }, done);
-  });
+  const result = await execute('write', { ...contents, key, id: id === '0/0' ? undefined : id });
   if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
   return result.previous;
 }

@@ -2,8 +2,7 @@
 
 import { parseAddress } from '../../node/address';
 import type { TokenRange } from '../../node/ring/placement/token-range';
-import type { WriteResult } from '../../node/router/blind-writes';
-import { localChanges } from '../../node/router/local-changes';
+import type { ChangesPage } from '../../node/router/local-changes';
 import { withNodeIds } from '../admin/node-ids';
 import { CURSOR_MAX } from '../key-value-store';
 import type { ValueFields } from './messages';
@@ -48,24 +47,23 @@ async function replicate(request: ReplicateRequest, { execute }: CallContext) {
   } as const;
   if (request.deleted && (value !== '' || write.expiresAt !== 0))
     throw invalidArgument('a deletion cannot have a value or an expiry time');
-  const result = await execute<WriteResult>(write.operation, value.length, ({ writes }, done) => {
-    writes.replicate(write, done);
-  });
+  const result = await execute('replicate', write);
   if (result.outcome === 'ok') return { success: true };
   const error = writeError(result.outcome, result.reason);
   if (result.outcome === 'unknown') throw error;
   return { success: false, error: TIMESTAMP_ERRORS[result.reason] ?? error.details };
 }
 
-function syncKeys({ key_timestamps: known, key_ranges }: SyncRequest, { services }: CallContext) {
-  const page = localChanges(services.active.node, parseRanges(key_ranges), (key, record) => {
-    if (!Object.hasOwn(known, key)) return true;
-    const age = toNanoseconds(record.version) - BigInt(known[key]!);
-    // An expired value becomes a tombstone with the same timestamp.
-    return age > 0n || (age === 0n && record.deleted);
+async function syncKeys({ key_timestamps, key_ranges }: SyncRequest, { services }: CallContext) {
+  const ranges = parseRanges(key_ranges);
+  const known = Object.entries(key_timestamps).map(
+    ([key, time]) => [key, fromNanoseconds(time)] as const,
+  );
+  const page = await new Promise<ChangesPage | undefined>((resolve) => {
+    services.active.execute('localChanges', { ranges, known }, resolve);
   });
   if (page === undefined) throw readError('the node is rebuilding its data; try another node');
-  const records = [...page.records];
+  const { records } = page;
   const values = records.filter(([, { deleted }]) => !deleted);
   const deletions = records.filter(([, { deleted }]) => deleted);
   return {
@@ -98,9 +96,7 @@ function getRingState(_: object, { services: { active, ringChangedAtMs } }: Call
   const ids = withNodeIds(active, owners);
   return {
     version: epoch,
-    nodes: Object.fromEntries(
-      owners.map((name, i) => [ids[i]!, active.node.isUp(parseAddress(name)!)]),
-    ),
+    nodes: Object.fromEntries(owners.map((name, i) => [ids[i]!, active.isUp(parseAddress(name)!)])),
     updated_at: String(toNanoseconds({ timestamp: ringChangedAtMs })),
   };
 }

@@ -1,8 +1,7 @@
 /** Connects the methods of a gRPC service to a running node. */
 
 import type { handleUnaryCall, MethodDefinition, Server } from '@grpc/grpc-js';
-import type { ActiveNode } from '../../node/cluster/active-node';
-import type { WriteResult } from '../../node/router/blind-writes';
+import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
 import type { ClientServices } from '../client-services';
 import type { OperationName } from '../metrics/instrumented-store';
 import type { AdmittedOperation } from '../resp/admission-control';
@@ -10,20 +9,19 @@ import { Queue } from '../resp/queue';
 import { toStoreResult } from '../router-store';
 import { CallError, invalidArgument, readError, writeError } from './status';
 
-type Result = Pick<WriteResult, 'outcome' | 'reason'>;
+/** The commands that read or write one key. */
+type KeyCommand = 'route' | 'write' | 'replicate';
 
 export interface CallContext {
   readonly services: ClientServices;
   /**
    * Runs a store operation within the node's limits on operations in flight, and counts it in the
    * metrics. If the call is canceled or its deadline passes first, the operation never starts.
-   * @param bytes the size of the value to write
    */
-  readonly execute: <R extends Result>(
-    operation: OperationName,
-    bytes: number,
-    start: (node: ActiveNode, done: (result: R) => void) => void,
-  ) => Promise<R>;
+  readonly execute: <N extends KeyCommand>(
+    name: N,
+    argument: CommandArgument<N> & { readonly operation: OperationName },
+  ) => Promise<CommandReply<N>>;
 }
 
 export interface Method {
@@ -78,27 +76,23 @@ function contextOf(
   call: { readonly cancelled: boolean },
 ): CallContext {
   const { active, store, resp } = services;
-  const execute: CallContext['execute'] = (operation, bytes, start) =>
+  const execute: CallContext['execute'] = (name, argument) =>
     new Promise((resolve, reject) => {
+      const { operation, value } = argument;
       const run = (release: () => void) => {
         if (call.cancelled) {
           queueMicrotask(release);
           reject(writeError('fail', 'the call was canceled'));
           return;
         }
-        // `release` must not run synchronously, but a refused operation ends immediately.
-        const count = store.instrument(operation, () => {
-          queueMicrotask(release);
-        });
-        services.call(() => {
-          start(active, (result) => {
-            count(toStoreResult({ operation }, { ...result, value: '' }));
-            resolve(result);
-          });
+        const count = store.instrument(operation, release);
+        active.execute(name, argument, (result) => {
+          count(toStoreResult({ operation }, { ...result, value: '' }));
+          resolve(result);
         });
       };
       // Every write also reads the previous value.
-      const cost = bytes + resp.admission.costOf(undefined);
+      const cost = value.length + resp.admission.costOf(undefined);
       resp.admission.submit({ bytes: cost, start: run }, waiting);
     });
   return { services, execute };

@@ -17,9 +17,9 @@ export class IdentityWriter {
     private readonly onFailure: (error: Error) => void,
   ) {}
 
-  save(identity: StoredIdentity, then?: () => void): void {
+  save(identity: StoredIdentity, then: () => void): void {
     this.unsaved = identity;
-    if (then !== undefined) this.callbacks.push(then);
+    this.callbacks.push(then);
     this.writing ??= this.write();
   }
 

@@ -2,8 +2,8 @@
 
 import { randomInt } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
+import { type NodeBoundary, type NodeInput, NodeRequests } from '../../node/cluster/boundary';
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
-import type { ClusterNode } from '../../node/cluster/cluster-node';
 import type { Greeting } from '../../node/cluster/greeting';
 import type { Candidate, Contact, StoredIdentity } from '../../node/cluster/identity';
 import type { TimerId, TimerKind } from '../../node/host';
@@ -42,6 +42,9 @@ export class MachineHost implements ClusterHost {
   readonly maxMessageBytes = 65_536;
   readonly disk: FileDisk;
   readonly peers: Peers;
+  readonly requests = new NodeRequests((input) => {
+    this.deliver(input);
+  });
   readonly random = { below: (bound: number) => randomInt(bound) };
   private readonly dialer: Dialer;
   private readonly identity: IdentityWriter;
@@ -49,28 +52,30 @@ export class MachineHost implements ClusterHost {
   private lastTimer = 0;
   /** Messages that the node sent to itself in this turn of the event loop. */
   private toSelf: Message[] = [];
-  private node: ClusterNode | undefined;
+  private node: NodeBoundary | undefined;
+  private isHandling = false;
+  /** Inputs that the node's own replies and events caused while it was handling another input. */
+  private readonly deferred: NodeInput[] = [];
+  private saves = 0;
 
   constructor(private readonly options: MachineHostOptions) {
     this.dialer = new Dialer(options.credentials.certificates, options.lookup);
-    this.peers = new Peers(options.credentials, this.dialer, this.call);
+    this.peers = new Peers(options.credentials, this.dialer, {
+      deliver: this.deliver,
+      requests: this.requests,
+      isAdmitted: (peer, session) => this.node?.queries?.isAdmitted(peer, session) === true,
+    });
     this.disk = new FileDisk(options.directory, (token, result) => {
-      this.call((node) => {
-        node.onDisk(token, result);
-      });
+      this.deliver({ kind: 'disk', token, result });
     });
     this.identity = new IdentityWriter(options.directory, ({ message }) => {
-      // A failed write of `node.json` is fatal only during startup. An active node keeps serving
-      // while the write is retried.
-      if (this.node?.active === undefined) this.call(() => this.halt(message));
+      this.deliver({ kind: 'saveFailed', reason: message });
     });
   }
 
-  run(node: ClusterNode, stored: StoredIdentity | undefined): void {
+  run(node: NodeBoundary, stored: StoredIdentity | undefined): void {
     this.node = node;
-    this.call(() => {
-      node.start(stored);
-    });
+    this.deliver({ kind: 'start', stored });
   }
 
   /** Stops the node, and resolves once its files are closed. */
@@ -81,14 +86,21 @@ export class MachineHost implements ClusterHost {
     await Promise.all([this.identity.close(), this.disk.close()]);
   }
 
-  /**
-   * Runs an action on the node, unless the node has stopped. All messages, timers and requests
-   * reach the node through this function.
-   */
-  readonly call = (action: (node: ClusterNode) => void): void => {
-    if (this.node === undefined) return;
+  /** Passes an input to the node, unless the node has stopped. */
+  private readonly deliver = (input: NodeInput): void => {
+    const { node, deferred } = this;
+    if (node === undefined) return;
+    if (this.isHandling) {
+      deferred.push(input);
+      return;
+    }
+    this.isHandling = true;
     try {
-      action(this.node);
+      node.handle(input);
+      // The loop also visits the inputs that are added while it runs.
+      for (const each of deferred) node.handle(each);
+      if (deferred.length > 0) deferred.length = 0;
+      this.isHandling = false;
     } catch (error) {
       this.node = undefined;
       if (!(error instanceof NodeExit)) throw error;
@@ -110,9 +122,7 @@ export class MachineHost implements ClusterHost {
 
   resolve(name: string): void {
     void this.dialer.resolve(name).then((addresses) => {
-      this.call((node) => {
-        node.onResolved(name, addresses);
-      });
+      this.deliver({ kind: 'resolved', name, addresses });
     });
   }
 
@@ -121,20 +131,25 @@ export class MachineHost implements ClusterHost {
   }
 
   sendToSelf(message: Message): void {
-    if (this.toSelf.push(message) === 1) setImmediate(this.call, this.deliverOwn);
+    if (this.toSelf.push(message) === 1) setImmediate(this.deliverOwn);
   }
 
-  save(identity: StoredIdentity, then?: () => void): void {
-    this.identity.save(identity, then && this.call.bind(this, then));
+  reply(id: number, reply: unknown): void {
+    this.requests.onReply(id, reply);
+  }
+
+  save(identity: StoredIdentity): void {
+    const count = ++this.saves;
+    this.identity.save(identity, () => {
+      this.deliver({ kind: 'saved', count });
+    });
   }
 
   setTimer(delay: number, kind: TimerKind, data = 0): TimerId {
     const timer = ++this.lastTimer;
     this.schedule(timer, delay, () => {
       this.timers.delete(timer);
-      this.call((node) => {
-        node.onTimer(kind, data);
-      });
+      this.deliver({ kind: 'timer', timer: kind, data });
     });
     return timer;
   }
@@ -161,10 +176,10 @@ export class MachineHost implements ClusterHost {
     this.options.record(event);
   }
 
-  private readonly deliverOwn = (node: ClusterNode): void => {
+  private readonly deliverOwn = (): void => {
     const messages = this.toSelf;
     this.toSelf = [];
-    for (const message of messages) node.onOwnMessage(message);
+    for (const message of messages) this.deliver({ kind: 'ownMessage', message });
   };
 
   private schedule(timer: TimerId, delay: number, then: () => void): void {

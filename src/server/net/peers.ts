@@ -5,11 +5,12 @@
  */
 
 import type { Socket } from 'node:net';
-import { peerMessages } from '../../node/cluster/active-node';
+import type { NodeInput, NodeRequests } from '../../node/cluster/boundary';
+import { peerMessages } from '../../node/cluster/catalogs';
 import type { Endpoint } from '../../node/cluster/cluster-host';
-import type { ClusterNode } from '../../node/cluster/cluster-node';
 import type { Greeting, Profile } from '../../node/cluster/greeting';
 import { addressOf, type Contact } from '../../node/cluster/identity';
+import type { NodeQueries } from '../../node/cluster/queries';
 import type { Message } from '../../node/message';
 import { isTrusted } from './tls';
 import { greetingSchema } from '../cluster-schemas';
@@ -30,17 +31,21 @@ const REDIAL_DELAY_MS = 5000;
 /** Maximum number of bytes that a connection may send before it is authenticated. */
 const HANDSHAKE_BYTES_MAX = 16_384;
 
+export interface LocalNode extends Pick<NodeQueries, 'isAdmitted'> {
+  readonly requests: NodeRequests;
+  deliver(input: NodeInput): void;
+}
+
 export class Peers {
   readonly traffic = new TrafficCounter();
   private readonly outbound = new Map<string, OutboundConnection>();
   private readonly inbound = new Set<Socket>();
   private readonly rejectedAt = new Map<string, number>();
 
-  /** @param call runs an action on the node, unless the node has stopped */
   constructor(
     private readonly credentials: Credentials,
     private readonly dialer: Dialer,
-    private readonly call: (action: (node: ClusterNode) => void) => void,
+    private readonly node: LocalNode,
   ) {}
 
   greet(contact: Contact, greeting: Greeting): void {
@@ -116,9 +121,8 @@ export class Peers {
     // open for a long time.
     if ((this.outbound.get(address)?.session ?? sender.session) !== sender.session)
       this.drop(address);
-    this.call((node) => {
-      const reply = node.onGreeting(greeting);
-      const isAdmitted = node.isAdmitted(sender.member?.number ?? 0, sender.session);
+    this.node.requests.greet(greeting, (reply) => {
+      const isAdmitted = this.node.isAdmitted(sender.member?.number ?? 0, sender.session);
       orClose(socket, () => {
         if (reply === undefined) socket.destroy();
         else if (sender.storageId !== undefined) handshake.welcome(reply);
@@ -133,8 +137,7 @@ export class Peers {
       greetingSchema.parse(JSON.parse(bytes.toString('utf8', 1))),
     );
     if (greeting === undefined) return undefined;
-    this.call((node) => {
-      const reply = node.onGreeting(greeting);
+    this.node.requests.greet(greeting, (reply) => {
       if (reply !== undefined && !socket.writableNeedDrain) sendJson(socket, reply);
     });
     return greeting.sender;
@@ -143,9 +146,7 @@ export class Peers {
   private onMessage({ member, session }: Profile, bytes: Buffer): void {
     const message = peerMessages.decode(bytes);
     if (member === undefined || message === undefined) return;
-    this.call((node) => {
-      node.onMessage(member.number, session, message);
-    });
+    this.node.deliver({ kind: 'message', from: member.number, session, message });
   }
 
   private dial(contact: Contact, greeting: Greeting): void {
@@ -153,17 +154,13 @@ export class Peers {
     const socket = this.dialer.connect(contact);
     const connection = new OutboundConnection(socket, greeting, this.credentials.secret, {
       reply: (reply) => {
-        this.call((node) => {
-          node.onReply(contact, reply);
-        });
+        this.node.deliver({ kind: 'greetingReply', contact, reply });
       },
       closed: (rejection) => {
         if (this.outbound.get(address) !== connection) return;
         this.outbound.delete(address);
         if (rejection !== undefined) this.rejectedAt.set(address, performance.now());
-        this.call((node) => {
-          node.onDisconnected(contact, rejection);
-        });
+        this.node.deliver({ kind: 'disconnected', contact, rejection });
       },
     });
     this.outbound.set(address, connection);

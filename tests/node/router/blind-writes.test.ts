@@ -1,6 +1,6 @@
 import type { TimestampedWrite, WriteResult } from '../../../src/node/router/blind-writes';
 import { VoteTable } from '../../../src/node/router/dedupe/vote-table';
-import { localChanges } from '../../../src/node/router/local-changes';
+import { type ChangesRequest, localChanges } from '../../../src/node/router/local-changes';
 import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
 import { NO_VERSION } from '../../../src/node/store/record';
 import { ProductionCluster } from '../../support/production-cluster';
@@ -130,12 +130,13 @@ test('local changes are listed once each, in pages of bounded size', () => {
   for (const key of keys) sim.request(1, 'put', key, 'x'.repeat(300_000));
   sim.wait(1);
   const pages: string[][] = [];
+  const known = [[keys[0]!, sim.active(1)!.node.recordOf(keys[0]!)!.version]] as const;
   const half = 0x8000_0000;
   for (const first of [0, half]) {
-    let ranges: Parameters<typeof localChanges>[1] = [{ first, last: first + half - 1 }];
+    let ranges: ChangesRequest['ranges'] = [{ first, last: first + half - 1 }];
     while (ranges.length > 0) {
-      const page = localChanges(sim.active(1)!.node, ranges, (key) => key !== keys[0])!;
-      pages.push([...page.records.keys()]);
+      const page = localChanges(sim.active(1)!.node, { ranges, known })!;
+      pages.push(page.records.map(([key]) => key));
       ranges = page.remaining;
     }
   }

@@ -3,6 +3,7 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { ActiveNode } from '../../../src/node/cluster/active-node';
 import { PROTO_FILE } from '../../../src/io/bundled-proto';
 import { readSettings } from '../../../src/server/config/settings';
 import { AdmissionControl } from '../../../src/server/resp/admission-control';
@@ -194,16 +195,16 @@ describe('a cluster of three', () => {
       nodes: { node1: true, node2: true, node3: true },
     });
     // The peers answer the read of the previous value, but never receive the write.
-    for (const { running } of [two, three]) {
-      const active = running.active!;
-      const receive = active.onMessage.bind(active);
-      jest.spyOn(active, 'onMessage').mockImplementation((from, message) => {
-        if (!('operation' in message) || message.operation === 'read') receive(from, message);
-      });
-    }
+    const { onMessage: receive } = ActiveNode.prototype as { onMessage: ActiveNode['onMessage'] };
+    const spy = jest.spyOn(ActiveNode.prototype, 'onMessage');
+    spy.mockImplementation(function (this: ActiveNode, from, message) {
+      const isWrite = 'operation' in message && message.operation !== 'read';
+      if (!isWrite || this.host.self === 1) receive.call(this, from, message);
+    });
     const put = { key: 'k', value: 'v' };
     expect(await one.call('KVStore/Put', put)).toMatch(/^Unknown: the write may or may not/);
     expect(await one.call('grpc.health.v1.Health/Check')).toEqual({ status: 'SERVING' });
+    spy.mockRestore();
     await Promise.all([two.running.stop(), three.running.stop()]);
     const errors = await Promise.all([
       one.call('KVStore/Put', put),

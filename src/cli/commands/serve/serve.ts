@@ -92,10 +92,7 @@ export const serve = command({
         const client = `redis-cli -p ${port}${tls}${password}`;
         if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
-        if (
-          node.status().store!.isRebuilding &&
-          node.active!.identityStore.peers.present.length === 0
-        ) {
+        if (node.status().store!.isRebuilding && node.active!.ids().size === 1) {
           const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
           log.write(
             'salvageNeeded',

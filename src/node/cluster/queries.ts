@@ -1,0 +1,43 @@
+/**
+ * What a host may read from an active node. Queries are not recorded, so they must have no side
+ * effects. Anything that changes the node is a command (`commands.ts`).
+ */
+
+import type { Address } from '../address';
+import type { NodeStatus } from '../node';
+import type { RingFacts } from '../ring/diagnosis';
+import type { ActiveNode } from './active-node';
+
+export interface NodeQueries {
+  readonly self: Address;
+  status(): NodeStatus;
+  ringFacts(): RingFacts;
+  /** Maps the ID of this node and of every peer that has not left to its address. */
+  ids(): ReadonlyMap<string, Address>;
+  idOf(node: Address): string | undefined;
+  /** Whether the failure detector considers a node up. */
+  isUp(node: Address): boolean;
+  /** Whether this session of a peer has passed the admission check. */
+  isAdmitted(peer: Address, session: number): boolean;
+  /** The `--join` addresses at which a member of another cluster is running. */
+  foreignNodes(): string[];
+  /** The number of request IDs that were forgotten early to limit memory use. */
+  evictedRequestIds(): number;
+}
+
+export function queriesOf(active: ActiveNode): NodeQueries {
+  const { host, node, identityStore } = active;
+  const { peers } = identityStore;
+  return {
+    self: host.self,
+    status: () => active.status(),
+    ringFacts: () => node.ringFacts()!,
+    ids: () =>
+      new Map([identityStore.identity, ...peers.present].map(({ id, number }) => [id, number])),
+    idOf: (number) => (number === host.self ? identityStore.identity : peers.get(number))?.id,
+    isUp: (number) => node.isUp(number),
+    isAdmitted: (peer, session) => peers.admitted(peer)?.session === session,
+    foreignNodes: () => active.foreignNodes(),
+    evictedRequestIds: () => active.deduplicator.votes.evictions,
+  };
+}
