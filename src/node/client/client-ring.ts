@@ -2,7 +2,7 @@
 
 import type { Address } from '../address';
 import { addressOf } from '../cluster/identity';
-import { TokenRing } from '../ring/placement/token-ring';
+import { type Owner, TokenRing } from '../ring/placement/token-ring';
 import { createTokenSpace } from '../ring/placement/token-space';
 import type { ClientRingMessage } from './client-messages';
 
@@ -34,8 +34,24 @@ export class ClientRing {
 
   /** The replicas of a key, primary first. */
   replicasOf(key: string): string[] {
+    return this.addressesOf(this.tokens.preferenceList(key, this.message.replicas));
+  }
+
+  /**
+   * The replicas of a key in an order of the nodes that is the same for all keys.
+   * @param rotation selects the order, so that different clients prefer different nodes
+   */
+  rankedReplicasOf(key: string, rotation: number): string[] {
+    const { owners } = this.tokens;
+    const first = owners[rotation % owners.length]?.address ?? 0;
+    const rank = ({ address }: Owner) => (address - first) >>> 0;
+    const replicas = this.tokens.preferenceList(key, this.message.replicas);
+    return this.addressesOf(replicas.toSorted((a, b) => rank(a) - rank(b)));
+  }
+
+  private addressesOf(owners: readonly Owner[]): string[] {
     const found: string[] = [];
-    for (const { address } of this.tokens.preferenceList(key, this.message.replicas)) {
+    for (const { address } of owners) {
       const known = this.addresses.get(address);
       if (known !== undefined) found.push(known);
     }

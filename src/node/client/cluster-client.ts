@@ -16,6 +16,7 @@ import {
   type ClientReply,
   type ClientRequestMessage,
   type ClientRingMessage,
+  type ClientScan,
   type ClientStep,
   type NodeReplyMessage,
   stepResult,
@@ -84,6 +85,11 @@ const ROUNDS_PER_REFRESH = 5;
  */
 const ACTIVE_CALLS_MAX = 512;
 const ACTIVE_BYTES_MAX = 8 * 1024 * 1024;
+/**
+ * The number of calls from which reads are spread over all nodes. A node executes this many requests
+ * of one connection at a time.
+ */
+const SPREAD_CALLS_MIN = 128;
 
 const DEADLINE: TimerKind = { name: 'callDeadline', layer: 'store' };
 const ROUND: TimerKind = { name: 'clientRound', layer: 'store' };
@@ -111,7 +117,7 @@ export class ClusterClient {
   ) {
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_TICKS,
-      contactsOf: ({ call }) => this.contactsOf(call),
+      contactsOf: ({ step }) => this.contactsOf(step!),
       timeoutOf: (attempt) => Math.min(attempt * ATTEMPT_TICKS, ATTEMPT_TICKS_MAX),
       send: (call, node) => {
         if (call.step!.kind === 'clientCommit') call.commits++;
@@ -252,13 +258,24 @@ export class ClusterClient {
   }
 
   /**
-   * The nodes to try for a call. The seeds come last. They are needed if the client cannot reach
+   * The nodes to try for a step. The seeds come last. They are needed if the client cannot reach
    * the addresses that the nodes advertise to each other, as with a container's published ports.
    */
-  private contactsOf(call: ClientCall): string[] {
-    const nodes = call.kind === 'scan' ? this.owners() : (this.ring?.replicasOf(call.key) ?? []);
+  private contactsOf(step: ClientStep): string[] {
+    const nodes = step.kind === 'clientScan' ? this.owners() : this.replicasFor(step);
     for (const seed of this.host.seeds()) if (!nodes.includes(seed)) nodes.push(seed);
     return nodes;
+  }
+
+  /**
+   * A commit goes to the primary replica, which coordinates all writes of the key. Other steps go to
+   * as few nodes as possible, so that they share network writes, unless that would overload a node.
+   */
+  private replicasFor({ kind, key }: Exclude<ClientStep, ClientScan>): string[] {
+    const { ring, calls, client } = this;
+    if (ring === undefined) return [];
+    const isSpread = kind === 'clientCommit' || calls.size >= SPREAD_CALLS_MIN;
+    return isSpread ? ring.replicasOf(key) : ring.rankedReplicasOf(key, client);
   }
 
   /** Adopts a ring even if its epoch is lower, which happens after a restore from backups. */

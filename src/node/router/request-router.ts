@@ -187,8 +187,7 @@ export class RequestRouter {
   }
 
   private coordinatorFor(request: ClientRequest): Address {
-    // Replicas never reject a blind write as stale, so it needs no single coordinator to order it.
-    if (!isWrite(request) || request.stamped?.isBlind === true) return this.host.self;
+    if (!isWrite(request)) return this.host.self;
     const writer = this.node.writerOf(request.key);
     // Coordinate the write locally if the preferred coordinator is disconnected. A lost connection
     // reveals a crash several seconds before the failure detector does.

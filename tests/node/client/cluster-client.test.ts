@@ -16,18 +16,29 @@ import { NO_VERSION } from '../../../src/node/store/record';
 import { FakeHost } from '../../support/fake-host';
 
 const SEED = 'seed:1';
-const SPACE = { hash: 'murmur3', tokens: 8, ties: 'address' } as const;
-const PUT: ClientCall = { kind: 'put', key: 'k', value: 'v', ttlTicks: 0, expiresAt: 0 };
-const READ: ClientCall = { kind: 'read', key: 'k' };
+const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;
+const NODES = [1, 2, 3, 4, 5];
+/** The replicas of `KEY`, both in ring order and in the order that client 1 prefers. */
+const [FIRST, SECOND, THIRD] = ['n2:1', 'n3:1', 'n4:1'];
+const KEY = Array.from({ length: 999 }, (_, i) => `key${i}`).find(
+  (key) => replicasOf(NODES, key).join() === [FIRST, SECOND, THIRD].join(),
+)!;
+const PUT: ClientCall = { kind: 'put', key: KEY, value: 'v', ttlTicks: 0, expiresAt: 0 };
+const READ: ClientCall = { kind: 'read', key: KEY };
 const OK = stepResult('ok');
 
 const prepared = (timestamp: number) =>
   stepResult('ok', '', { version: { ...NO_VERSION, timestamp } });
-const tokensOf = (nodes: readonly number[]) => ringOf(createTokenSpace(SPACE), nodes);
-const replicasOf = (nodes: readonly number[], key = 'k') =>
-  tokensOf(nodes)
+
+function tokensOf(nodes: readonly number[]) {
+  return ringOf(createTokenSpace(SPACE), nodes);
+}
+
+function replicasOf(nodes: readonly number[], key: string): string[] {
+  return tokensOf(nodes)
     .preferenceList(key, 3)
     .map(({ address }) => `n${address}:1`);
+}
 
 function ringMessage(nodes: readonly number[], epoch = 0, cluster = 7): ClientRingMessage {
   const owners = nodes.map((address) => ({
@@ -39,9 +50,6 @@ function ringMessage(nodes: readonly number[], epoch = 0, cluster = 7): ClientRi
   const { checksum } = tokensOf(nodes);
   return { kind: 'clientRing', cluster, epoch, checksum, ...SPACE, replicas: 3, owners };
 }
-
-const NODES = [1, 2, 3, 4, 5];
-const [FIRST, SECOND, THIRD] = replicasOf(NODES) as [string, string, string];
 
 /** A client that knows a ring of five nodes. The test plays the nodes. */
 class Fixture {
@@ -109,12 +117,22 @@ class Fixture {
   }
 }
 
-test('sends each call to the primary replica of its key', () => {
-  const keys = Array.from({ length: 40 }, (_, i) => `key${i}`);
+const KEYS = Array.from({ length: 40 }, (_, i) => `key${i}`);
+const PRIMARIES = KEYS.map((key) => replicasOf(NODES, key)[0]);
+
+test('sends each commit to the primary replica of its key', () => {
   const a = new Fixture();
-  for (const key of keys) a.submit({ kind: 'read', key });
-  expect(a.nodes).toEqual(keys.map((key) => replicasOf(NODES, key)[0]));
-  expect(new Set(a.nodes).size).toBe(5);
+  for (const key of KEYS) a.submit({ kind: 'delete', key }).answer(prepared(5));
+  expect(a.nodes.filter((_, i) => i % 2 === 1)).toEqual(PRIMARIES);
+  expect(new Set(PRIMARIES).size).toBe(5);
+});
+
+test('sends reads to few replicas, and spreads them if many are in progress', () => {
+  const a = new Fixture();
+  for (const key of Array<string[]>(5).fill(KEYS).flat()) a.submit({ kind: 'read', key });
+  for (const [i, key] of KEYS.entries()) expect(replicasOf(NODES, key)).toContain(a.nodes[i]);
+  expect(new Set(a.nodes.slice(0, KEYS.length))).toEqual(new Set([FIRST, SECOND, THIRD]));
+  expect(a.nodes.slice(-KEYS.length)).toEqual(PRIMARIES);
 });
 
 test('fails over to the other replicas and then to a seed, and avoids the failed nodes later', () => {
@@ -145,11 +163,11 @@ test('accepts the late reply to an attempt that has timed out', () => {
 
 test('a delete reports what its prepare step found, however often it is committed', () => {
   const a = new Fixture()
-    .submit({ kind: 'delete', key: 'k' })
+    .submit({ kind: 'delete', key: KEY })
     .answer(prepared(5))
     .disconnect()
     .answer(OK);
-  a.submit({ kind: 'delete', key: 'k' }).answer(stepResult('missing'));
+  a.submit({ kind: 'delete', key: KEY }).answer(stepResult('missing'));
   expect(a.results).toMatchObject([{ outcome: 'ok' }, { outcome: 'missing' }]);
   expect(a.steps.map(({ step }) => step.kind.slice(6))).toEqual([
     'Prepare',
@@ -181,7 +199,7 @@ test('asks once for the ring when replies carry a newer epoch, and routes by the
   const a = new Fixture().submit(READ).answer(OK, -1, 2).submit(READ).answer(OK, -1, 2);
   expect(a.ringRequests).toEqual([FIRST]);
   a.client.onMessage(FIRST, ringMessage([6, 7, 8], 2));
-  expect(a.submit(READ).nodes.at(-1)).toBe(replicasOf([6, 7, 8])[0]);
+  expect(a.submit(READ).nodes.at(-1)).toBe('n7:1');
 });
 
 test('an idle client refreshes the ring from each node in turn', () => {
