@@ -1,8 +1,11 @@
 import '../../src/jest';
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
 import { InstalledPackage } from '../support/installed-package';
+import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
 /** The executable that npx runs. */
 const PROGRAM = join('node_modules', '.bin', 'ringsim');
@@ -117,6 +120,28 @@ test('require and import give the same library', () => {
   const common = project.mustRun(process.execPath, 'common.cjs');
   expect(common.stdout).toMatch(/^[0-9a-f]{16} ok\n$/);
   expect(project.mustRun(process.execPath, 'module.mjs').stdout).toBe(common.stdout);
+});
+
+test("the client library's example runs with import and require, without the simulator", async () => {
+  const nodes = new RealNodes();
+  await nodes.start(1);
+  const [, shown = ''] =
+    /^```js\n(.*?)^```$/ms.exec(project.read('docs/operations/client.md')) ?? [];
+  const example = shown.replace(/'localhost:.*'/, `'${LOOPBACK}:${nodes.ports[0]}'`);
+  const body = example.replace(/^import (.*) from (.*);/m, 'const $1 = require($2);');
+  project.write('greet.mjs', example);
+  project.write('greet.cjs', `(async () => {\n${body}\n})();`);
+  try {
+    for (const file of ['greet.mjs', 'greet.cjs']) {
+      const { stdout } = await promisify(execFile)(process.execPath, [file], { cwd: project.path });
+      expect(stdout).toBe('hello\ngreeting\ntrue\n');
+    }
+  } finally {
+    await nodes.end();
+  }
+  expect(project.read('dist/client.js')).not.toMatch(
+    /^\/\/ src\/(simulation|scenario|experiment)\//m,
+  );
 });
 
 test('scenario files load, and an invalid one throws an InputError', () => {

@@ -23,7 +23,7 @@ const NPM = Object.entries(process.env).filter(([name]) => /^npm_config_/i.test(
 
 /** An empty project whose only dependency is this package. */
 export class InstalledPackage {
-  private readonly project = mkdtempSync(join(tmpdir(), 'ringsim-package-'));
+  readonly path = mkdtempSync(join(tmpdir(), 'ringsim-package-'));
   /** The files in the tarball. Empty if the package was installed from another source. */
   readonly packed: readonly string[];
 
@@ -32,12 +32,12 @@ export class InstalledPackage {
     this.packed = from === undefined ? this.pack() : [];
     this.write('package.json', '{ "name": "empty", "private": true }');
     const quiet = ['--prefer-offline', '--no-audit', '--no-fund'];
-    this.mustRun('npm', 'install', ...quiet, from ?? join(this.project, TARBALL));
+    this.mustRun('npm', 'install', ...quiet, from ?? join(this.path, TARBALL));
   }
 
   private pack(): string[] {
-    this.mustRun('npm', 'pack', '--silent', '--pack-destination', this.project, ROOT);
-    renameSync(join(this.project, readdirSync(this.project)[0]!), join(this.project, TARBALL));
+    this.mustRun('npm', 'pack', '--silent', '--pack-destination', this.path, ROOT);
+    renameSync(join(this.path, readdirSync(this.path)[0]!), join(this.path, TARBALL));
     const { lines } = this.mustRun('tar', '-tf', TARBALL);
     return lines.map((line) => line.replace(/^package\//, ''));
   }
@@ -45,7 +45,7 @@ export class InstalledPackage {
   run(command: string, ...args: string[]): Result {
     return new Result(
       spawnSync(command, args, {
-        cwd: this.project,
+        cwd: this.path,
         encoding: 'utf8',
         maxBuffer: 1 << 28,
         env: { ...ENVIRONMENT, NO_COLOR: '1', ...Object.fromEntries(NPM) },
@@ -60,12 +60,12 @@ export class InstalledPackage {
   }
 
   write(name: string, content: string): void {
-    writeFileSync(join(this.project, name), content);
+    writeFileSync(join(this.path, name), content);
   }
 
   /** Reads a file of the installed package. */
   read(name: string): string {
-    return readFileSync(join(this.project, 'node_modules', 'ringsim', name), 'utf8');
+    return readFileSync(join(this.path, 'node_modules', 'ringsim', name), 'utf8');
   }
 
   runJest(file: string, config: object): Result {
@@ -105,14 +105,14 @@ export class InstalledPackage {
   /** Symlinks packages from this checkout into the project's node_modules. */
   link(...names: string[]): void {
     for (const name of names) {
-      const place = join(this.project, 'node_modules', name);
+      const place = join(this.path, 'node_modules', name);
       mkdirSync(join(place, '..'), { recursive: true });
       if (!existsSync(place)) symlinkSync(join(ROOT, 'node_modules', name), place, 'dir');
     }
   }
 
   remove(): void {
-    rmSync(this.project, { recursive: true, force: true });
+    rmSync(this.path, { recursive: true, force: true });
   }
 }
 
