@@ -7,9 +7,9 @@ import { handleWriteErrors } from './terminal/terminal';
 
 if (isMainThread) {
   handleWriteErrors();
-  // Nodes spawned by `cluster` must exit with their parent, even if it dies while they are
+  // Processes spawned by `cluster` must exit with their parent, even if it dies while they are
   // starting.
-  if (process.argv[2] === 'serve') exitWithParent();
+  if (process.argv[2] === 'serve' || process.argv[2] === 'proxy') exitWithParent();
   void runProgram(process.argv.slice(2)).then((code) => {
     process.exitCode = code;
   });

@@ -19,6 +19,7 @@ export const COMMANDS = [
   'locate',
   'log',
   'owners',
+  'proxy',
   'replay',
   'restore',
   'ring',

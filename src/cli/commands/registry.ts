@@ -31,6 +31,7 @@ const GROUPS: Readonly<Record<string, Loaders>> = {
   'Real cluster': {
     serve: async () => (await import('./serve/serve.js')).serve,
     cluster: async () => (await import('./cluster/cluster.js')).cluster,
+    proxy: async () => (await import('./proxy/proxy.js')).proxy,
     kv: async () => (await import('./kv/kv.js')).kv,
     owners: async () => (await import('./owners/owners.js')).owners,
     load: async () => (await import('./load/load.js')).load,

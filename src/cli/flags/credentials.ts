@@ -56,6 +56,18 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
   return { password, secret, certificates: readCertificates(flags) };
 }
 
+/**
+ * Reads the client password and the TLS certificates of a proxy.
+ * @throws InputError if a file is unreadable, or a non-loopback host lacks a password
+ */
+export function readProxyCredentials(flags: CredentialFlags): Omit<ServerCredentials, 'secret'> {
+  const { host, passwordFile, tlsCert, tlsKey } = flags;
+  const password = readPassword(passwordFile);
+  if (!LOOPBACK.includes(host) && password === undefined)
+    throw new InputError(`--host ${host}`, 'a non-loopback address requires --password-file');
+  return { password, certificates: readCertificates({ host, tlsCert, tlsKey }) };
+}
+
 /** Reads the password that clients send with AUTH. */
 export function readPassword(file: string | undefined): string | undefined {
   return readSingleLine('--password-file', file, 'RINGSIM_PASSWORD');

@@ -61,3 +61,20 @@ export async function planNodes(
     join: ports,
   }));
 }
+
+/** The command line that runs a node. */
+export function serveArgs({ id, port, grpcPort, config, directory, join }: PlannedNode): string[] {
+  const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
+  if (grpcPort !== undefined) own.push(`--grpc-port=${grpcPort}`);
+  if (config !== undefined) own.push(`--config=${config}`);
+  return ['serve', ...own, `--bootstrap-expect=${join.length}`, joinFlag(join)];
+}
+
+/** The command line that runs a proxy for the planned nodes. */
+export function proxyArgs(port: number, plan: readonly PlannedNode[]): string[] {
+  return ['proxy', `--port=${port}`, joinFlag(plan.map((node) => node.port))];
+}
+
+function joinFlag(ports: readonly number[]): string {
+  return `--join=${ports.map((port) => `${HOST}:${port}`).join(',')}`;
+}

@@ -22,22 +22,24 @@ export const cluster = command({
   words: '[nodes]',
   describe: 'Run a multi-node cluster on this machine',
   flags: clusterFlags,
-  run: async ({ nodes: given, port, dataDir, grpc, config, _: rest }) => {
+  run: async ({ nodes: given, port, dataDir, grpc, proxy, config, _: rest }) => {
     const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the cluster command takes one argument, the number of nodes');
     const count = parseIntegerFlag('nodes', word!, 1, NODES_MAX);
     const portMax = PORT_MAX - (grpc ? GRPC_PORT_OFFSET : 0);
-    const first = parseIntegerFlag('--port', port, 1, portMax + 1 - count);
+    const first = parseIntegerFlag('--port', port, proxy ? 2 : 1, portMax + 1 - count);
     const settings = await loadSettings(config);
     const plan = await planNodes(dataDir, count, first, { grpc, config });
     for (const each of plan.flatMap((node) => [node.port, node.grpcPort ?? []].flat()))
       await requireFreePort(each);
+    const proxyPort = proxy ? first - 1 : undefined;
+    if (proxyPort !== undefined) await requireFreePort(proxyPort);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(
       `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count, settings)}`,
     );
-    const areStopped = await new ClusterSupervisor(plan, await loadNodeColors()).run();
+    const areStopped = await new ClusterSupervisor(plan, proxyPort, await loadNodeColors()).run();
     const restartCommand = [
       PROGRAM,
       'cluster',
@@ -45,6 +47,7 @@ export const cluster = command({
       formatFlag('port', port),
       formatFlag('data-dir', dataDir),
       ...(grpc ? ['--grpc'] : []),
+      ...(proxy ? ['--proxy'] : []),
       ...(config === undefined ? [] : [formatFlag('config', config)]),
     ];
     const end = areStopped ? 'All nodes stopped' : 'All nodes have exited';
@@ -106,6 +109,11 @@ function clusterFlags(flags: Argv) {
       type: 'boolean',
       default: false,
       describe: `Also serve gRPC, on each node's port plus ${GRPC_PORT_OFFSET}`,
+    } as const)
+    .option('proxy', {
+      type: 'boolean',
+      default: false,
+      describe: "Also run a proxy for Redis clients, on the first node's port minus 1",
     } as const)
     .option('config', {
       type: 'string',

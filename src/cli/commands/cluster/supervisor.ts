@@ -1,22 +1,24 @@
-/** Supervises the node processes of `cluster`: relays their output and stops them on a signal. */
+/** Supervises the processes of `cluster`: relays their output and stops them on a signal. */
 
-import { HOST, type PlannedNode } from './cluster-plan';
-import { NodeProcess } from './node-process';
+import { HOST, type PlannedNode, proxyArgs, serveArgs } from './cluster-plan';
+import { ServerProcess } from './server-process';
 import { PROGRAM } from '../../process/program-name';
 import { printLine } from '../../terminal/terminal';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export class ClusterSupervisor {
-  private readonly nodes: NodeProcess[] = [];
+  private readonly processes: ServerProcess[] = [];
   private isStopping = false;
 
   /**
    * Creates a supervisor for the node processes.
+   * @param proxyPort undefined if no proxy is wanted
    * @param colorize applies a node's color to its output prefix
    */
   constructor(
     private readonly plan: readonly PlannedNode[],
+    private readonly proxyPort: number | undefined,
     private readonly colorize: (node: number, text: string) => string,
   ) {}
 
@@ -25,31 +27,44 @@ export class ClusterSupervisor {
     for (const signal of SIGNALS) {
       process.once(signal, () => {
         this.isStopping = true;
-        for (const node of this.nodes) node.stop();
+        for (const child of this.processes) child.stop();
       });
     }
-    await Promise.all(this.plan.map((planned) => this.startNode(planned).waitUntilReady()));
-    const running = this.nodes.find((node) => node.isRunning);
-    if (running !== undefined && !this.isStopping) {
-      const { port, grpcPort } = running.planned;
-      if (grpcPort !== undefined)
-        printLine(`To list the gRPC services: grpcurl -plaintext ${HOST}:${grpcPort} list`);
-      printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
-    }
-    await Promise.all(this.nodes.map(({ exited }) => exited));
+    const nodes = this.plan.map((node, i) =>
+      this.start(this.colorize(i + 1, node.id), node.port, serveArgs(node)),
+    );
+    await Promise.all(nodes.map((node) => node.waitUntilReady()));
+    const running = this.plan.find((_, i) => nodes[i]!.isRunning);
+    if (running !== undefined && !this.isStopping) await this.announce(running);
+    // The proxy outlives the nodes, because the user may have restarted them in other terminals.
+    await Promise.all(this.processes.map(({ exited }) => exited));
     return this.isStopping;
   }
 
-  private startNode(planned: PlannedNode): NodeProcess {
-    const name = this.colorize(this.plan.indexOf(planned) + 1, planned.id);
-    const node = new NodeProcess(planned, (line) => {
+  /** Starts the proxy, if there is one, and prints how to connect. */
+  private async announce(node: PlannedNode): Promise<void> {
+    const { proxyPort, plan } = this;
+    const proxy =
+      proxyPort === undefined
+        ? undefined
+        : this.start('proxy', proxyPort, proxyArgs(proxyPort, plan));
+    await proxy?.waitUntilReady();
+    if (this.isStopping) return;
+    const { port } = proxy?.isRunning === true ? proxy : node;
+    if (node.grpcPort !== undefined)
+      printLine(`To list the gRPC services: grpcurl -plaintext ${HOST}:${node.grpcPort} list`);
+    printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
+  }
+
+  private start(name: string, port: number, args: readonly string[]): ServerProcess {
+    const child = new ServerProcess(port, args, (line) => {
       printLine(`${name}: ${line}`);
     });
-    this.nodes.push(node);
-    void node.exited.then((cause) => {
+    this.processes.push(child);
+    void child.exited.then((cause) => {
       if (this.isStopping) return;
-      printLine(`${name} exited (${cause}). To restart it: ${node.command}`);
+      printLine(`${name} exited (${cause}). To restart it: ${child.command}`);
     });
-    return node;
+    return child;
   }
 }

@@ -7,6 +7,7 @@ import type { RingStatus } from '../../../node/ring/ring-status';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { WithIds } from '../../../server/admin/node-ids';
 import { describeRingRejection } from '../../../server/admin/ring-advice';
+import type { ServerCredentials } from '../../flags/credentials';
 import { print, printLine } from '../../terminal/terminal';
 
 /** The values of `--log`. `words` is an older alias of `text`. */
@@ -68,6 +69,15 @@ export class ServeLog {
     this.diskFullLoggedAt = now;
     this.write('diskFull', `the disk is full: ${formatDiskError(fields)}; free some space`, fields);
   }
+}
+
+/** The redis-cli command that connects to a server with the given credentials. */
+export function redisCliCommand(
+  port: number,
+  { certificates, password }: Omit<ServerCredentials, 'secret'>,
+): string {
+  const tls = certificates === undefined ? '' : ' --tls';
+  return `redis-cli -p ${port}${tls}${password === undefined ? '' : ' --askpass'}`;
 }
 
 type EventFormatter = (fields: Fields, ring: WithIds<RingStatus> | undefined) => string | undefined;

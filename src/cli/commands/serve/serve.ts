@@ -11,7 +11,7 @@ import { parseJoinList } from '../../flags/join-list';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
-import { ServeLog } from './serve-log';
+import { redisCliCommand, ServeLog } from './serve-log';
 import { PROTO_FILE } from '../../../io/bundled-proto';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
@@ -87,9 +87,7 @@ export const serve = command({
       process.once('SIGINT', stop);
       process.once('SIGTERM', stop);
       node.started.then(() => {
-        const tls = access.certificates === undefined ? '' : ' --tls';
-        const password = access.password === undefined ? '' : ' --askpass';
-        const client = `redis-cli -p ${port}${tls}${password}`;
+        const client = redisCliCommand(port, access);
         if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (node.status().store!.isRebuilding && node.active!.ids().size === 1) {

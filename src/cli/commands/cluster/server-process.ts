@@ -1,11 +1,11 @@
-/** A child process that runs `serve` for one node. */
+/** A child process that runs a node or the proxy. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConnectionError, RespClient } from '../../../server/client/resp-client';
-import { HOST, type PlannedNode } from './cluster-plan';
+import { HOST } from './cluster-plan';
 import { describeSystemError } from '../../../io/system-error';
 import { PROGRAM } from '../../process/program-name';
 import { quoteShellArg } from '../../../io/shell-quote';
@@ -14,27 +14,23 @@ import { detectShell } from '../../../io/detect-shell';
 /** Interval between readiness probes. */
 const POLL_MS = 50;
 
-export class NodeProcess {
+export class ServerProcess {
   /** Resolves with the cause of the exit, such as `exit code 1` or a signal name. */
   readonly exited: Promise<string>;
-  private readonly args: readonly string[];
   private readonly child: ChildProcess;
   isRunning = true;
 
   /**
-   * Starts the node's process.
+   * Starts the process.
+   * @param port the port on which it serves Redis clients
+   * @param args the command and its flags
    * @param onLine receives each line of the child's stdout and stderr
    */
   constructor(
-    readonly planned: PlannedNode,
+    readonly port: number,
+    private readonly args: readonly string[],
     onLine: (line: string) => void,
   ) {
-    const { id, port, grpcPort, config, directory, join } = planned;
-    const contacts = join.map((contact) => `${HOST}:${contact}`).join(',');
-    const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
-    if (grpcPort !== undefined) own.push(`--grpc-port=${grpcPort}`);
-    if (config !== undefined) own.push(`--config=${config}`);
-    this.args = ['serve', ...own, `--bootstrap-expect=${join.length}`, `--join=${contacts}`];
     this.child = spawn(process.execPath, [process.argv[1]!, ...this.args], {
       // Detach the child, so that Ctrl-C reaches only the parent, which then stops the nodes. If
       // the parent is killed, each node exits when its IPC channel closes.
@@ -47,17 +43,17 @@ export class NodeProcess {
     this.exited = this.waitForExit();
   }
 
-  /** The shell command that starts this node on its own. */
+  /** The shell command that starts this process on its own. */
   get command(): string {
     const shell = detectShell();
     return [PROGRAM, ...this.args.map((word) => quoteShellArg(word, shell))].join(' ');
   }
 
-  /** Resolves once the node serves clients or has exited. */
+  /** Resolves once the process serves clients or has exited. */
   async waitUntilReady(): Promise<void> {
     while (this.isRunning) {
       try {
-        const client = await RespClient.connect({ host: HOST, port: this.planned.port });
+        const client = await RespClient.connect({ host: HOST, port: this.port });
         client.close();
         return;
       } catch (error) {

@@ -1,0 +1,97 @@
+/** `proxy`: gives Redis clients one address for a whole cluster. */
+
+import type { Argv } from 'yargs';
+import { seedsOf } from '../../../node/cluster/seeds';
+import { readPem, readProxyCredentials } from '../../flags/credentials';
+import { parsePort } from '../../flags/host-port';
+import { parseJoinList } from '../../flags/join-list';
+import { VERSION } from '../../process/program-name';
+import { command, requireNoPositionals } from '../command';
+import { redisCliCommand, ServeLog } from '../serve/serve-log';
+import { NodeWatcher } from './node-watcher';
+
+export const proxy = command({
+  name: 'proxy',
+  words: '',
+  describe: 'Serve Redis clients at one address that survives node failures',
+  flags: proxyFlags,
+  run: async ({ join, tlsCa, _: rest, ...flags }) => {
+    requireNoPositionals(rest, 'proxy');
+    const { host } = flags;
+    const port = parsePort('--port', flags.port);
+    // Names are left unresolved, because each connection looks up its name and tries every address.
+    const seeds = parseJoinList(join).flatMap((target) => seedsOf(target, []));
+    const access = readProxyCredentials(flags);
+    const tls = tlsCa === undefined ? undefined : { ca: readPem(tlsCa) };
+    const { ProxyServer } = await import('../../../server/proxy/proxy-server.js');
+    const log = new ServeLog('proxy', 'text');
+    const nodes = new NodeWatcher(seeds, log, redisCliCommand(port, access));
+    const stopped = new Promise((resolve) =>
+      process.once('SIGINT', resolve).once('SIGTERM', resolve),
+    );
+    const server = await ProxyServer.start({
+      host,
+      port,
+      ...access,
+      tls,
+      seeds: () => nodes.seeds,
+      version: VERSION,
+      onNodeStatus: (node, problem) => {
+        nodes.onStatus(node, problem);
+      },
+    });
+    log.write('starting', `proxy listening on ${host}:${port}, joining ${join.join(' ')}`);
+    await stopped;
+    await server.close();
+    log.write('stopped', 'proxy stopped');
+    return 0;
+  },
+});
+
+function proxyFlags(flags: Argv) {
+  return flags
+    .option('join', {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      requiresArg: true,
+      describe:
+        'Comma-separated host:port addresses or host:first-last port ranges of nodes; the proxy learns the others from them',
+    } as const)
+    .option('port', {
+      type: 'string',
+      default: '7000',
+      requiresArg: true,
+      describe: 'TCP port for Redis clients',
+    } as const)
+    .option('host', {
+      type: 'string',
+      default: 'localhost',
+      requiresArg: true,
+      describe: 'Address to listen on; a non-loopback address requires a password',
+    } as const)
+    .option('password-file', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        "File containing the cluster's client password, which the proxy also requires from its clients; by default, the password is read from RINGSIM_PASSWORD",
+    } as const)
+    .option('tls-ca', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'PEM file containing the CA certificate used to verify the nodes; enables TLS to the nodes',
+    } as const)
+    .option('tls-cert', {
+      type: 'string',
+      requiresArg: true,
+      describe: "PEM file containing the proxy's certificate; makes TLS mandatory for its clients",
+    } as const)
+    .option('tls-key', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'PEM file containing the private key for --tls-cert',
+    } as const)
+    .example('$0 proxy --join localhost:7001,localhost:7002', 'Serve a local cluster on port 7000')
+    .example('redis-cli -p 7000 set greeting hello', 'Write a key through the proxy');
+}

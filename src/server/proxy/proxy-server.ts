@@ -1,0 +1,61 @@
+/** A stateless RESP server that forwards commands to a cluster, with retries and failover. */
+
+import { SocketHost, type SocketHostOptions } from '../client/socket-host';
+import { InstrumentedStore } from '../metrics/instrumented-store';
+import { maxClientConnections } from '../net/connection-limit';
+import { NodeListener } from '../net/listener';
+import type { Certificates, Contact } from '../net/tls';
+import { RespServer } from '../resp/resp-server';
+import { ProxyStore } from './proxy-store';
+
+/** The proxy requires `password` from its clients, and sends the same password to the nodes. */
+export interface ProxyOptions extends SocketHostOptions, Contact {
+  /** The proxy's own TLS credentials. If they are set, its clients must use TLS. */
+  readonly certificates?: Certificates | undefined;
+  readonly version: string;
+}
+
+export class ProxyServer {
+  private readonly host: SocketHost;
+  private readonly resp: RespServer;
+  private readonly listener: NodeListener;
+
+  private constructor(options: ProxyOptions) {
+    const { password, certificates, version, port } = options;
+    const connectionsMax = maxClientConnections();
+    const info = () => ({ Server: { ringsim_version: version, tcp_port: port } });
+    this.host = new SocketHost(options);
+    const store = new InstrumentedStore(new ProxyStore(this.host), info);
+    this.resp = new RespServer(store, { password, connectionsMax });
+    this.listener = new NodeListener({
+      certificates,
+      pendingMax: connectionsMax,
+      onPeer: (socket) => socket.destroy(),
+      onClient: (socket, onAccepted) => {
+        onAccepted();
+        this.resp.accept(socket);
+      },
+    });
+  }
+
+  /**
+   * Starts listening. It does not wait for the cluster, which may start later.
+   * @throws InputError if the address is unavailable
+   */
+  static async start(options: ProxyOptions): Promise<ProxyServer> {
+    const server = new ProxyServer(options);
+    try {
+      await server.listener.open(options);
+      return server;
+    } catch (error) {
+      server.host.close();
+      throw error;
+    }
+  }
+
+  /** Stops accepting commands, and resolves once those in flight have been answered. */
+  async close(): Promise<void> {
+    await Promise.all([this.listener.close(), this.resp.close()]);
+    this.host.close();
+  }
+}

@@ -1,0 +1,60 @@
+/** Implements the RESP server's `KeyValueStore` interface with a client of a remote cluster. */
+
+import {
+  CALL_TIMEOUT_TICKS,
+  type CallResult,
+  type ClientCall,
+} from '../../node/client/cluster-client';
+import type { SocketHost } from '../client/socket-host';
+import type { Info } from '../info';
+import type { KeyPage, KeyValueStore, StoreResult } from '../key-value-store';
+
+type Done = (answer: StoreResult) => void;
+
+export class ProxyStore implements KeyValueStore {
+  constructor(private readonly host: SocketHost) {}
+
+  read(key: string, done: Done): void {
+    this.submit({ kind: 'read', key }, done);
+  }
+
+  put(key: string, value: string, expiresAt: number | undefined, done: Done): void {
+    const ttlTicks = expiresAt === undefined ? 0 : Math.max(1, expiresAt - Date.now());
+    this.submit({ kind: 'put', key, value, ttlTicks, expiresAt: expiresAt ?? 0 }, done);
+  }
+
+  remove(key: string, done: Done): void {
+    this.submit({ kind: 'delete', key }, done);
+  }
+
+  scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
+    this.host.submit(
+      { kind: 'scan', from, count },
+      CALL_TIMEOUT_TICKS,
+      ({ outcome, keys, number }) => {
+        done(outcome === 'ok' ? { keys, next: number } : undefined);
+      },
+    );
+  }
+
+  count(done: (keys: number | undefined) => void): void {
+    this.scan(0, 0, (page) => {
+      done(page?.next);
+    });
+  }
+
+  info(): Info {
+    return { Cluster: { owner_addresses: this.host.client.owners().join(' ') } };
+  }
+
+  private submit(call: ClientCall, done: Done): void {
+    this.host.submit(call, CALL_TIMEOUT_TICKS, (result) => {
+      done(toStoreResult(result));
+    });
+  }
+}
+
+function toStoreResult({ outcome, reason, value, expiresAt }: CallResult): StoreResult {
+  if (outcome === 'ok') return { outcome, value, expiresAt: expiresAt || undefined };
+  return outcome === 'missing' ? { outcome } : { outcome, reason: reason || 'no node responded' };
+}
