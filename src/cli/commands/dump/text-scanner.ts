@@ -14,7 +14,8 @@ const WHITESPACE = ' \t\r\n';
 export class TextScanner {
   /** The line of the last character that `peek` returned, starting at 1. */
   line = 1;
-  private readonly buffer = Buffer.allocUnsafe(LINE_BYTES_MAX + CHUNK_BYTES);
+  /** Grows to hold the longest piece of text, which `takeUntil` limits. */
+  private buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   /** The unread bytes are those of `buffer` from `start` up to `end`. */
   private start = 0;
   private end = 0;
@@ -75,11 +76,11 @@ export class TextScanner {
   }
 
   private fill(): boolean {
-    const { buffer, start } = this;
-    if (start > 0) buffer.copyWithin(0, start, this.end);
-    this.end -= start;
+    const unread = this.buffer.subarray(this.start, this.end);
+    if (unread.length === this.buffer.length) this.buffer = Buffer.allocUnsafe(2 * unread.length);
+    this.end = unread.copy(this.buffer);
     this.start = 0;
-    const count = this.read(buffer.subarray(this.end, this.end + CHUNK_BYTES), this.position);
+    const count = this.read(this.buffer.subarray(this.end), this.position);
     this.end += count;
     this.position += count;
     return count > 0;
