@@ -8,7 +8,7 @@ import { PROGRAM } from './process/program-name';
 const GETTING_STARTED = [
   'ringsim simulates the cluster described by a scenario file.',
   `To run a bundled scenario: ${PROGRAM} testcases/create.conf`,
-  `To create your own scenario and a test: ${PROGRAM} init`,
+  `To create a starter scenario and a test, run: ${PROGRAM} init`,
   `To list all commands: ${PROGRAM} --help`,
 ];
 

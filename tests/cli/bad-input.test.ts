@@ -155,7 +155,7 @@ test.each(['run', 'grade', 'validate'])('%s requires a scenario', async (command
 test('suggests the correct order if the command follows the file', async () => {
   const { stderr } = await expectRejected(a.here, 'testcases/read.conf', 'grade', '--seeds', '3');
   expect(stderr).toBe(
-    'grade: the command must come first: ./Application grade testcases/read.conf\n',
+    'grade: the command name must be the first argument: ./Application grade testcases/read.conf\n',
   );
 });
 

@@ -337,7 +337,7 @@ describe('conformance', () => {
   test.each([
     [['conformance'], 'no protocol given'],
     [['conformance', 'swin'], 'swin: unknown protocol: did you mean swim?'],
-    [['conformance', 'swim', 'phi'], 'one protocol at a time'],
+    [['conformance', 'swim', 'phi'], 'accepts only one protocol'],
     [['conformance', 'swim', '--case', 'jion'], 'unknown case "jion", did you mean join?'],
     [['conformance', 'swim', '--seeds', '0'], '--seeds'],
   ])('rejects %j', async (args, problem) => {

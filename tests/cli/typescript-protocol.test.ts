@@ -50,7 +50,7 @@ describe('the flag is rejected if the protocol would not run', () => {
     [['run', 'swim.yaml'], `swim.yaml:3:34: cluster.membership.protocol: ${NOT_RUN}`],
     [['search', 'swim.yaml'], NOT_RUN],
     [['compare', 'x.yaml', '--vary', 'cluster.membership=swim,phi'], NOT_RUN],
-    [['conformance', 'swim'], 'swim: is not the protocol that --protocol loads'],
+    [['conformance', 'swim'], 'swim: this name differs from the protocol loaded by --protocol'],
     [['grade', '--log', 'dbg.log'], '--protocol: this flag cannot be combined with --log'],
     [
       ['grade', '--program', '.'],

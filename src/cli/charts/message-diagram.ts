@@ -56,7 +56,7 @@ export function messageDiagram(
   const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
     ...(messages.some(({ fate }) => fate === 'under way')
-      ? ['Dashed messages are still in flight.']
+      ? ['Dashed arrows show messages that are still in flight.']
       : []),
     ...(omitted > 0 ? [`${omitted} ${omitted === 1 ? 'row' : 'rows'} omitted.`] : []),
   ];

@@ -78,7 +78,7 @@ export function renderRingReport(
       title: describeChange(move),
       lines: [
         ...moveLines(move),
-        'The inner circle marks the token ranges that move to a different primary node.',
+        'The inner circle marks the token ranges whose primary node changes.',
       ],
       ring: after,
       load: ringLoad(after, tokens, replicas),

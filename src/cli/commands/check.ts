@@ -52,17 +52,19 @@ export const check = command({
       .option('model', {
         choices: MODEL_NAMES,
         requiresArg: true,
-        describe: 'Model to check against; by default, inferred from the operations',
+        describe: 'Data model to check the history against (default: inferred from the operations)',
       } as const)
       .option('initial', {
         type: 'string',
         requiresArg: true,
-        describe: 'Initial value, in EDN (default: nil, 0 for a counter, "" for kv)',
+        describe:
+          'Initial value of the object, in EDN (default: nil for registers, 0 for counters, an empty string for the kv model)',
       } as const)
       .option('budget', {
         type: 'string',
         requiresArg: true,
-        describe: 'Search steps per file (default: 20 million plus 200 per operation)',
+        describe:
+          'Maximum number of search steps per file (default: 20 million, plus 200 per operation)',
       } as const)
       .option('json', {
         type: 'boolean',
@@ -72,7 +74,7 @@ export const check = command({
       .example('$0 check testcases/histories/stale-read.edn', 'Check one history')
       .example(
         '$0 check --model cas-register --initial 0 *.edn',
-        'Check registers that start at 0',
+        'Check histories of a register whose initial value is 0',
       ),
   run: ({ files, _: rest, model, initial, budget, json }) => {
     const example = `${PROGRAM} check history.edn`;
@@ -142,7 +144,10 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
   if (result.verdict === 'unknown')
     return {
       data,
-      lines: [title, `The search stopped after ${steps} steps. Raise --budget to continue.`],
+      lines: [
+        title,
+        `The search stopped after ${steps} steps. Increase --budget to search longer.`,
+      ],
     };
   const { conflict } = result;
   const toData = ({ client, input, output, invokedAt, completedAt }: HistoryOperation) => ({
@@ -166,7 +171,10 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
 
 function readText(file: string): string {
   const bytesMax = FILE_MIB_MAX * 1024 * 1024;
-  const bytes = readLimited(file, bytesMax, 'a history: pass the files in it');
+  const bytes = readLimited(file, bytesMax, 'a history file');
   if (bytes.length <= bytesMax) return decodeText(file, bytes);
-  throw new InputError(file, `is larger than ${FILE_MIB_MAX} MiB; split the history by key`);
+  throw new InputError(
+    file,
+    `the file is larger than ${FILE_MIB_MAX} MiB; split the history into one file per key`,
+  );
 }

@@ -91,8 +91,7 @@ export function withScenarioFlags(flags: Argv) {
     .option('part', {
       choices: PARTS,
       requiresArg: true,
-      describe:
-        'Course assignment that a .conf file belongs to (default: inferred from the keys in the file)',
+      describe: 'Course assignment of the .conf file (default: inferred from its contents)',
     } as const)
     .option('json', {
       type: 'boolean',

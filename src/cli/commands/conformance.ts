@@ -140,13 +140,13 @@ function selectProtocol(
     'conformance',
   );
   if (more.length > 0)
-    throw new InputError(PROGRAM, 'the conformance command takes one protocol at a time');
+    throw new InputError(PROGRAM, 'the conformance command accepts only one protocol');
   const names = [...protocols.keys()];
   if (protocol !== undefined) {
     if (given === undefined || given === protocol) return protocol;
     throw new InputError(
       given,
-      `is not the protocol that --protocol loads (${protocol}); omit one of the two`,
+      `this name differs from the protocol loaded by --protocol (${protocol}); omit either the name or the flag`,
     );
   }
   if (given !== undefined && protocols.has(given)) return given;

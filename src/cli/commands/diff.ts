@@ -48,7 +48,7 @@ export const diff = command({
     if (b === undefined || more.length > 0) {
       throw new InputError(
         PROGRAM,
-        `the diff command needs exactly two saved runs, for example: ${example}`,
+        `the diff command requires exactly two saved runs, for example: ${example}`,
       );
     }
     return diffCommand(a!, b, paths);

@@ -15,14 +15,14 @@ const CLUSTER_NAME = /^[\w.-]{1,63}$/;
 export const fork = command({
   name: 'fork',
   words: '',
-  describe: 'Turn a backup into a separate cluster',
+  describe: 'Create a separate cluster from a backup',
   flags: (flags) =>
     flags
       .option('data-dir', {
         type: 'string',
         demandOption: true,
         requiresArg: true,
-        describe: "Backup of a node's data directory, to convert in place",
+        describe: "Path to a backup of a node's data directory; the backup is modified in place",
       } as const)
       .option('cluster-name', {
         type: 'string',
@@ -33,11 +33,11 @@ export const fork = command({
       .option('yes', YES_FLAG)
       .example(
         '$0 fork --data-dir drill/1 --cluster-name drill',
-        'Turn a backup into a new cluster, with a confirmation prompt',
+        'Ask for confirmation, then create a new cluster from a backup',
       )
       .example(
         '$0 fork --data-dir drill/2 --cluster-name drill --yes',
-        'Turn a backup into a new cluster, without a prompt',
+        'Create a new cluster from a backup without asking for confirmation',
       ),
   run: async ({ dataDir, clusterName, yes, _: rest }) => {
     requireNoPositionals(rest, 'fork');
@@ -72,9 +72,9 @@ async function forkNode(
   printProse(`Forking ${id} in ${directory} into the separate cluster "${name}"`);
   await confirm(
     [
-      'Fork only a copy: a forked directory cannot rejoin the original cluster.',
+      'Run this command only on a copy of the data: a forked directory cannot rejoin the original cluster.',
       'The new cluster will not contain writes made after the backup was taken.',
-      'Writes stored only on nodes that you do not fork will also be missing.',
+      'Fork the backup of every node; otherwise, writes stored only on the omitted nodes will be missing.',
       'Deleted keys may reappear.',
       `The original node.json will be kept as ${original}.`,
     ],

@@ -23,7 +23,7 @@ export const init = command({
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'init');
     const [directory = '.', ...more] = given;
     if (more.length > 0)
-      throw new InputError(PROGRAM, 'the init command takes one directory at a time');
+      throw new InputError(PROGRAM, 'the init command accepts only one directory');
     const { jsonSchema } = await import('../../scenario/schema/schema.js');
     const texts = new Map([
       [SCENARIO, SCENARIO_TEXT],

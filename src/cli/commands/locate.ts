@@ -42,7 +42,8 @@ function locateFlags(flags: Argv) {
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe: "Scenario file that defines the cluster (default: the course's ten-node cluster)",
+      describe:
+        'Scenario file that defines the cluster (default: a ten-node cluster with the course settings)',
     } as const)
     .option('json', {
       type: 'boolean',
@@ -52,7 +53,7 @@ function locateFlags(flags: Argv) {
     .example('$0 locate user:7 007', 'Show the replicas of two keys')
     .example(
       '$0 locate x --scenario testcases/read.conf',
-      'Look up a key in the cluster of a scenario',
+      'Look up a key in the cluster that a scenario file defines',
     )
     .example('$0 locate -- -x', 'Look up a key that starts with a dash');
 }

@@ -48,7 +48,7 @@ export const replay = command({
         type: 'string',
         describe: 'Directory written by "run --save", or the path of its run.json',
       } as const)
-      .example('$0 replay saved', 'Replay a saved run; exits with code 4 if it diverges')
+      .example('$0 replay saved', 'Replay a saved run, and exit with code 4 if the result differs')
       .example(
         '$0 replay saved/run.json',
         'Replay an edited run.json and list the checks whose results changed',
@@ -113,7 +113,7 @@ async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>
   const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
   printLine(
     escapeControlCharacters(
-      `Edits to the fault plan affect ${countOf(steps.length, 'step')}: ${named}${more}.`,
+      `The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`,
     ),
   );
 }
@@ -168,7 +168,7 @@ function describeDivergence({ checkPoints, scenario }: SavedRun, run: RunRecord)
     `event ${events} (${formatTime(time, scenario.tickMicros)})`;
   const last = same === undefined ? 'none' : formatCheckpoint(same);
   return differs === undefined
-    ? `All checkpoints match (last checkpoint: ${last}), but the runs diverge after it.`
+    ? `All checkpoints match, but the runs diverge after the last checkpoint (${last}).`
     : `First differing checkpoint: ${formatCheckpoint(differs)}. Last matching checkpoint: ${last}.`;
 }
 

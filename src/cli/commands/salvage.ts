@@ -26,7 +26,10 @@ export const salvage = command({
         describe: 'Data directory of the stopped node',
       } as const)
       .option('yes', YES_FLAG)
-      .example('$0 salvage --data-dir data/1', 'Report the damage, then recover after confirmation')
+      .example(
+        '$0 salvage --data-dir data/1',
+        'Report the damage, ask for confirmation and recover the data',
+      )
       .example(
         '$0 salvage --data-dir data/1 --yes',
         'Recover the data without asking for confirmation',

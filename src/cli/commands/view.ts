@@ -28,7 +28,8 @@ export const view = command({
   flags: viewFlags,
   run: async ({ runs, _: rest, seed, out, noOpen, ...paths }) => {
     const given = collectPositionals(runs, rest, 'view');
-    if (given.length > 2) throw new InputError(PROGRAM, 'the view command takes at most two runs');
+    if (given.length > 2)
+      throw new InputError(PROGRAM, 'the view command accepts at most two runs');
     if (given.length > 0) return viewCommand(given, seed, out, !noOpen, await loadPlugins(paths));
     const unused =
       seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
@@ -68,7 +69,7 @@ function viewFlags(flags: Argv) {
       '$0 view saved other',
       'View two runs side by side, starting at their first difference',
     )
-    .example('$0 view', 'Open the playground to write and run scenarios');
+    .example('$0 view', 'Open the scenario editor');
 }
 
 interface GivenRun {

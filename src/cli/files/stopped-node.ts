@@ -30,6 +30,6 @@ async function requireIdentity(directory: string): Promise<Identity> {
   if (identity !== undefined) return identity;
   throw new InputError(
     directory,
-    'the directory has no node.json with a cluster identity, so no node has used it; check --data-dir',
+    'this is not the data directory of a node, because it has no node.json with a cluster identity; check --data-dir',
   );
 }

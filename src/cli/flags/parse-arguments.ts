@@ -78,7 +78,10 @@ function rejectMisplacedCommand([first = '', second = '']: readonly string[]): v
   if (first.startsWith('-') || COMMAND_NAMES.includes(first) || !COMMAND_NAMES.includes(second))
     return;
   if (existsSync(second)) return;
-  throw new InputError(second, `the command must come first: ${formatCommand(second, first)}`);
+  throw new InputError(
+    second,
+    `the command name must be the first argument: ${formatCommand(second, first)}`,
+  );
 }
 
 /** True for `--help` anywhere before `--`, and for `help [COMMAND]` and `COMMAND help`. */

@@ -7,7 +7,7 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
   return flags.option('protocol', {
     type: 'string',
     requiresArg: true,
-    describe: 'TypeScript or JavaScript module that exports the membership protocol to run',
+    describe: 'TypeScript or JavaScript module that exports a custom membership protocol',
   } as const);
 }
 

@@ -35,13 +35,13 @@ export function pairEntries(file: string, entries: readonly Located[]): Call[] {
     if ((typeof process !== 'number' && typeof process !== 'string') || typeof f !== 'string')
       throw new InputError(
         place,
-        `expected a map with process, type, f and value, but found ${formatValue(entry)}`,
+        `expected a map with the fields "process", "type", "f" and "value", but found ${formatValue(entry)}`,
       );
     const [kind, call] = [nameOf(type), open.get(process)];
     if (kind !== 'invoke' && kind !== 'ok' && kind !== 'fail' && kind !== 'info')
       throw new InputError(
         place,
-        `expected the type invoke, ok, fail or info, but found ${formatValue(type)}`,
+        `the "type" field must be invoke, ok, fail or info, but found ${formatValue(type)}`,
       );
     if (
       value === undefined &&
@@ -57,7 +57,7 @@ export function pairEntries(file: string, entries: readonly Located[]): Call[] {
       if (call !== undefined)
         throw new InputError(
           place,
-          `process ${process} already has an operation in progress, from ${call.place}; complete that one as info`,
+          `process ${process} already has an operation in progress (invoked at ${call.place}); add an entry of type "info" to complete it`,
         );
       calls.push({
         place,

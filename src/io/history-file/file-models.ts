@@ -24,7 +24,10 @@ const read: Translate = (_, output) => ({ input: { type: 'read' }, output });
 const write: Translate = (value) => ({ input: { type: 'write', value } });
 const cas: Translate = (pair, _, place) => {
   if (!isPair(pair))
-    throw new InputError(place, `cas needs the value [old new], but has ${formatValue(pair)}`);
+    throw new InputError(
+      place,
+      `the value of a cas operation must be a pair [old new], but found ${formatValue(pair)}`,
+    );
   return { input: { type: 'cas', expected: pair[0], value: pair[1] } };
 };
 
@@ -64,11 +67,11 @@ function numberOf(value: unknown, place: string): number {
   if (Number.isInteger(value)) return value as number;
   throw new InputError(
     place,
-    `the counter model needs an integer, but found ${formatValue(value)}`,
+    `the counter model requires an integer, but found ${formatValue(value)}`,
   );
 }
 
 function textOf(value: unknown, place: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
-  throw new InputError(place, `the kv model needs a string, but found ${formatValue(value)}`);
+  throw new InputError(place, `the kv model requires a string, but found ${formatValue(value)}`);
 }

@@ -70,7 +70,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
   const first = list(nodes.slice(0, 1));
   const restart = `Restart ${ids}. If a node is running but shown as down, check its log. If a node is permanently lost, run:`;
   const outage = (effect: string): Advice => [
-    `Down: ${ids}. ${effect}`,
+    `These nodes are down: ${ids}. ${effect}`,
     restart,
     `owners force-remove ${ids}`,
   ];
@@ -89,18 +89,21 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return outage('A node cannot finish rebuilding its data, because a source replica is down.');
     case 'joinerDown':
       return [
-        `Down: ${ids}. A joining node must be up to finish joining the ring.`,
+        `These nodes are down: ${ids}. A node cannot finish joining the ring while it is down.`,
         restart,
         `owners remove ${ids}`,
       ];
     case 'ownerDown':
       return [
-        `Down: ${ids}. Every key still has a quorum.`,
+        `These nodes are down: ${ids}. Every key still has a quorum.`,
         `Restart ${ids}. If that is impossible, start a new node with --spare, then run the following command, replacing NEW with its ID:`,
         `owners replace ${first} NEW`,
       ];
     case 'leaverDown':
-      return [`Down: ${ids}. Every key still has a quorum.`, 'Wait for the ring change to finish.'];
+      return [
+        `These nodes are down: ${ids}. Every key still has a quorum.`,
+        'Wait for the ring change to finish.',
+      ];
     case 'votesLost':
       return [
         `These nodes lost their data directories and cannot vote on ring changes: ${ids}. The ring cannot change, because no quorum of ring members is available.`,
@@ -110,7 +113,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
     case 'noVote':
       return [
         `These nodes lost their data directories and cannot vote on ring changes: ${ids}.`,
-        'A node can vote on ring changes again once a quorum of the other ring members is available.',
+        'These nodes regain their votes once a quorum of the other ring members is available.',
       ];
     case 'diskFull':
       return [`The ring state cannot be written to disk on ${ids}.`, `Free disk space on ${ids}.`];
@@ -172,7 +175,7 @@ export function forceWarnings(
 }
 
 const RESET_WARNINGS = [
-  'This command lets ring members that lost their data directories vote on ring changes again. No keys or files are deleted.',
+  'This command restores the votes of ring members that lost their data directories. No keys or files are deleted.',
   'If a ring change was recorded only in the lost data directories, the change and the keys that it moved will be discarded. Before you continue, start every node that may have joined the ring.',
   'Writes that were stored only in the lost data directories will not be recovered.',
 ];

@@ -45,7 +45,7 @@ const DECISION_TIMEOUT_MS = 5_000;
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
 const UNDECIDED =
-  'the ring members have not agreed on the change yet; the change remains pending unless this node stops. Run "owners" or RING STATUS to see the cause';
+  'the ring members have not agreed on the change yet; this node will keep proposing it. To see the cause, run "owners" or RING STATUS';
 
 /**
  * Error messages for rejected forced ring changes. Each takes the ID of the node that caused the

@@ -32,7 +32,7 @@ export const nodeInternalMethods: Readonly<Record<string, Method>> = {
 const TIMESTAMP_ERRORS: Readonly<Record<string, string>> = {
   'in the future': "the timestamp is ahead of this node's clock; check both clocks and retry",
   'too old':
-    'the timestamp is older than half of tombstoneGrace; check that it is a Unix time in nanoseconds, or use Put',
+    'the timestamp is too old (more than half of tombstoneGrace ago); check that it is a Unix time in nanoseconds, or use Put',
 };
 
 async function replicate(request: ReplicateRequest, { execute }: CallContext) {
@@ -85,7 +85,7 @@ function parseRanges(ranges: SyncRequest['key_ranges']): TokenRange[] {
   }));
   if (!parsed.every(({ first, last }) => first <= last && last <= CURSOR_MAX)) {
     throw invalidArgument(
-      `key_ranges must map the first token of each range to the last, from 0 to ${CURSOR_MAX}`,
+      `each key_ranges entry must map a start token to an end token, with 0 <= start <= end <= ${CURSOR_MAX}`,
     );
   }
   return parsed.length > 0 ? parsed : [{ first: 0, last: CURSOR_MAX }];

@@ -57,7 +57,7 @@ export class Metrics {
     scrape
       .gauge(
         'ringsim_info',
-        'Always 1; the labels contain the node ID and version.',
+        'Build information. The value is always 1, and the labels contain the node ID and version.',
         'node',
         'version',
       )
@@ -66,7 +66,7 @@ export class Metrics {
     scrape
       .gauge(
         'ringsim_foreign_nodes',
-        'Number of --join addresses at which a member of another cluster is running.',
+        'Number of --join addresses that belong to a different cluster.',
       )
       .set(foreignNodes);
     addOperations(scrape, outcomes);

@@ -27,7 +27,7 @@ test.each([
 test('an exhausted budget exits with 3', async () => {
   const { code, stdout } = await runCli(a.here, 'check', STALE, '--budget', '1');
   expect(code).toBe(3);
-  expect(stdout).toContain('Raise --budget');
+  expect(stdout).toContain('Increase --budget');
 });
 
 test('an unreadable file does not stop the others from being checked', async () => {

@@ -103,7 +103,7 @@ describe('a saved run', () => {
   });
 
   test.each([
-    [['kept'], 'the explain command needs --event or --check, for example: '],
+    [['kept'], 'the explain command requires --event or --check, for example: '],
     [['kept', '--event', '0'], '--event: must be an integer from 1 to 100000000, got "0"'],
     [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
     [
@@ -115,7 +115,7 @@ describe('a saved run', () => {
       '--check: unknown check "x", expected one of viewsAgree, failedRemoved, ',
     ],
     [['kept', '--check', 'viewAgree'], 'unknown check "viewAgree", did you mean viewsAgree?'],
-    [['kept', 'kept', '--event', '1'], 'the explain command takes one run at a time'],
+    [['kept', 'kept', '--event', '1'], 'the explain command accepts only one run'],
   ])('explain rejects %j', async (args, expected) => {
     const { code, stderr } = await runCli(a.here, 'explain', ...args);
     expect(stderr).toContain(expected);
@@ -149,7 +149,7 @@ describe('a saved run', () => {
       'The runs are identical: 30080 events. Rerun: ./Application diff kept kept/run.json',
     );
     expect((await runCli(here, 'diff', 'kept')).stderr).toMatch(
-      /the diff command needs exactly two saved runs, for example: /,
+      /the diff command requires exactly two saved runs, for example: /,
     );
   });
 });

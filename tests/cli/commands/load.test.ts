@@ -63,7 +63,7 @@ test.each([
   [['--read-ratio', '.'], '--read-ratio: must be a number from 0 to 1, got "."'],
   [
     ['--delete-ratio', '0.6'],
-    '--delete-ratio: must not add up to more than 1 with --read-ratio, which is 0.5',
+    '--delete-ratio: the sum of --delete-ratio and --read-ratio (0.5) must not exceed 1',
   ],
   [['--clients', '1e2'], '--clients: must be an integer from 1 to 1000, got "1e2"'],
   [['--port', '7001', '--port', 'x'], '--port: must be an integer from 1 to 65535, got "x"'],

@@ -87,7 +87,7 @@ describe('a saved .conf run', () => {
     const { code, stdout, lastLine } = await runCli(here, 'replay', 'kept');
     expect(code).toBe(0);
     expect(stdout).toContain(
-      'Edits to the fault plan affect 2 steps: T3 secondary removed; T2 tertiary changed.\n',
+      'The fault plan was edited in 2 steps: T3 secondary removed; T2 tertiary changed.\n',
     );
     expect(stdout).toContain('No check results changed.\n');
     expect(lastLine).toMatch(
@@ -315,6 +315,6 @@ test('a step can be added to the saved fault plan', async () => {
   });
   const { stdout, stderr, code } = await runCli(a.here, 'replay', 'kept');
   expect(stderr).toBe('');
-  expect(stdout).toContain('Edits to the fault plan affect 1 step: mine added.\n');
+  expect(stdout).toContain('The fault plan was edited in 1 step: mine added.\n');
   expect(code).toBe(0);
 });

@@ -45,11 +45,8 @@ export async function planNodes(
   const stored = directories.map(readIdentity);
   const known = stored.findLastIndex((identity) => identity !== undefined) + 1;
   if (count < known) {
-    const why = `${dataDir} holds replicated data for ${known} nodes`;
-    throw new InputError(
-      'cluster',
-      `${why}; the node count must be at least ${known}, got ${count}`,
-    );
+    const why = `the directory ${dataDir} contains a cluster of ${known} nodes`;
+    throw new InputError('cluster', `${why}; start at least ${known} nodes instead of ${count}`);
   }
   const ports = Array.from({ length: count }, (_, i) => first + i);
   return ports.map((port, i) => ({

@@ -108,7 +108,7 @@ function clusterFlags(flags: Argv) {
     .option('grpc', {
       type: 'boolean',
       default: false,
-      describe: `Also serve gRPC, on each node's port plus ${GRPC_PORT_OFFSET}`,
+      describe: `Enable gRPC; each node's gRPC port is its Redis port plus ${GRPC_PORT_OFFSET}`,
     } as const)
     .option('proxy', {
       type: 'boolean',

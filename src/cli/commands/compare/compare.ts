@@ -33,7 +33,7 @@ import { pluginPathsOf } from '../../../scenario/builder/plugins';
 export const compare = command({
   name: 'compare',
   words: '[files..]',
-  describe: 'Compare metrics of a scenario under different settings',
+  describe: 'Run a scenario with different settings and compare the metrics',
   flags: compareFlags,
   run: compareCommand,
 });
@@ -192,7 +192,7 @@ function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
   if (more.length === 0) return file!;
   throw new InputError(
     PROGRAM,
-    `the compare command takes one scenario; unexpected argument ${more[0]!}`,
+    `unexpected argument ${more[0]!}: the compare command accepts only one scenario file`,
   );
 }
 
@@ -225,7 +225,7 @@ function combineSettings(varied: readonly VariedSetting[]): Combination[] {
     const example = '--vary cluster.membership.fail=3s,5s';
     throw new InputError(
       PROGRAM,
-      `the compare command needs a setting to vary, such as ${example}; see --help`,
+      `the compare command requires at least one --vary flag, such as ${example}; see --help`,
     );
   }
   const names = varied.map(({ name }) => name);

@@ -36,7 +36,7 @@ export function createCompletionCommand(
       if (known === undefined || more.length > 0) {
         throw new InputError(
           PROGRAM,
-          `completion takes one argument, bash or zsh; for example: ${example}`,
+          `the completion command requires a shell name, bash or zsh; for example: ${example}`,
         );
       }
       const commands = (await loadGroups()).flatMap((group) => group.commands);

@@ -77,7 +77,10 @@ export class ClusterConnection {
       }
       const problem = String(reply.bytes);
       if (problem.startsWith('ERR unknown command'))
-        throw new ClusterError(this.address, `does not support ${command[0]}; upgrade the node`);
+        throw new ClusterError(
+          this.address,
+          `the node does not support the ${command[0]} command; upgrade the node`,
+        );
       if (!/^(?:UNAVAILABLE|UNKNOWN) /.test(problem)) throw new ClusterError(this.address, problem);
       if (retries === RETRIES_MAX || performance.now() - this.succeededAt > OUTAGE_MS)
         throw new ClusterError(

@@ -80,7 +80,9 @@ export function parseEntry({ key, value, valueBase64, expiresAt, ...others }: Fi
   requireKey(key);
   const bytes = decodeValue(value, valueBase64);
   if (bytes.length > VALUE_BYTES_MAX)
-    throw new FormatError(`the value has ${bytes.length} bytes; the limit is ${VALUE_BYTES_MAX}`);
+    throw new FormatError(
+      `the value is ${bytes.length} bytes long; the limit is ${VALUE_BYTES_MAX} bytes`,
+    );
   if (expiresAt === undefined) return { key, value: bytes };
   if (typeof expiresAt === 'number' && Number.isSafeInteger(expiresAt) && expiresAt > 0)
     return { key, value: bytes, expiresAt };
@@ -91,7 +93,9 @@ function requireKey(key: unknown): asserts key is string {
   if (typeof key !== 'string') throw new FormatError('"key" must be a string');
   const { length } = encodeText(key);
   if (length === 0 || length > KEY_BYTES_MAX)
-    throw new FormatError(`the key has ${length} bytes; it must have 1 to ${KEY_BYTES_MAX}`);
+    throw new FormatError(
+      `the key is ${length} bytes long; keys must be 1 to ${KEY_BYTES_MAX} bytes`,
+    );
   if (key.startsWith(INTERNAL_KEY_PREFIX))
     throw new FormatError('the key must not start with U+0000');
 }
@@ -99,7 +103,9 @@ function requireKey(key: unknown): asserts key is string {
 function decodeValue(text: unknown, base64: unknown): Buffer {
   if (typeof text === 'string' && base64 === undefined) return encodeText(text);
   if (typeof base64 !== 'string' || text !== undefined)
-    throw new FormatError('exactly one of "value" and "valueBase64" must be given, as a string');
+    throw new FormatError(
+      'the entry must have exactly one of the string fields "value" and "valueBase64"',
+    );
   const bytes = Buffer.from(base64, 'base64');
   // Node.js skips invalid characters when it decodes, so compare with the canonical encoding.
   if (bytes.toString('base64') === base64) return bytes;

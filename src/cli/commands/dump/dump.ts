@@ -32,18 +32,18 @@ export const dump = command({
         .option('port', {
           type: 'string',
           requiresArg: true,
-          describe: 'Port of any node of the live cluster',
+          describe: 'Port of any node in the running cluster',
         } as const)
         .option('data-dir', {
           type: 'string',
           requiresArg: true,
-          describe: 'Data directory of a stopped node, to read instead of a live cluster',
+          describe: 'Dump this data directory of a stopped node instead of a running cluster',
         } as const)
         .option('out', {
           type: 'string',
           demandOption: true,
           requiresArg: true,
-          describe: 'File to write; it is replaced only when the dump is complete',
+          describe: 'Output file; an existing file is replaced only after the dump succeeds',
         } as const),
     )
       .example('$0 dump --port 7001 --out backup.jsonl', 'Back up a live cluster')
@@ -53,7 +53,7 @@ export const dump = command({
     if ((port === undefined) === (dataDir === undefined)) {
       throw new InputError(
         'dump',
-        'requires either --port (a live cluster) or --data-dir (a stopped node)',
+        'the dump command requires either --port (for a running cluster) or --data-dir (for a stopped node)',
       );
     }
     if (dataDir !== undefined)
@@ -68,7 +68,7 @@ export const dump = command({
 
 async function dumpCluster(cluster: ClusterConnection, out: string): Promise<number> {
   const file = new SingleOutputFile('--out', out, []);
-  printLine(`Dumping the cluster of ${cluster.address}`);
+  printLine(`Dumping the cluster at ${cluster.address}`);
   return writeDump(file, 'cluster', async (write) => {
     const estimate = await cluster.estimateKeys();
     const progress = new Progress(estimate, 'keys', true);
@@ -90,7 +90,9 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
   const file = new SingleOutputFile('--out', out, inputs);
   printLine(`Dumping ${id} from ${directory}`);
   if (peers.some(({ hasLeft }) => hasLeft !== true))
-    printProse(`${id} has peers, so it may lack keys and recent writes of its cluster.`);
+    printProse(
+      `${id} is part of a multi-node cluster, so this dump may be missing keys and recent writes.`,
+    );
   return writeDump(file, 'node', async (write) => {
     const now = Date.now();
     const reading = readStoredRecords((key, record) => {
@@ -104,9 +106,9 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
 
 const REPAIR = `start the node to rebuild it from its peers, or run ${PROGRAM} salvage if it has none`;
 const PROBLEMS: Readonly<Record<StoredRecordsProblem, string>> = {
-  newer: 'was written by a newer version of ringsim; upgrade to read it',
-  damaged: `has a damaged file; ${REPAIR}`,
-  incomplete: `is missing data; ${REPAIR}`,
+  newer: 'the directory was written by a newer version of ringsim; upgrade ringsim to read it',
+  damaged: `the directory contains a damaged file; ${REPAIR}`,
+  incomplete: `the directory is missing data; ${REPAIR}`,
 };
 
 /**

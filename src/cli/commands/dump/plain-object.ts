@@ -14,7 +14,7 @@ const NUMBER_OR_BOOLEAN = /^(?:true|false|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE
 export function* plainEntries(scanner: TextScanner): Generator<DumpEntry, void> {
   if (!scanner.accept('{')) {
     throw new FormatError(
-      'expected a dump or one JSON object of keys and values, as uncompressed UTF-8 text',
+      'the file must be uncompressed UTF-8 text that contains either a dump or one JSON object of keys and values',
     );
   }
   if (!scanner.accept('}')) {

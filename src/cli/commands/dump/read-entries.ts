@@ -43,7 +43,7 @@ function* dumpEntries(scanner: TextScanner): Generator<DumpEntry, void> {
     }
     if (parsed !== keys) {
       throw new FormatError(
-        `the trailer counts ${parsed} keys, but the file has ${keys}; if you edited the file, correct "keys"`,
+        `the last line reports ${parsed} keys, but the file contains ${keys}; if you edited the file, update the "keys" field`,
       );
     }
     if (scanner.peek() === undefined) return;

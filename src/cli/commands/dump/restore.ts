@@ -38,7 +38,7 @@ export const restore = command({
           type: 'string',
           demandOption: true,
           requiresArg: true,
-          describe: 'Port of any node; existing keys with the same names are overwritten',
+          describe: 'Port of any node in the target cluster; restored keys overwrite existing keys',
         } as const),
     )
       .example('$0 restore backup.jsonl --port 7001', 'Restore a dump')
@@ -47,7 +47,8 @@ export const restore = command({
     const words = collectPositionals(file === undefined ? [] : [file], rest, 'restore');
     const example = `${PROGRAM} restore backup.jsonl --port 7001`;
     const [path, extra] = requirePositionals(words, 'file', example) as [string, string?];
-    if (extra !== undefined) throw new InputError(extra, 'restore takes only one file');
+    if (extra !== undefined)
+      throw new InputError(extra, 'the restore command accepts only one file');
     const node = { host, port: parsePort('--port', port) };
     const credentials = readClientCredentials(flags);
     // Both passes use one descriptor, so a new dump that replaces the file does not affect them.
@@ -70,7 +71,10 @@ export const restore = command({
 function openInput(path: string): { descriptor: number; size: number } {
   const stats = reading(path, () => statSync(path));
   if (!stats.isFile())
-    throw new InputError(path, 'must be a regular file, because it is checked before it is loaded');
+    throw new InputError(
+      path,
+      'the input must be a regular file, because it is read twice: once to validate it and once to load it',
+    );
   return { descriptor: reading(path, () => openSync(path, 'r')), size: stats.size };
 }
 
@@ -105,7 +109,7 @@ async function load(
   entries: Iterable<DumpEntry>,
   total: number,
 ): Promise<number> {
-  printLine(`Restoring ${formatKeyCount(total)} to the cluster of ${cluster.address}`);
+  printLine(`Restoring ${formatKeyCount(total)} to the cluster at ${cluster.address}`);
   const progress = new Progress(total, 'keys', true);
   let restored = 0;
   let expired = 0;

@@ -78,8 +78,7 @@ export const explain = command({
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'explain');
     const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
-    if (more.length > 0)
-      throw new InputError(PROGRAM, 'the explain command takes one run at a time');
+    if (more.length > 0) throw new InputError(PROGRAM, 'the explain command accepts only one run');
     const plugins = await loadPlugins(paths);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
     const again = `${formatCommand('explain', file!)}${flags}${formatPluginFlags(paths)}`;
@@ -94,7 +93,7 @@ export const explain = command({
       if (svg !== undefined) {
         throw new InputError(
           '--svg',
-          'this flag needs a saved run that this version of ringsim can reproduce',
+          'this flag cannot be used, because this version of ringsim cannot reproduce the saved run',
         );
       }
       explainFromSavedEvents(kept, file!, { event, check }, again);
@@ -111,7 +110,7 @@ export const explain = command({
       else
         throw new InputError(
           PROGRAM,
-          `the explain command needs --event or --check, for example: ${example}`,
+          `the explain command requires --event or --check, for example: ${example}`,
         );
       return 0;
     } finally {
@@ -166,7 +165,7 @@ function explainFromSavedEvents(
 ): void {
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined)
-    throw new InputError(PROGRAM, 'the explain command needs --event or --check');
+    throw new InputError(PROGRAM, 'the explain command requires --event or --check');
   printTitle(what, file, toSeededScenario(kept));
   const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
   printProse(escapeControlCharacters(notice));

@@ -44,7 +44,7 @@ export async function gradeClass(
     printLine('');
     const lacking = bad.find((log) => 'grade' in log);
     if (lacking !== undefined)
-      printLine(`To see why the first of these logs lost points, run: ${again(lacking.log)}`);
+      printLine(`To see why the first failing log lost points, run: ${again(lacking.log)}`);
     printLine(`${verdict} Rerun: ${again(directory)}`);
   }
   return bad.length === 0 ? 0 : 1;

@@ -38,7 +38,7 @@ export async function gradeProgramCommand(
   if (!json)
     printLine(
       escapeControlCharacters(
-        `Building a copy of ${folder} for ${count} ${count === 1 ? 'run' : 'runs'} of ${names} (about 1 s per run)`,
+        `Building a copy of ${folder}, then running ${names} (${count} ${count === 1 ? 'run' : 'runs'}, about 1 s each)`,
       ),
     );
   const program = new StudentProgram(folder);

@@ -90,7 +90,7 @@ function gradeFlags(flags: Argv) {
     .option('runs', {
       type: 'string',
       requiresArg: true,
-      describe: 'Number of times that --program runs each scenario (default: 20)',
+      describe: 'Number of runs per scenario when grading with --program (default: 20)',
     } as const)
     .option('csv', {
       type: 'boolean',
@@ -100,11 +100,11 @@ function gradeFlags(flags: Argv) {
     .example('$0 grade testcases/*.conf', 'Grade all course scenarios with 100 seeds each')
     .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
     .example('$0 grade testcases/*failure.conf --protocol mine.ts', 'Grade your own protocol')
-    .example('$0 grade --log dbg.log', 'Grade a log written by any implementation')
+    .example('$0 grade --log dbg.log', 'Grade an existing log file')
     .example('$0 grade --log class --csv', 'Grade the logs of a whole class and print CSV')
     .example(
       '$0 grade --program mp1',
-      'Build the program in directory mp1, run it 20 times and grade the logs',
+      'Build and grade the course submission in the mp1 directory',
     );
 }
 
@@ -162,7 +162,7 @@ function rejectFlagsWithLog({
     );
   }
   if (part !== undefined && scenario === undefined) {
-    throw new InputError('--part', 'this flag needs --scenario when used with --log');
+    throw new InputError('--part', 'to use this flag with --log, also pass --scenario');
   }
   if (json && csv) throw new InputError('--csv', 'this flag cannot be combined with --json');
 }

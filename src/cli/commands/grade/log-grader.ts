@@ -82,7 +82,7 @@ async function detectScenario(
     const problem =
       entries === 0
         ? 'not a valid dbg.log: expected lines such as " 1.0.0.0:0 [0] APP"'
-        : 'cannot detect the scenario from the file name or the logged operations and failures';
+        : 'cannot determine which scenario produced this log from its file name or contents';
     throw new InputError(log, `${problem}; to grade it anyway, add --scenario FILE.conf`);
   }
   // Grade against the course's fixed cluster size. Taking the size from the log would let a student

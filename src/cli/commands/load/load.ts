@@ -55,7 +55,7 @@ export const load = command({
     if (readRatio + deleteRatio > 1)
       throw new InputError(
         '--delete-ratio',
-        `must not add up to more than 1 with --read-ratio, which is ${readRatio}`,
+        `the sum of --delete-ratio and --read-ratio (${readRatio}) must not exceed 1`,
       );
     const keys = parseIntegerFlag('--keys', flags.keys, 1, KEYS_MAX);
     const valueBytes = parseIntegerFlag('--value-size', flags.valueSize, 1, VALUE_BYTES_MAX);
@@ -128,11 +128,11 @@ function printReport(result: LoadResult): number {
     rowOf('all', all),
   ];
   printLine(formatTable(COLUMNS, rows));
-  const cause = deletes.count === 0 ? 'had not been written yet' : 'did not exist';
+  const cause = deletes.count === 0 ? 'had not yet been written' : 'did not exist';
   if (missing.read > 0)
     printLine(`${missing.read} reads returned no value because their keys ${cause}.`);
   if (missing.delete > 0)
-    printLine(`${missing.delete} deletes wrote nothing because their keys did not exist.`);
+    printLine(`${missing.delete} deletes had no effect because their keys did not exist.`);
   for (const [reason, count] of failures)
     printLine(`${count} failed: ${escapeControlCharacters(reason)}`);
   if (skipped > 0) printLine(`${skipped} operations were skipped because no node was reachable.`);
@@ -152,7 +152,7 @@ function loadFlags(flags: Argv) {
       type: 'string',
       array: true,
       requiresArg: true,
-      describe: `Port of a node, by default ${DEFAULT_PORT}, or ${DEFAULT_PORT + GRPC_PORT_OFFSET} for gRPC; repeat the flag to spread the clients over several nodes`,
+      describe: `Port to connect to (default: ${DEFAULT_PORT}, or ${DEFAULT_PORT + GRPC_PORT_OFFSET} for gRPC); repeat the flag to spread the clients across several nodes`,
     } as const)
     .option('protocol', {
       choices: PROTOCOLS,
@@ -185,7 +185,7 @@ function loadFlags(flags: Argv) {
       default: '0',
       requiresArg: true,
       describe:
-        'Fraction of operations that are deletes; the rest are writes, which insert or overwrite a key',
+        'Fraction of operations that are deletes; operations that are neither reads nor deletes are writes',
     } as const)
     .option('keys', {
       type: 'string',

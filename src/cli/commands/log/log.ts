@@ -69,7 +69,7 @@ function logFlags(flags: Argv) {
       describe: 'List each node join and removal instead of summarizing them',
     } as const)
     .example('$0 log dbg.log --from 150 --to 180', 'Show ticks 150 to 180')
-    .example('$0 log logs --node n3 --all', 'Show everything that n3 logged in logs/dbg.log')
+    .example('$0 log logs --node n3 --all', 'Show all lines that node n3 wrote to logs/dbg.log')
     .example('$0 log dbg.log --grep fail', 'Show lines that mention a failure');
 }
 

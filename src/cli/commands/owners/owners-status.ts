@@ -44,7 +44,7 @@ export function parseOwnersStatus(text: string): OwnersStatus {
   if (foreign.length > 0) {
     problems.push({
       problem: `Another cluster is running at these --join addresses: ${foreign.join(', ')}.`,
-      fix: 'Clusters never merge. Dump and stop the unwanted cluster, or narrow --join.',
+      fix: 'Separate clusters cannot be merged. Back up and stop the unwanted cluster, or remove its addresses from --join.',
       command: '',
     });
   }

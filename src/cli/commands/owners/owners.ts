@@ -176,7 +176,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
   if (down.length === 0) printLine('All ring members are up, and no ring change is in progress.');
   else
     printLine(
-      `Down: ${down.join(' ')}. These nodes still own their token ranges; restart or replace them.`,
+      `These nodes are down but still own token ranges: ${down.join(' ')}. Restart or replace them.`,
     );
 }
 
@@ -264,6 +264,6 @@ function ownersFlags(flags: Argv) {
       describe: 'Port of any node in the cluster',
     } as const)
     .option('yes', YES_FLAG)
-    .example('$0 owners', 'Show the ring members and any ring change in progress')
+    .example('$0 owners', 'Show the ring members and the status of the current ring change')
     .example('$0 owners remove node3', 'Remove node3 from the ring permanently');
 }

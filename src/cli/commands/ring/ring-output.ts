@@ -159,7 +159,7 @@ export function moveLines({
   const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
   const partOf = (share: number, mean: number, moving: number) =>
     `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
-  const none = `no data is copied, because each key now has only ${count(copies, 'replica')}`;
+  const none = `no data needs to be copied, because each key now has only ${count(copies, 'replica')}`;
   return [
     `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
     `  new replica  ${copied === 0 ? none : partOf(copied, expected.copied, keys.copied)}`,

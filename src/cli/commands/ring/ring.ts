@@ -37,7 +37,8 @@ const DRAWN_TOKENS_MAX = 10_000;
 export const ring = command({
   name: 'ring',
   words: '[scenario]',
-  describe: 'Show token ranges, load, and the effect of adding or removing a node',
+  describe:
+    'Show the token ranges and load of each node, and the effect of adding or removing a node',
   flags: ringFlags,
   run: ({ scenario, join, leave, keys, json, page }) => {
     const [file] = requirePositionals(
@@ -101,7 +102,7 @@ function ringFlags(flags: Argv) {
       default: false,
       describe: 'Print the result as one JSON document',
     } as const)
-    .example('$0 ring testcases/create.conf', "Show the ring of the course's ten-node cluster")
+    .example('$0 ring testcases/create.conf', 'Show the ring of the default ten-node cluster')
     .example(
       '$0 ring testcases/minority.yaml --leave n2',
       'Show how much data moves when n2 leaves',

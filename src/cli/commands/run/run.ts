@@ -142,7 +142,7 @@ function runFlags(flags: Argv) {
     } as const)
     .option('quiet', { type: 'boolean', default: false, describe: 'Print only the verdict' })
     .example('$0 testcases/create.conf', 'Run a scenario')
-    .example('$0 run testcases/read.conf --seed 7', 'Run a scenario with a different seed')
+    .example('$0 run testcases/read.conf --seed 7', 'Run a scenario with a specific random seed')
     .example('$0 testcases/*.conf --seeds 1..200', 'Run several scenarios with 200 seeds each')
     .example('$0 testcases/read.conf --save saved', 'Save the run, to explain or replay it later');
 }

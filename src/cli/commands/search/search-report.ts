@@ -96,7 +96,9 @@ export async function printSearch(
   const verdict = [
     ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
     ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
-    ...(isMissed ? ['A "sometimes" check failed: its event did not occur in any run.'] : []),
+    ...(isMissed
+      ? ['A "sometimes" check failed because the expected event did not occur in any run.']
+      : []),
   ];
   const color = await loadColors();
   const paint = verdict.length + missing.length > 0 ? color.red : color.green;

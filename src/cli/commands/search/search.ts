@@ -80,13 +80,14 @@ function searchFlags(flags: Argv) {
     .option('shard', {
       type: 'string',
       requiresArg: true,
-      describe: 'Run only one shard of the seeds; 3/10 is the third of ten shards',
+      describe:
+        'Run only one shard of the seed range; for example, 3/10 selects the third of ten shards',
     } as const)
     .option('out', {
       type: 'string',
       requiresArg: true,
       describe:
-        'Write the results to this .json file or directory; with a directory, also write a minimal scenario for each failure',
+        'Output .json file or directory for the results; a directory also receives a minimal scenario for each failure',
     } as const)
     .option('resume', {
       type: 'string',
@@ -156,7 +157,7 @@ function requireYamlScenario(words: readonly string[]): string {
   const example = `${PROGRAM} search testcases/minority.yaml`;
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
   if (more.length > 0)
-    throw new InputError(more[0]!, 'the search command takes one scenario at a time');
+    throw new InputError(more[0]!, 'the search command accepts only one scenario file');
   if (isYaml(file)) return file;
   // Try to read the file first, so that a missing file is not reported as having the wrong
   // extension.

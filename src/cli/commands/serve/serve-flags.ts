@@ -41,7 +41,7 @@ export function serveFlags(flags: Argv) {
         type: 'string',
         requiresArg: true,
         describe:
-          'Number of nodes to wait for before forming a new cluster; --join must cover them all',
+          'Number of nodes to wait for before forming a new cluster; --join must list all of them',
       } as const)
       .option('spare', {
         type: 'boolean',

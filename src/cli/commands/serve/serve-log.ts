@@ -96,7 +96,7 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     recovered: ({ records }) => `loaded ${String(records)} records from disk`,
     clockSkewed: ({ direction, ticks }) =>
       `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
-    clockRecovered: () => 'clock is back in sync with the cluster: accepting writes',
+    clockRecovered: () => 'clock is back in sync with the cluster; accepting writes again',
     memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>

@@ -42,7 +42,10 @@ export const serve = command({
     const settings = await loadSettings(flags.config);
     const log = new ServeLog(nodeId, flags.log);
     const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
-    log.write('starting', `starting ${nodeId} on ${host}:${port}, data in ${dataDir}${joining}`);
+    log.write(
+      'starting',
+      `starting ${nodeId} on ${host}:${port} with data directory ${dataDir}${joining}`,
+    );
     const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
     let running: Running | undefined;
     const metricsServer = await startMetricsServer(flags.metricsAddr, () => running);

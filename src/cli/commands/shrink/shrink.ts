@@ -63,8 +63,7 @@ export const shrink = command({
   run: async ({ run: word, _: rest, seed, out, ...paths }) => {
     const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
     const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
-    if (more.length > 0)
-      throw new InputError(PROGRAM, 'the shrink command takes one run at a time');
+    if (more.length > 0) throw new InputError(PROGRAM, 'the shrink command accepts only one run');
     const plugins = await loadPlugins(paths);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
     const { seeded, inputs } = given(file!, seed, plugins);

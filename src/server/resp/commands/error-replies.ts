@@ -13,7 +13,7 @@ const OUT_OF_MEMORY = 'out of memory';
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
   'clock skew':
-    "a node's clock is out of sync, or has not been verified yet because the node is starting or rebuilding; check /healthz or try another node",
+    "a node's clock is out of sync or not yet verified, which is normal while the node starts or rebuilds; check /healthz or try another node",
 };
 /** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
@@ -74,7 +74,7 @@ export function multiWriteError(
     ...(unknown.length === 0
       ? []
       : [`the write may or may not have taken effect for ${formatKeys(unknown)}`]),
-    ...(failed.length === 0 ? [] : [`the write had no effect for ${formatKeys(failed)}`]),
+    ...(failed.length === 0 ? [] : [`these keys were not changed: ${formatKeys(failed)}`]),
     ...(unknown.length + failed.length === keys.length
       ? []
       : ['the write succeeded for all other keys']),

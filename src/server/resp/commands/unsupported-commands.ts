@@ -50,7 +50,7 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
   ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object touch'],
   ['this server cannot select a random key; use SCAN', 'randomkey'],
   [
-    'every node serves every key; connect in standalone mode, not cluster mode',
+    'any node can serve any key; configure the client for standalone mode instead of cluster mode',
     'asking readonly readwrite restore-asking',
   ],
   [

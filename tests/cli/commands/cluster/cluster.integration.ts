@@ -67,7 +67,7 @@ test('applies a config file, and serves load over gRPC and the client library', 
   for (const [protocol, at] of Object.entries({ grpc: port + 101, client: port })) {
     const { stdout } = await load(protocol, at, '--delete-ratio', '0.2');
     expect(stdout).toMatch(/^reads +[1-9].*\nwrites +[1-9].*\ndeletes +[1-9].*\nall +300 /m);
-    expect(stdout).toMatch(/^[0-9]+ reads returned no value.*\n[0-9]+ deletes wrote nothing/m);
+    expect(stdout).toMatch(/^[0-9]+ reads returned no value.*\n[0-9]+ deletes had no effect/m);
   }
   expect((await load('grpc', port + 100, '--read-ratio', '0')).code).toBe(0);
   const wrongPort = await load('grpc', port);

@@ -54,7 +54,7 @@ test('rejects fewer nodes than the directory holds', async () => {
   await store(a.here, 1, [2]);
   await store(a.here, 2, [1]);
   await expect(planIn(a.here, 1)).rejects.toThrow(
-    /^cluster: .*data holds replicated data for 2 nodes; the node count must be at least 2, got 1$/,
+    /^cluster: the directory .*data contains a cluster of 2 nodes; start at least 2 nodes instead of 1$/,
   );
 });
 

@@ -149,7 +149,7 @@ test.each([
   [['--vary', 'duration=5s,50s'], /^five\.yaml:4:16: faults\[0\]\.at: .* \(with duration=5s\)\n$/],
   [
     [],
-    /^\.\/Application: the compare command needs a setting to vary, such as --vary [^\n]+; see --help\n$/,
+    /^\.\/Application: the compare command requires at least one --vary flag, such as --vary [^\n]+; see --help\n$/,
   ],
   [['--vary', 'x'], /^--vary: invalid value "x": expected PATH=VALUE,VALUE, such as [^\n]+\n$/],
   [['--vary', 'a=1,1'], /^--vary a: 1 is given twice\n$/],
@@ -172,7 +172,7 @@ test.each([
   ],
   [
     ['more.yaml', ...VARY],
-    /^\.\/Application: the compare command takes one scenario; unexpected argument more\.yaml\n$/,
+    /^\.\/Application: unexpected argument more\.yaml: the compare command accepts only one scenario file\n$/,
   ],
 ])('rejects %j', async (args, expected) => {
   const { code, stdout, stderr } = await compare(...args);

@@ -112,7 +112,7 @@ test.each([
   [['fish'], /^shell: invalid value "fish": expected one of bash, zsh\n$/],
   [
     ['bash', 'zsh'],
-    /^\.\/Application: completion takes one argument, bash or zsh; for example: [^\n]+\n$/,
+    /^\.\/Application: the completion command requires a shell name, bash or zsh; for example: [^\n]+\n$/,
   ],
 ])('rejects %j', async (args, expected) => {
   const { code, stdout, stderr } = await runCli(a.here, 'completion', ...args);

@@ -71,7 +71,10 @@ test('text, binary values and TTLs survive a restore and both kinds of dump', as
     log[log.indexOf('binary')]! ^= 1;
     a.here.write('data/log', log);
     const { code, stderr } = await offline('damaged.jsonl');
-    expect([code, stderr]).toEqual([2, expect.stringContaining('data: has a damaged file')]);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining('data: the directory contains a damaged file'),
+    ]);
     expect(a.here.list()).toEqual(['data', 'in.json', 'out.jsonl']);
   } finally {
     await nodes.end();

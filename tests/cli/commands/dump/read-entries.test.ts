@@ -119,26 +119,26 @@ test('reads the longest possible line', () => {
 test.each<[string, string | Buffer]>([
   ['f:1: the dump has format version 2', HEADER.replace('"version":1', '"version":2')],
   ['f:2: unknown field "ttl"', withLine('{"key":"a","value":"1","ttl":5}')],
-  ['f:2: exactly one of', withLine('{"key":"a","value":"1","valueBase64":""}')],
-  ['f:2: exactly one of', withLine('{"key":"a","value":1}')],
+  ['f:2: the entry must have exactly one of', withLine('{"key":"a","value":"1","valueBase64":""}')],
+  ['f:2: the entry must have exactly one of', withLine('{"key":"a","value":1}')],
   ['f:2: "valueBase64" is not valid', withLine('{"key":"a","valueBase64":"a*b="}')],
   ['f:2: "expiresAt" must be', withLine('{"key":"a","value":"","expiresAt":1.5}')],
   ['f:2: "key" must be a string', withLine('{"value":""}')],
-  ['f:2: the trailer counts 1 keys, but the file has 0', HEADER + formatTrailer(1)],
+  ['f:2: the last line reports 1 keys, but the file contains 0', HEADER + formatTrailer(1)],
   ['f:3: unexpected text after the trailer', dumpOf([]) + dumpOf([])],
   [
     'f:2: unexpected text after the JSON object',
     withLine('{"key":"a","value":""}').slice(HEADER.length),
   ],
-  ['f:2: the key has 0 bytes', '{\n"":""}'],
-  ['f:1: the key has 1026 bytes', `{"${'é'.repeat(513)}":""}`],
+  ['f:2: the key is 0 bytes long', '{\n"":""}'],
+  ['f:1: the key is 1026 bytes long', `{"${'é'.repeat(513)}":""}`],
   ['f:1: the key must not start with U+0000', '{"\\u0000a":""}'],
-  ['f:1: the value has 1048577 bytes', `{"a":"${'x'.repeat(1_048_577)}"}`],
+  ['f:1: the value is 1048577 bytes long', `{"a":"${'x'.repeat(1_048_577)}"}`],
   ['f:1: an entry is longer than', `{"a":"${'x'.repeat(7_500_000)}"}`],
   ['f:1: a string has an unpaired surrogate', '{"a":"\\ud800"}'],
   ['f:3: the value of "b" must be a string', '{\n"a": "",\n"b": {"c": 1}}'],
   ['f:1: the text is not valid UTF-8', Buffer.from('{"a":"é"}', 'latin1')],
-  ['f:1: expected a dump or one JSON object', Buffer.from('\ufeff{}', 'utf16le')],
+  ['f:1: the file must be uncompressed UTF-8 text', Buffer.from('\ufeff{}', 'utf16le')],
 ])('reports %s', (message, content) => {
   expect(() => read(content)).toThrow(message);
 });

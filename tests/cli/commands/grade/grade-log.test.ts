@@ -241,12 +241,12 @@ describe('invalid input is rejected with a one-line error', () => {
     [
       'a log without a test',
       '131\n\n 1.0.0.0:0 [0] APP',
-      'cannot detect the scenario from the file name or the logged operations and failures',
+      'cannot determine which scenario produced this log from its file name or contents',
     ],
     [
       'a log of two tests',
       ' 1.0.0.0:0 [1] READ OPERATION KEY: k\n 1.0.0.0:0 [1] UPDATE OPERATION KEY: k',
-      'cannot detect the scenario from the file name or the logged operations and failures',
+      'cannot determine which scenario produced this log from its file name or contents',
     ],
   ])('%s, unless its scenario is given', async (_, content, problem) => {
     a.here.write('dbg.log', content);
@@ -302,7 +302,7 @@ describe('invalid input is rejected with a one-line error', () => {
     ],
     [
       ['--log', 'x.log', '--part', 'store'],
-      '--part: this flag needs --scenario when used with --log',
+      '--part: to use this flag with --log, also pass --scenario',
     ],
     [['--log', 'x.log', '--json', '--csv'], '--csv: this flag cannot be combined with --json'],
     [['--csv', 'testcases/read.conf'], '--csv: this flag can be used only with --log'],
@@ -348,7 +348,7 @@ describe('a directory', () => {
       ['bob', 'total', '34', '43'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
-    expect(result.lines.at(-2)).toBe(`To see why the first of these logs lost points, run: ${why}`);
+    expect(result.lines.at(-2)).toBe(`To see why the first failing log lost points, run: ${why}`);
     expect(result.lastLine).toBe(
       '1 of 4 logs from 2 students did not earn full points. Rerun: ./Application grade --log class',
     );

@@ -92,7 +92,7 @@ test('reports the distribution of points and explains the worst run', async () =
   );
   expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
   expect(lines.slice(0, 6).map(cells)).toEqual([
-    ['Building a copy of mp for 4 runs of singlefailure (about 1 s per run)'],
+    ['Building a copy of mp, then running singlefailure (4 runs, about 1 s each)'],
     ['scenario', 'test', 'min', 'median', 'max', 'of', 'pass rate'],
     ['singlefailure', 'join', '0', '10', '10', '10', '75.0%'],
     ['singlefailure', 'completeness', '0', '5', '10', '10', '50.0%'],
@@ -306,8 +306,8 @@ test('if both assignments have scenarios, the source files determine the assignm
   put(here, ['create', 'singlefailure'], 'cp $log dbg.log');
   const graded = async (...args: string[]) =>
     (await runCli(here, 'grade', '--program', 'mp', '--runs', '1', ...args)).firstLine;
-  expect(await graded()).toContain('for 1 run of singlefailure (');
-  expect(await graded('--part', 'store')).toContain('for 1 run of create (');
+  expect(await graded()).toContain('running singlefailure (1 run,');
+  expect(await graded('--part', 'store')).toContain('running create (1 run,');
   here.write('mp/MP2Node.cpp', '');
-  expect(await graded()).toContain('for 1 run of create (');
+  expect(await graded()).toContain('running create (1 run,');
 });

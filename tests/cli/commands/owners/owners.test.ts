@@ -75,7 +75,7 @@ test.each([
   ],
   [
     { ...STABLE, members: 'node1 node2' },
-    'Down: node10. These nodes still own their token ranges; restart or replace them.',
+    'These nodes are down but still own token ranges: node10. Restart or replace them.',
   ],
 ])('%j: %s', async (state, verdict) => {
   const result = await runOwners(new ScriptedRing({ outcome: 'begun' }, [state]));

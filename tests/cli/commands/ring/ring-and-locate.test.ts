@@ -112,7 +112,7 @@ test('a leave creates no new replica if fewer nodes than replicas remain', async
   const left = lines.indexOf('When n2 leaves:');
   expect(lines[left + 1]).toMatch(/ [1-9][0-9]* of 10000 keys$/);
   expect(lines[left + 2]).toBe(
-    '  new replica  no data is copied, because each key now has only 2 replicas',
+    '  new replica  no data needs to be copied, because each key now has only 2 replicas',
   );
   const { moves } = (await runCli(here, 'ring', 'v.yaml', '--leave', 'n2', '--json')).json() as {
     moves: object[];

@@ -83,7 +83,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
     'crashed never happened',
     'joined on n2 happened in 3 of 3 runs (100%)',
     expect.stringMatching(
-      /^A "sometimes" check failed: its event did not occur in any run\. Rerun: /,
+      /^A "sometimes" check failed because the expected event did not occur in any run\. Rerun: /,
     ),
   ]);
   expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
@@ -158,7 +158,7 @@ test.each([
   [['flaky.yaml', '--jobs', '0'], '--jobs: must be an integer from 1 to 256, got "0"'],
   [['testcases/read.conf'], 'testcases/read.conf: the search command requires a .yaml scenario'],
   [['nothing'], 'nothing:1:1: cannot be read: no such file or directory'],
-  [['flaky.yaml', 'other.yaml'], 'other.yaml: the search command takes one scenario at a time'],
+  [['flaky.yaml', 'other.yaml'], 'other.yaml: the search command accepts only one scenario file'],
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],
   [['--merge', 'none.json'], 'none.json:1:1: cannot be read: no such file'],
   [['--resume', 'none.json'], 'none.json:1:1: cannot be read: no such file'],

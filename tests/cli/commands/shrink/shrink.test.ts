@@ -46,7 +46,7 @@ test.each<[string, string[], RegExp]>([
     /^testcases\/read.conf: the shrink command requires a .yaml scenario, /,
   ],
   ['a missing file', ['kept'], /^kept:1:1: cannot be read: no such file or directory$/],
-  ['two runs', ['good.yaml', 'good.yaml'], /the shrink command takes one run at a time$/],
+  ['two runs', ['good.yaml', 'good.yaml'], /the shrink command accepts only one run$/],
   ['a file as --out', ['good.yaml', '--out', 'good.yaml'], /^--out good.yaml: cannot be written: /],
 ])('shrink rejects %s in one line', async (_, words, problem) => {
   const { here } = a;

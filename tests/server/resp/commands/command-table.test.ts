@@ -239,16 +239,16 @@ describe('errors say whether a write took effect', () => {
     ['TTL failed', 'UNAVAILABLE the value could not be read: too few replicas'],
     [
       'DEL a unknown1 b failed1 unknown2',
-      'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2"; the write had no effect for "failed1"; ' +
+      'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2"; these keys were not changed: "failed1"; ' +
         'the write succeeded for all other keys. Cause: too few replicas',
     ],
     [
       'MSET a 1 failed1 2',
-      'PARTIAL the write had no effect for "failed1"; the write succeeded for all other keys. Cause: too few replicas',
+      'PARTIAL these keys were not changed: "failed1"; the write succeeded for all other keys. Cause: too few replicas',
     ],
     [
       'MSET failed1 1 failed2 2',
-      'UNAVAILABLE the write had no effect for "failed1" "failed2". Cause: too few replicas',
+      'UNAVAILABLE these keys were not changed: "failed1" "failed2". Cause: too few replicas',
     ],
   ])('%s', async (line, expected) => {
     expect(await answers([line], new FailingStore())).toBe(`-${expected}\r\n`);
