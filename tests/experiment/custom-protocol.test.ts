@@ -23,7 +23,7 @@ class Lonely implements Membership {
 
   start(): void {
     const { host } = this;
-    host.record({ kind: 'joined', member: host.self, incarnation: 0 } as { kind: 'joined' });
+    host.record({ kind: 'joined', member: host.self, incarnation: 0 });
     this.listener.joined(host.self, 0);
     this.onTimer();
   }

@@ -78,7 +78,7 @@ describe('the network', () => {
     const { lines, program } = journal((note) => ({
       start: (host) => {
         for (const size of [10, 11, 12]) {
-          host.send(host.self, { kind: 'baton', laps: 1, padding: 'x'.repeat(size) } as ToyMessage);
+          host.send(host.self, { kind: 'baton', laps: 1, padding: 'x'.repeat(size) });
         }
       },
       message: (_host, _from, message) => {
@@ -317,7 +317,7 @@ describe('storage', () => {
       message: (host, _from, message) => {
         host.disk.submit(write(1));
         note(`${host.monotonicNow()} ${message.kind}`);
-        if (message.kind === 'ping') host.send(1, { kind: 'pong', number: 1 } as ToyMessage);
+        if (message.kind === 'ping') host.send(1, { kind: 'pong', number: 1 });
         return true;
       },
       timer: (host) => {
@@ -770,7 +770,7 @@ describe('the fingerprint of a run', () => {
       ...[1, 2, 2 ** 40].map((laps) =>
         print({
           start: (host) => {
-            host.record({ kind: 'held', laps } as { kind: string });
+            host.record({ kind: 'held', laps });
           },
         }),
       ),

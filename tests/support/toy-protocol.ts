@@ -65,7 +65,7 @@ class ToyProgram implements Program {
   }
 
   leave(): void {
-    this.host.send(1, { kind: 'pong', number: 0 } as ToyMessage);
+    this.host.send(1, { kind: 'pong', number: 0 });
   }
 
   onMessage(from: number, message: Message): boolean {
@@ -75,7 +75,7 @@ class ToyProgram implements Program {
         this.hold(toy.laps);
         return true;
       case 'ping':
-        this.host.send(from, { kind: 'pong', number: toy.number } as ToyMessage);
+        this.host.send(from, { kind: 'pong', number: toy.number });
         this.hear('ping', from);
         return true;
       case 'pong':
@@ -90,11 +90,11 @@ class ToyProgram implements Program {
     if (kind === HOLD) {
       const padding = this.ring.padding(this.laps);
       const next = (this.host.self % this.ring.nodes) + 1;
-      this.host.send(next, { kind: 'baton', laps: this.laps + 1, padding } as ToyMessage);
+      this.host.send(next, { kind: 'baton', laps: this.laps + 1, padding });
       return;
     }
     const peer = 1 + this.host.random.below(this.ring.nodes);
-    this.host.send(peer, { kind: 'ping', number: this.pings++ } as ToyMessage);
+    this.host.send(peer, { kind: 'ping', number: this.pings++ });
     if (this.pings % 7 === 0) this.host.send(peer, { kind: 'gibberish' });
     this.host.setTimer(3 + this.host.random.below(3), PING);
   }

@@ -10,7 +10,6 @@ import {
   scripted,
   simulation,
   TOY_TICKS,
-  type ToyMessage,
   toyRun,
 } from '../../support/toy-protocol';
 
@@ -24,7 +23,7 @@ function chatter(network: Partial<NetworkOptions> = {}) {
     timer: (host) => {
       const now = host.monotonicNow();
       for (const to of [1, 2, 3]) {
-        if (to !== host.self) host.send(to, { kind: 'ping', number: now } as ToyMessage);
+        if (to !== host.self) host.send(to, { kind: 'ping', number: now });
       }
       if (now < 19) host.setTimer(1, PING);
     },
@@ -145,7 +144,7 @@ describe('held messages', () => {
     const heard: number[] = [];
     const program = scripted({
       start: (host) => {
-        if (host.self === 1) host.send(2, { kind: 'ping', number: 1 } as ToyMessage);
+        if (host.self === 1) host.send(2, { kind: 'ping', number: 1 });
       },
       message: (host) => {
         heard.push(host.monotonicNow());
