@@ -52,7 +52,12 @@ export type { ClusterOptions } from './scenario/builder/cluster';
 export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
 export type { StorageInput } from './scenario/builder/storage';
 export type { LogFile } from './node/storage/file-names';
-export type { LogOptions, MemoryOptions, StorageOptions } from './node/storage/storage-options';
+export type {
+  LogOptions,
+  MemoryOptions,
+  StorageOptions,
+  WalOptions,
+} from './node/storage/storage-options';
 export type { AntiEntropyOptions } from './node/store/repair/anti-entropy';
 export type { HintOptions } from './node/store/repair/hinted-handoff';
 export type { OperationOptions } from './node/store/messages';

@@ -12,7 +12,7 @@ import { encodeHeader } from './file-header';
 import { NEW_SNAPSHOT, OLD_WAL } from './file-names';
 import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
 import { encodeTrailer } from './snapshot-format';
-import type { LogOptions } from './storage-options';
+import type { WalOptions } from './storage-options';
 
 /**
  * Snapshots are written in chunks of this size, so that encoding one blocks the node for only a few
@@ -42,7 +42,7 @@ export interface SnapshotContent {
 /** Replaces the snapshot and the old WAL with a new snapshot. Returns false if the disk is full. */
 export function* compact(
   content: SnapshotContent,
-  { checksum, renameBeforeTruncate }: LogOptions,
+  { checksum, renameBeforeTruncate }: WalOptions,
   onProgress: (bytes: number) => void,
 ): DiskTask<boolean> {
   if (!renameBeforeTruncate) yield REMOVE_OLD_WAL;

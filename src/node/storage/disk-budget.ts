@@ -34,17 +34,13 @@ export class DiskBudget {
    */
   private retryAtGarbage = 0;
 
-  get isCompacting(): boolean {
-    return this.snapshotProgress !== undefined;
-  }
-
   /**
    * Whether a compaction should start to limit disk usage.
    * @param isUnfinished whether the previous compaction was interrupted
    */
   isCompactionDue(logBytes: number, isUnfinished: boolean): boolean {
     const garbage = this.garbage(logBytes);
-    if (this.isCompacting || garbage < this.retryAtGarbage) return false;
+    if (garbage < this.retryAtGarbage) return false;
     if (isUnfinished && logBytes > UNTHROTTLED_BYTES) return true;
     return garbage >= GARBAGE_BYTES_MIN + this.liveBytes / 2;
   }

@@ -1,6 +1,7 @@
 /** Creates the storage engine that the options select. */
 
 import type { Host } from '../host';
+import { HeapState } from './heap-state';
 import { WalStorage } from './wal-storage';
 import { MemoryStorage } from './memory-storage';
 import type { Storage, StorageListener } from './storage';
@@ -12,5 +13,10 @@ export function makeStorage(
   listener: StorageListener,
 ): Storage {
   if (options.kind === 'memory') return new MemoryStorage(host, listener);
-  return new WalStorage(host, options, listener);
+  return new WalStorage(
+    host,
+    options,
+    listener,
+    (_, onProgress) => new HeapState(options, onProgress),
+  );
 }

@@ -8,9 +8,8 @@ export interface MemoryOptions {
   readonly kind: 'memory';
 }
 
-/** Selects storage in a write-ahead log (WAL), with periodic compaction into a snapshot. */
-export interface LogOptions {
-  readonly kind: 'log';
+/** The settings of a write-ahead log (WAL). */
+export interface WalOptions {
   /**
    * When the WAL is synced. `always` syncs before each acknowledgment, and writes that arrive
    * meanwhile share the next sync (group commit). `batch` also waits to collect a batch first. With
@@ -33,6 +32,11 @@ export interface LogOptions {
    * because a crash between the two steps loses data.
    */
   readonly renameBeforeTruncate: boolean;
+}
+
+/** Selects storage in a write-ahead log (WAL), with periodic compaction into a snapshot. */
+export interface LogOptions extends WalOptions {
+  readonly kind: 'log';
 }
 
 /** A node's storage engine and its settings. */

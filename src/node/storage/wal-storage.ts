@@ -6,22 +6,21 @@
  */
 
 import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
-import { HashTrie } from '../hash-trie';
 import { invariant } from '../invariant';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
-import { COMMIT_BYTES, DiskBudget } from './disk-budget';
+import { COMMIT_BYTES } from './disk-budget';
 import { DiskTaskRunner } from './disk-task-runner';
 import { SYNC_DIRECTORY } from './disk-task';
 import { encodeHeader } from './file-header';
 import { DAMAGED, OLD_WAL, RECORD_FILES } from './file-names';
 import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
 import { rewriteWal } from './wal-rewrite';
-import { apply, type RecoveredState, findNewerFormat, openFiles, recoverRecords } from './recovery';
+import { openFiles } from './recovery';
 import { ENTRIES_PER_BATCH, type FileDamage, type StoredFiles } from './replay';
-import { compact } from './compaction';
 import type { Storage, StorageListener, StorageToken } from './storage';
 import type { StorageEvent } from './storage-events';
-import type { LogOptions } from './storage-options';
+import type { WalOptions } from './storage-options';
+import type { Recovery, WalState } from './wal-state';
 
 /** A change that has not been written to the WAL yet. */
 interface Change {
@@ -46,11 +45,15 @@ const CHANGES_PER_COMMIT = 250;
 
 const SYNC_WAL: FileOperation = { kind: 'fsync', file: 'log' };
 
-export class WalStorage implements Storage {
+/**
+ * Creates the state that a WAL's changes are applied to.
+ * @param onProgress to be called when a commit or a snapshot that had to wait may be able to start
+ */
+export type StateFactory<S> = (disk: DiskTaskRunner, onProgress: () => void) => S;
+
+export class WalStorage<S extends WalState = WalState> implements Storage {
+  readonly state: S;
   private readonly disk: DiskTaskRunner;
-  private readonly budget = new DiskBudget();
-  /** The latest committed record of each key. Compaction writes these records to the snapshot. */
-  private records = new HashTrie<StoredRecord>();
   /**
    * The sequence number of the last committed change. The next WAL entry has this number plus 1.
    */
@@ -72,6 +75,7 @@ export class WalStorage implements Storage {
    * until a snapshot has replaced it.
    */
   private hasOldLog = false;
+  private isCompacting = false;
   /** Queued changes, in submission order. */
   private waiting: Change[] = [];
   /**
@@ -93,10 +97,14 @@ export class WalStorage implements Storage {
 
   constructor(
     private readonly host: Host,
-    private readonly options: LogOptions,
+    private readonly options: WalOptions,
     private readonly listener: StorageListener,
+    makeState: StateFactory<S>,
   ) {
     this.disk = new DiskTaskRunner(host);
+    this.state = makeState(this.disk, () => {
+      this.flush();
+    });
   }
 
   recover(): void {
@@ -137,12 +145,12 @@ export class WalStorage implements Storage {
   }
 
   private onOpened(files: StoredFiles): void {
-    const newer = findNewerFormat(files);
+    const newer = this.state.findNewerFormat(files);
     if (newer !== undefined) {
       this.record({ kind: 'storageNewer', ...newer });
       this.host.abort();
     }
-    this.disk.start(recoverRecords(files, this.options.checksum), (found) => {
+    this.disk.start(this.state.recover(files), (found) => {
       if ('file' in found) this.setAside(found);
       else this.onReplayed(found, files);
     });
@@ -158,7 +166,9 @@ export class WalStorage implements Storage {
     this.disk.run([...renames, SYNC_DIRECTORY], (ok) => {
       // If the rename failed, stop the node, because it must not append to the damaged WAL.
       if (!ok) this.host.abort();
-      this.begin({ records: new HashTrie(), keys: 0, number: 0, changes: 0, logBytes: 0 });
+      this.disk.start(this.state.startEmpty(), (empty) => {
+        this.begin(empty);
+      });
     });
   }
 
@@ -166,12 +176,11 @@ export class WalStorage implements Storage {
    * Finishes recovery after WAL replay. Writes that the crashed process left unsynced are made
    * durable before they are served.
    */
-  private onReplayed(found: RecoveredState, { snapshot, oldLog, log }: StoredFiles): void {
+  private onReplayed(found: Recovery, { oldLog, log }: StoredFiles): void {
     const { end, tornBytes, logBytes } = found;
     if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
     this.hasDirectoryEntry = log.exists;
     this.hasOldLog = oldLog.exists;
-    this.budget.sealedBytes = snapshot.size + oldLog.size;
     const begin = () => {
       this.begin(found);
     };
@@ -181,14 +190,12 @@ export class WalStorage implements Storage {
     else this.disk.start(rewriteWal(log, logBytes), begin);
   }
 
-  private begin(found: Omit<RecoveredState, 'end' | 'tornBytes'>): void {
-    const { records, keys, number, changes, logBytes } = found;
-    this.records = records;
+  private begin({ records, keys, number, changes, logBytes }: Recovery): void {
     this.lastSequenceNumber = number;
     this.changes = changes;
     this.logBytes = logBytes;
     this.record({ kind: 'recovered', records: keys });
-    this.unloaded = records[Symbol.iterator]();
+    this.unloaded = records;
     this.loadNextBatch();
   }
 
@@ -203,7 +210,6 @@ export class WalStorage implements Storage {
       if (next.done === true) break;
       const [key, record] = next.value;
       const { version } = record;
-      this.budget.liveBytes += entrySize({ key, record });
       if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'recalled', key, version });
       part.push(next.value);
     }
@@ -230,8 +236,11 @@ export class WalStorage implements Storage {
 
   /** Starts a compaction or a group commit, if one is due. */
   private flush(): void {
-    if (this.isBusy || this.budget.isThrottled(this.logBytes)) return;
-    if (this.budget.isCompactionDue(this.logBytes, this.hasOldLog)) {
+    if (this.isBusy) return;
+    const { state, logBytes, hasOldLog } = this;
+    const admission = state.admission(logBytes);
+    if (admission === 'wait') return;
+    if (!this.isCompacting && state.needsSnapshot(logBytes, hasOldLog)) {
       this.startCompaction();
       return;
     }
@@ -242,6 +251,11 @@ export class WalStorage implements Storage {
     this.batch = undefined;
     const changes = [...this.failedRemovals, ...this.takeGroup()];
     this.isBusy = true;
+    if (admission === 'full') this.onDiskFull(changes);
+    else this.commit(changes);
+  }
+
+  private commit(changes: readonly Change[]): void {
     const entries = changes.map(({ key, record }, i) => ({
       number: this.lastSequenceNumber + i + 1,
       key,
@@ -265,14 +279,6 @@ export class WalStorage implements Storage {
     return this.waiting.splice(0, count);
   }
 
-  private apply(change: Change): void {
-    const { key, record, bytes } = change;
-    const replaced = this.records.get(key);
-    if (replaced !== undefined) this.budget.liveBytes -= entrySize({ key, record: replaced });
-    if (record !== undefined) this.budget.liveBytes += bytes;
-    apply(this.records, change);
-  }
-
   private onCommitted(
     changes: readonly Change[],
     entries: readonly WalEntry[],
@@ -282,8 +288,6 @@ export class WalStorage implements Storage {
       entries[0]?.number === this.lastSequenceNumber + 1,
       'WAL sequence numbers have no gaps',
     );
-    for (const change of changes) this.apply(change);
-    invariant(this.budget.liveBytes >= 0, 'the size of the live records is not negative');
     this.lastSequenceNumber += entries.length;
     this.changes += entries.length;
     this.logBytes += bytes;
@@ -292,17 +296,14 @@ export class WalStorage implements Storage {
     if (this.removalRetry !== undefined) this.host.cancel(this.removalRetry);
     this.removalRetry = undefined;
     this.backoffTicks = 1;
-    for (const { token } of changes) this.listener.done(token, true);
-    if (this.isSnapshotDue && !this.budget.isCompacting) this.startCompaction();
+    // Apply each change just before its acknowledgment, so that the listener sees no later change.
+    for (const [i, change] of changes.entries()) {
+      this.state.apply(entries[i]!, change.bytes);
+      this.listener.done(change.token, true);
+    }
+    if (!this.isCompacting && this.state.hasChangesForSnapshot(this.changes))
+      this.startCompaction();
     else this.resumeCommits();
-  }
-
-  /**
-   * Whether enough changes have accumulated for a new snapshot. The threshold is at least half the
-   * record count, because the cost of a snapshot grows with the data.
-   */
-  private get isSnapshotDue(): boolean {
-    return this.changes >= Math.max(this.options.snapshotEvery, this.records.size / 2);
   }
 
   /** Handles a full disk: truncates the partial append, fails the puts and retries the removals. */
@@ -322,41 +323,41 @@ export class WalStorage implements Storage {
 
   /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
   private startCompaction(): void {
-    invariant(!this.budget.isCompacting, 'only one compaction runs at a time');
-    this.record({ kind: 'snapshotBegun', records: this.records.size });
+    invariant(!this.isCompacting, 'only one compaction runs at a time');
+    this.record({ kind: 'snapshotBegun', records: this.state.size });
     this.isBusy = true;
-    this.budget.snapshotProgress = 0;
+    this.isCompacting = true;
+    this.state.onSnapshotBegun();
     this.changes = 0;
     // If the previous compaction did not finish, its old WAL still exists, so skip the rotation.
     const rename: FileOperation = { kind: 'rename', file: 'log', to: OLD_WAL };
     // Sync even with `fsync: 'never'`, because the new WAL is unusable without all earlier entries.
     this.disk.run(this.hasOldLog ? [SYNC_WAL] : [SYNC_WAL, rename], (ok) => {
       if (ok) this.onLogSealed();
-      else this.budget.onCompactionEnded(false, this.logBytes);
+      else this.onCompactionEnded(false);
       this.resumeCommits();
     });
   }
 
   private onLogSealed(): void {
-    const { records, lastSequenceNumber, budget } = this;
     if (!this.hasOldLog) {
-      budget.sealedBytes += this.logBytes;
+      this.state.onRotated(this.logBytes);
       this.logBytes = 0;
       this.hasDirectoryEntry = false;
       this.hasOldLog = true;
     }
-    const compaction = compact({ records, number: lastSequenceNumber }, this.options, (bytes) => {
-      budget.snapshotProgress = bytes;
+    this.disk.start(this.state.snapshot(this.lastSequenceNumber), (ok) => {
+      this.onCompactionEnded(ok);
       this.flush();
     });
-    this.disk.start(compaction, (ok) => {
-      budget.onCompactionEnded(ok, this.logBytes);
-      if (ok) {
-        this.hasOldLog = false;
-        this.record({ kind: 'snapshotTaken', records: records.size });
-      }
-      this.flush();
-    });
+  }
+
+  private onCompactionEnded(ok: boolean): void {
+    this.isCompacting = false;
+    this.state.onSnapshotEnded(ok, this.logBytes);
+    if (!ok) return;
+    this.hasOldLog = false;
+    this.record({ kind: 'snapshotTaken', records: this.state.size });
   }
 
   private resumeCommits(): void {
