@@ -14,13 +14,26 @@ export { fields } from './node/field-types';
 export {
   type ValidatedProtocol,
   membershipProtocol,
-  type CustomMessage,
-  type CustomMessages,
-  type MessageDeclarations,
-  type MessageOf,
   type CustomProtocolOptions,
   type CustomProtocol,
 } from './scenario/builder/custom-protocol';
+export { type CustomStore, keyValueStore } from './scenario/builder/custom-store';
+export type {
+  CustomMessage,
+  CustomMessages,
+  MessageDeclarations,
+  MessageOf,
+} from './scenario/builder/plugin-definition';
+export type {
+  CustomStoreOptions,
+  MembershipChange,
+  Respond,
+  StoreHost,
+  StoreNode,
+  StoreOperation,
+  StoreResult,
+} from './node/custom-store/store-api';
+export type { StoreReference } from './node/custom-store/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
   checkLinearizability,
@@ -283,10 +296,10 @@ export type { MemoryStatus } from './node/store/replica/memory-budget';
 // Type names from earlier releases.
 export type {
   ValidatedProtocol as KnownProtocol,
-  CustomMessage as UsersMessage,
   CustomProtocolOptions as UsersOptions,
   CustomProtocol as UsersProtocol,
 } from './scenario/builder/custom-protocol';
+export type { CustomMessage as UsersMessage } from './scenario/builder/plugin-definition';
 export type { ExpectationResult as Expected } from './history/verdict';
 export type {
   RingInput as GivenRing,

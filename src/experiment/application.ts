@@ -31,6 +31,8 @@ import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins } from '../scenario/builder/plugins';
+import { storeBehind } from '../node/custom-store/attached-store';
+import { CustomStoreNode } from '../node/custom-store/custom-store-node';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -75,10 +77,16 @@ export class Application {
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
     const views = this.viewStore();
     const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
-    const userProtocol = customProtocolOf(cluster.membership);
+    const store = storeBehind(cluster.customStore);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-    this.messages =
-      userProtocol === undefined ? builtIn : Catalog.union(builtIn, userProtocol.messages);
+    const custom = [customProtocolOf(cluster.membership), store].flatMap(
+      (each) => each?.messages ?? [],
+    );
+    this.messages = custom.length === 0 ? builtIn : Catalog.union(builtIn, ...custom);
+    const createNode = (host: Host) =>
+      store === undefined
+        ? new Node(host, nodeOptions, views)
+        : new CustomStoreNode(host, store, nodeOptions, views);
     const program = {
       messages: this.messages,
       events: clusterNodeEvents,
@@ -86,7 +94,7 @@ export class Application {
       create: (host: Host) =>
         isClient(host.self)
           ? clientProgram(host, clientSetting!, this.deployment)
-          : (this.deployment?.createProgram(host) ?? new Node(host, nodeOptions, views)),
+          : (this.deployment?.createProgram(host) ?? createNode(host)),
     };
     const { nodes, nodeOrder } = cluster;
     const origin = describePlugins(scenario);

@@ -16,6 +16,7 @@ import {
   requireOptions,
 } from './observation';
 import { isEmpty, buildResult } from './result';
+import { notApplicable } from '../analysis/checks/applicability';
 
 /** Options for `toReplicate`. */
 export interface Replication {
@@ -38,6 +39,9 @@ export function toReplicate(
   replication: Replication = {},
 ): MatcherResult {
   const run = requireRun(received, 'toReplicate');
+  // Throw, so that `.not` cannot pass either.
+  const skipped = notApplicable('replicated', run.scenario);
+  if (skipped !== undefined) throw new TypeError(`toReplicate ${skipped.reason}`);
   if (typeof key !== 'string')
     throw new TypeError(`key must be a string, but got ${JSON.stringify(key)}`);
   requireOptions(replication, ['copies', 'within']);

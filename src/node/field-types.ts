@@ -1,6 +1,7 @@
 /** The public namespace of field types for user-defined messages. */
 
 import { address, counter, listOf, oneOf, struct, text, unsigned } from './fields';
+import { storeOperationField } from './custom-store/store-api';
 
 /**
  * Field types for declaring messages. Each type defines its encoded size and its valid values.
@@ -28,4 +29,6 @@ export const fields = {
   listOf,
   /** An object with typed fields. */
   struct,
+  /** A client's operation, for a custom store to forward to its replicas. */
+  operation: storeOperationField,
 } as const;

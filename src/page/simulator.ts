@@ -64,7 +64,8 @@ page.onmessage = ({ data }) => {
     else if ('stateOf' in data) {
       const state = states!.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
-    } else {
+    } else if (run!.scenario.cluster.customStore === undefined) {
+      // The key table stays hidden for a custom store, whose replica contents are unknown.
       keys ??= new KeyHoldings(history, run!.scenario);
       page.postMessage({ keys: keys.at(data.keysAt, data.text) });
     }

@@ -30,6 +30,8 @@ export interface Search {
   readonly digest: string;
   /** Path of the `--protocol` module. */
   readonly protocol?: string | undefined;
+  /** Path of the `--store` module. */
+  readonly store?: string | undefined;
   readonly faults: FaultMode;
   /** The seed range of the whole search, across all shards. */
   readonly seeds: SeedRange;
@@ -64,6 +66,7 @@ const validateSearchFile = object<SearchFile>({
     file: text,
     digest: text,
     protocol: optional(text),
+    store: optional(text),
     faults: oneOf('none', 'survivable', 'beyond'),
     seeds,
   }),
@@ -137,6 +140,6 @@ export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSear
  * Returns a string that is equal for all shards of one search. It omits file paths, which may
  * differ between machines.
  */
-function identityOf({ file: _, protocol: __, ...search }: Search): string {
-  return canonicalJson(search);
+function identityOf({ file: _, protocol, store, ...search }: Search): string {
+  return canonicalJson({ ...search, plugins: [protocol !== undefined, store !== undefined] });
 }

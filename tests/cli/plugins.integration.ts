@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core';
 import { startBrowser } from '../support/browser';
 import { ENVIRONMENT, ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { patchedProtocol } from '../support/custom-protocol';
-import { GOSSIP } from '../support/examples';
+import { GOSSIP, LOSES_UPDATES, STORE_SCENARIO } from '../support/examples';
 
 const a = tempDirectoryPerTest();
 let browser: Browser;
@@ -30,6 +30,7 @@ faults: [{ at: 3s, crash: n3 }]
 expect: [failedRemoved]
 `,
   },
+  { flag: '--store', source: LOSES_UPDATES, scenario: STORE_SCENARIO },
 ];
 
 describe.each(BROKEN)('$flag', ({ flag, source, scenario }) => {

@@ -1,7 +1,9 @@
 /** Runs the commands of each page in order, in one directory, and compares the output shown. */
 
 import { runCliCommand } from '../support/run-cli';
-import { tempDirectoryPerTest, type Result } from '../support/cli-program';
+import { ROOT, tempDirectoryPerTest, type Result } from '../support/cli-program';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
 
 /** Pages that other suites in this directory cover, or whose commands need a running cluster. */
@@ -45,6 +47,7 @@ test('the tutorial and the command reference contain commands', () => {
 });
 
 test.each(PAGES)('the commands in %s work as documented', async (document) => {
+  symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
   for (const { info, content, file } of codeBlocksOf(document)) {
     if (info === 'yaml' && file !== undefined) a.here.write(file, content);
     for (const command of info === 'sh' ? offlineCommandsIn(content) : []) {

@@ -58,6 +58,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/jest.js',
     'entry/vitest.mjs',
     'examples/gossip-membership.ts',
+    'examples/quorum-store.ts',
     'package.json',
     'scenario.schema.json',
   ]);

@@ -17,6 +17,7 @@ import { finalizeVerdict, type ExpectationResult } from '../../history/verdict';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
 import { viewsAgree } from './membership/views-agree';
+import { notApplicable } from './applicability';
 
 interface RegisteredCheck {
   readonly expectation: Expectation;
@@ -72,6 +73,8 @@ export function createEvaluator(
   scenario: Scenario,
   folds: SinkRegistry,
 ): CheckEvaluator {
+  const skipped = notApplicable(expectation.check, scenario);
+  if (skipped !== undefined) return () => skipped;
   const within = 'withinTicks' in expectation ? expectation.withinTicks : undefined;
   const settleTicks = within ?? settleTicksOf(scenario);
   const mergeTicks = within === undefined ? mergeTicksOf(scenario) : 0;

@@ -6,7 +6,7 @@ import { ViewTracker } from '../checks/membership/view-tracker';
 import type { LifecycleEvent, MemberEvent } from '../../history/event';
 import { type Address, nodeName } from '../../node/address';
 import { escapeControlCharacters } from '../../common/input-error';
-import { PAIRS_NODES_MAX } from '../../scenario/model/expectation';
+import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import { explainEvent, explainWith, firstPass, type Passes } from './explain-event';
@@ -21,6 +21,7 @@ import { MissingMemberExplainer } from './membership/missing-member';
 import { UndetectedFailureExplainer } from './membership/undetected-failure';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { wrapLine } from './format/wrap-line';
+import { notApplicable } from '../checks/applicability';
 
 /** A verdict together with its explanation. */
 export interface ExplainedVerdict extends RenderedExplanation {
@@ -76,7 +77,8 @@ function* explainVerdict(
   about: Address | undefined,
 ): Passes<RenderedExplanation> {
   const { check } = verdict;
-  if (verdict.verdict === 'pass') return NOTHING;
+  if (verdict.verdict === 'pass' || notApplicable(check as Expectation['check'], scenario))
+    return NOTHING;
   if (check === 'messageLoad') {
     const senders = new MessageLoadCounter();
     yield { sinks: [senders], isEnough: () => false };
@@ -115,7 +117,7 @@ function* explainEvidence(scenario: Scenario, id: number | undefined): Passes<Re
 
 /** Describes how each replica that served a read obtained the value it returned. */
 function* originLines(scenario: Scenario, read: number | undefined): Passes<readonly string[]> {
-  if (read === undefined) return [];
+  if (read === undefined || scenario.cluster.customStore !== undefined) return [];
   const { event } = yield* firstPass(scenario, read, []);
   if (event === undefined) return [];
   const origins = new ValueOrigins(event as OperationEndEvent, scenario);

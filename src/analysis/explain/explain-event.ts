@@ -15,6 +15,7 @@ import { Explanation } from './explanation';
 import { HintTracker } from './hints/hint-tracker';
 import { explainerFor, roundsToKeep } from './select-explainer';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
+import { CustomStoreExplainer } from './operations/custom-store';
 
 /**
  * A request to replay the scenario with the given event listeners attached. The replay stops when
@@ -40,6 +41,15 @@ export function* explainEvent(
   const ancestry = yield* firstPass(scenario, id, [ledger]);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
+  if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed')) {
+    const staleRead = ledger.staleReads.find((read) => read.event === id);
+    return yield* explainWith(
+      scenario,
+      event,
+      ancestry,
+      new CustomStoreExplainer(event, staleRead),
+    );
+  }
   const stale = ledger.staleReads.find((read) => read.event === id);
   // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
   const newer = stale === undefined || stale.supersededBy === 0 ? undefined : stale.supersededBy;

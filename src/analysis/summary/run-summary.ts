@@ -7,10 +7,17 @@ import { DROP_REASONS, type DropReason } from '../../node/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
+import { customProtocolOf } from '../../node/membership/protocols';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle({ name, cluster }: Scenario): string {
-  const parts = cluster.store === undefined ? 'membership' : 'membership and store';
+  const { membership, store, customStore } = cluster;
+  const protocol =
+    customProtocolOf(membership) === undefined
+      ? 'membership'
+      : `custom protocol ${membership.protocol}`;
+  const storeName = customStore === undefined ? 'store' : `custom store ${customStore.name}`;
+  const parts = store === undefined ? protocol : `${protocol} and ${storeName}`;
   return `${name}: ${cluster.nodes} node${cluster.nodes === 1 ? '' : 's'}, ${parts}`;
 }
 

@@ -12,7 +12,11 @@ export function withProtocolFlag<T>(flags: Argv<T>) {
 }
 
 export function withPluginFlags<T>(flags: Argv<T>) {
-  return withProtocolFlag(flags);
+  return withProtocolFlag(flags).option('store', {
+    type: 'string',
+    requiresArg: true,
+    describe: 'TypeScript or JavaScript module that exports the key-value store to run',
+  } as const);
 }
 
 /** Picks the module paths from a command's flags. */

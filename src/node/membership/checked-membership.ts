@@ -59,7 +59,7 @@ export class CheckedMembership implements Membership {
   }
 }
 
-function requireSynchronous(handler: string, returned: unknown): void {
+export function requireSynchronous(handler: string, returned: unknown): void {
   const isPromise = typeof (returned as { readonly then?: unknown } | null)?.then === 'function';
   if (isPromise)
     throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);

@@ -36,6 +36,8 @@ import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
+import { referenceTo } from '../../node/custom-store/attached-store';
+import { requireCustomStore } from '../validate/custom-store';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -143,6 +145,7 @@ export function cluster(
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
       store: storeOptions(options.store, defaultReplicas(presetOf(options.ring))),
+      ...(plugins.store === undefined ? {} : { customStore: referenceTo(plugins.store) }),
       storage: storageOptions(options.storage),
       ring: ringSettings(options.ring),
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
@@ -202,6 +205,7 @@ export function validateScenario(scenario: Scenario): void {
     scenario.tickMicros,
   );
   requireStart(built);
+  requireCustomStore(scenario);
   requirePreset(scenario);
   if (built.store !== undefined) requireStore(built.store);
   requireStorage(built);
@@ -223,6 +227,7 @@ export function validateScenario(scenario: Scenario): void {
     ),
     durationTicks,
     membership: built.membership,
+    customStore: built.customStore,
     ring: built.ring,
     storage: built.storage,
   });

@@ -1,7 +1,6 @@
 /** Defines and validates user-supplied membership protocols. */
 
 import type { Address } from '../../node/address';
-import type { Field } from '../../node/fields';
 import type { Host } from '../../node/host';
 import { CheckedMembership } from '../../node/membership/checked-membership';
 import type { Membership, MembershipListener } from '../../node/membership/membership';
@@ -12,45 +11,19 @@ import {
   PROTOCOLS,
   type CustomProtocolName,
 } from '../../node/membership/protocols';
-import { type AnyKinded, Catalog } from '../../node/message';
-import { nodeMessages } from '../../node/node';
+import type { Catalog } from '../../node/message';
 import { InputError } from '../../common/input-error';
 import { fileKeyOf, requireParameter, parameterDefault } from './membership';
-
-/** Declares a message kind of a custom protocol. */
-export interface CustomMessage {
-  /** Type number on the wire: 224 to 255, unique within the protocol. */
-  readonly number: number;
-  /**
-   * The message's fields other than `kind`, in encoding order. Declare them with the `fields`
-   * helpers.
-   */
-  readonly fields: Readonly<Record<string, Field<unknown>>>;
-}
-
-/** The message declarations of a custom protocol, by kind. */
-export type CustomMessages = Readonly<Record<string, CustomMessage>>;
-
-/** Message declarations by kind, with or without wire numbers. */
-export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'fields'>>>;
-
-/**
- * The union of the message types that `Declarations` declares.
- *
- * ```ts
- * const messages = { ping: { number: 224, fields: { round: fields.counter } } };
- * type Ping = MessageOf<typeof messages>; // { kind: 'ping'; round: number }
- * ```
- */
-export type MessageOf<Declarations extends MessageDeclarations> = string extends keyof Declarations
-  ? AnyKinded
-  : {
-      [K in keyof Declarations & string]: { readonly kind: K } & {
-        readonly [F in keyof Declarations[K]['fields']]: ReturnType<
-          Declarations[K]['fields'][F]['read']
-        >;
-      };
-    }[keyof Declarations & string];
+import {
+  catalogOf,
+  type CustomMessage,
+  type CustomMessages,
+  type MessageOf,
+  type Reject,
+  rejecter,
+  requireDefinition,
+  tableOf,
+} from './plugin-definition';
 
 /**
  * The options that a custom protocol receives: its parameters, with times in ticks, and the
@@ -183,18 +156,9 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
 
 /** Validates a custom protocol and returns the catalog of its message types. */
 function requireProtocol(given: unknown, origin: string): Catalog {
-  const reject = (part: string, problem: string): never => {
-    throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
-  };
-  if (typeof given !== 'object' || given === null) reject('', 'a protocol must be an object');
-  const { name, messages, parameters, ...rest } = given as Readonly<Record<string, unknown>>;
-  if (name === undefined && messages === undefined)
-    reject('', 'must export a protocol as its default export');
-  if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name)) {
-    reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
-  }
-  if (PROTOCOLS.has(name as string))
-    reject('name', `a protocol named ${String(name)} already exists`);
+  const reject: Reject = rejecter(origin);
+  const { name, messages, parameters, ...rest } = requireDefinition(given, 'protocol', reject);
+  if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
   for (const method of ['noticeTicks', 'create']) {
     if (typeof rest[method] !== 'function') reject(method, 'must be a function');
   }
@@ -210,14 +174,8 @@ function requireProtocol(given: unknown, origin: string): Catalog {
     requireDeclared(place, declared as Parameter);
     requireCompatibleKind(place, parameter, declared as Parameter);
   }
-  return catalogueOf(tableOf(messages, 'messages', reject), reject);
-}
-
-type Reject = (part: string, problem: string) => never;
-
-function tableOf(value: unknown, part: string, reject: Reject): Readonly<Record<string, unknown>> {
-  if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  return reject(part, 'must be an object, which may be empty');
+  requireNumbers(messages, reject);
+  return catalogOf(messages, reject);
 }
 
 const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
@@ -267,24 +225,15 @@ function limitsOf(declared: Parameter): readonly unknown[] {
   return 'min' in declared ? [declared.min, declared.max] : [];
 }
 
-function catalogueOf(messages: Readonly<Record<string, unknown>>, reject: Reject): Catalog {
-  const ours = nodeMessages.kinds().map(({ name }) => name);
+function requireNumbers(messages: Readonly<Record<string, unknown>>, reject: Reject): void {
   const numbers = new Set<unknown>();
   for (const [kind, declared] of Object.entries(messages)) {
-    const { number, fields } = (declared as Partial<CustomMessage> | null) ?? {};
-    const part = `messages.${kind}`;
-    if (ours.includes(kind)) reject(part, 'a built-in message already has this name');
+    const { number } = (declared as Partial<CustomMessage> | null) ?? {};
     const isInRange = Number.isInteger(number) && number! >= NUMBER_MIN && number! <= NUMBER_MAX;
     if (!isInRange || numbers.has(number)) {
       const allowed = `expected a unique integer from ${NUMBER_MIN} to ${NUMBER_MAX}`;
-      reject(`${part}.number`, `cannot be ${String(number)}: ${allowed}`);
+      reject(`messages.${kind}.number`, `cannot be ${String(number)}: ${allowed}`);
     }
     numbers.add(number);
-    for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
-      const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
-      const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');
-      if (!isFieldType) reject(`${part}.fields.${field}`, 'must be a field type from `fields`');
-    }
   }
-  return Catalog.of(messages as Parameters<typeof Catalog.of>[0]);
 }

@@ -12,6 +12,12 @@ import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
 import { adaptProtocol, type CustomProtocol, membershipProtocol } from './custom-protocol';
 import { fieldAt } from '../../common/field-location';
+import {
+  type AdaptedStore,
+  referenceTo,
+  storeBehind,
+} from '../../node/custom-store/attached-store';
+import { adaptStore, type CustomStore, keyValueStore } from './custom-store';
 
 /** Options that run a scenario with your own code. */
 export interface PluginOptions {
@@ -20,6 +26,8 @@ export interface PluginOptions {
    * different protocol.
    */
   readonly protocol?: CustomProtocol<never>;
+  /** The store to run in place of the built-in one, as with `--store`. */
+  readonly store?: Omit<CustomStore, 'create'> & Record<'create', object>;
   /** Membership protocols that run only if the scenario selects them by name. */
   readonly protocols?: readonly CustomProtocol<never>[];
 }
@@ -30,12 +38,14 @@ export interface Plugins {
   readonly protocols: Protocols;
   /** The name of the protocol that the scenario must run. It replaces the default protocol. */
   readonly protocol?: string | undefined;
+  /** The store that the scenario must run. */
+  readonly store?: AdaptedStore | undefined;
 }
 
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
 
 /** The kinds of plug-in. Each is also the name of a command-line flag and of a library option. */
-export const PLUGIN_KINDS = ['protocol'] as const;
+export const PLUGIN_KINDS = ['protocol', 'store'] as const;
 export type PluginKind = (typeof PLUGIN_KINDS)[number];
 
 /** An optional value for each kind of plug-in. */
@@ -45,7 +55,7 @@ export type ByPlugin<T> = Readonly<Partial<Record<PluginKind, T | undefined>>>;
 export type PluginPaths = ByPlugin<string>;
 
 /** What a compiled plug-in module receives when it imports `ringsim`. */
-export const PLUGIN_API = { fields, membershipProtocol };
+export const PLUGIN_API = { fields, keyValueStore, membershipProtocol };
 
 /** Returns the definition that a module exports, either directly or through a factory function. */
 export function definitionIn(exports: unknown): unknown {
@@ -75,16 +85,19 @@ export function createPlugins(
   for (const each of given.protocols ?? []) add(each);
   return {
     protocol: given.protocol === undefined ? undefined : add(given.protocol, paths.protocol),
+    store:
+      given.store === undefined ? undefined : adaptStore(definitionIn(given.store), paths.store),
     // Sharing `PROTOCOLS` lets the YAML reader reuse its schema.
     protocols: custom.size === 0 ? PROTOCOLS : new Map([...PROTOCOLS, ...custom]),
   };
 }
 
 /** Returns the plug-ins that are needed to read a scenario again after it was serialized. */
-export function pluginsOf({ cluster: { membership } }: Scenario): Plugins {
+export function pluginsOf({ cluster: { membership, customStore } }: Scenario): Plugins {
   const custom = customProtocolOf(membership);
-  if (custom === undefined) return NO_PLUGINS;
-  return { protocols: new Map([...PROTOCOLS, [membership.protocol, custom]]) };
+  const protocols =
+    custom === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, custom]]);
+  return { protocols, store: storeBehind(customStore) };
 }
 
 /** Where a plug-in came from. */
@@ -96,7 +109,10 @@ export interface PluginSource {
 
 /** Lists the plug-ins that a scenario runs. */
 export function pluginSourcesOf({ cluster }: Scenario): PluginSource[] {
-  const used = { protocol: customProtocolOf(cluster.membership) };
+  const used = {
+    protocol: customProtocolOf(cluster.membership),
+    store: storeBehind(cluster.customStore),
+  };
   return PLUGIN_KINDS.flatMap((kind) => {
     const plugin = used[kind];
     return plugin === undefined ? [] : [{ kind, path: plugin.path }];
@@ -114,14 +130,20 @@ export function describePlugins(scenario: Scenario): string | undefined {
 }
 
 /** Attaches the code of plug-ins, which JSON cannot hold, to a scenario that names them. */
-export function attachPlugins(scenario: Scenario, { protocols }: Plugins): Scenario {
+export function attachPlugins(scenario: Scenario, { protocols, store }: Plugins): Scenario {
   const { cluster } = scenario;
   const membership = withProtocol(cluster.membership, protocols);
-  return { ...scenario, cluster: { ...cluster, membership } };
+  const isNamed = store !== undefined && store.name === cluster.customStore?.name;
+  const attached = isNamed ? { customStore: referenceTo(store) } : {};
+  return { ...scenario, cluster: { ...cluster, membership, ...attached } };
 }
 
 /** @throws InputError if the scenario would ignore a plug-in that the user asked for */
-export function requirePluginsUsed({ cluster }: Scenario, { protocol }: Plugins): void {
+export function requirePluginsUsed({ cluster }: Scenario, { protocol, store }: Plugins): void {
+  if (store !== undefined && store.name !== cluster.customStore?.name) {
+    const used = cluster.customStore?.name ?? 'the built-in store';
+    throw new InputError('store', `is ${used}, so the custom store ${store.name} would not run`);
+  }
   const selected = cluster.membership.protocol;
   if (protocol === undefined || protocol === selected) return;
   throw new InputError(

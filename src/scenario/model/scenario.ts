@@ -11,6 +11,7 @@ import type { CoordinatorRole } from '../parts/clients';
 import type { CourseTest, Script } from '../parts/workload';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
+import type { StoreReference } from '../../node/custom-store/attached-store';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */
 export type Rubric =
@@ -52,6 +53,8 @@ export interface Scenario {
     readonly membership: MembershipOptions;
     /** Settings of the key-value store, or undefined if nodes run only the membership protocol. */
     readonly store: StoreOptions | undefined;
+    /** The custom store that runs in place of the built-in one, if any. */
+    readonly customStore?: StoreReference;
     /** Storage engine. Default: memory. */
     readonly storage?: StorageOptions | undefined;
     /** Key placement settings, such as the hash function and which nodes own token ranges. */

@@ -50,6 +50,7 @@ export function buildScenario(
     clients: [],
     durationTicks,
     hasStore: replication !== undefined,
+    hasCustomStore: plugins.store !== undefined,
     ringPreset: typeof ring === 'object' ? ring.preset : undefined,
   };
   const options: ClusterOptions = {

@@ -32,11 +32,13 @@ import { requireDelay } from './network';
 import type { Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { targets } from '../parts/value-validators';
+import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
   readonly durationTicks: number;
   readonly membership: MembershipOptions;
+  readonly customStore?: StoreReference | undefined;
   readonly ring: RingSettings;
   readonly storage: StorageOptions | undefined;
 }
@@ -204,9 +206,10 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
 function requireMessages(
   place: ErrorLocation,
   named: readonly string[],
-  { membership, preset }: Limits,
+  { membership, customStore, preset }: Limits,
 ): void {
-  const own = customProtocolOf(membership)?.messages.kinds() ?? [];
+  const plugins = [customProtocolOf(membership), storeBehind(customStore)];
+  const own = plugins.flatMap((plugin) => plugin?.messages.kinds() ?? []);
   const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
   const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
   const unknown = named.find((name) => !known.includes(name));

@@ -146,6 +146,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       nodeOrder: oneOf('arrival', 'falling'),
       membership: membershipValidator(protocols),
       store: optional(object(store)),
+      customStore: optional(object({ name: text })),
       storage: optional(storage),
       coordinator: optional(oneOf('node', 'client', 'server')),
       ring: object(ring),

@@ -83,6 +83,10 @@ export function readConfWith(
   const nodes = reader.integer('MAX_NNB', 1, NODES_MAX);
   const membership = readMembership(reader, chosen === 'membership');
   const test = reader.oneOf('CRUD_TEST', COURSE_TESTS, chosen === 'store');
+  if (chosen === 'membership' && plugins.store !== undefined) {
+    const problem = `is a membership scenario, so the custom store ${plugins.store.name} would not run`;
+    throw new InputError(file, `${problem}; use a scenario with CRUD_TEST`);
+  }
   const scenario =
     chosen === 'membership' || test === undefined
       ? membershipScenario(name, nodes, membership, plugins)

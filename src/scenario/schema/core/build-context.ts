@@ -12,6 +12,7 @@ export interface BuildContext extends Hosts {
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
   readonly hasStore: boolean;
+  readonly hasCustomStore?: boolean;
   /**
    * Ids of the scripted operations. It is undefined if the operations are generated from the seed.
    */

@@ -71,6 +71,6 @@ export const ring: typeof settings = {
   byDefault: defaultPolicy,
 };
 
-function defaultPolicy({ values }: BuildContext): object {
-  return { policy: values.tickMicros === undefined ? 'auto' : 'operator' };
+function defaultPolicy({ values, hasCustomStore = false }: BuildContext): object {
+  return { policy: values.tickMicros === undefined || hasCustomStore ? 'auto' : 'operator' };
 }

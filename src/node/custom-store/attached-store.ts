@@ -1,0 +1,31 @@
+/** How a scenario refers to a user-defined store. */
+
+import type { Catalog } from '../message';
+import type { CustomStoreOptions, StoreHost, StoreNode } from './store-api';
+
+/** A user-defined store that has passed validation. */
+export interface AdaptedStore {
+  readonly name: string;
+  /** The path of the module that the store was loaded from, if any. */
+  readonly path: string | undefined;
+  readonly messages: Catalog;
+  create(host: StoreHost, options: CustomStoreOptions): StoreNode;
+}
+
+/** Names the custom store that a scenario runs in place of the built-in one. */
+export interface StoreReference {
+  readonly name: string;
+}
+
+/** Keeps the store's code out of JSON, in the same way as a custom protocol's. */
+const CODE = Symbol.for('ringsim.customStore');
+
+export function referenceTo(store: AdaptedStore): StoreReference {
+  const reference = { name: store.name, [CODE]: store };
+  return reference;
+}
+
+/** Returns the store that a reference carries. One that was parsed from JSON carries none. */
+export function storeBehind(reference: StoreReference | undefined): AdaptedStore | undefined {
+  return (reference as { readonly [CODE]?: AdaptedStore } | undefined)?.[CODE];
+}

@@ -1,0 +1,194 @@
+/** A node that runs a user-defined store on top of a membership protocol. */
+
+import { type Address, nodeName } from '../address';
+import type { Host, Program, TimerId, TimerKind } from '../host';
+import { requireSynchronous } from '../membership/checked-membership';
+import type { Membership } from '../membership/membership';
+import type { ViewStore } from '../membership/membership-protocol';
+import { protocolOf } from '../membership/protocols';
+import type { Message } from '../message';
+import type { NodeOptions, NodeStatus } from '../node';
+import { AutoRing } from '../ring/auto-ring';
+import { RING_CHANGE } from '../ring/ring-policy';
+import type { Operation, OperationResponse } from '../store/messages';
+import { NO_VERSION } from '../store/record';
+import type { StoreOptions } from '../store/store';
+import type { AdaptedStore } from './attached-store';
+import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
+import type { StoreHost, StoreNode } from './store-api';
+
+const STORE_TIMER: TimerKind = { name: 'store', layer: 'store' };
+
+/** The handlers of a store, whose return values are checked because they could be promises. */
+type Handlers = {
+  readonly [K in keyof StoreNode]: (...args: Parameters<NonNullable<StoreNode[K]>>) => unknown;
+};
+
+export class CustomStoreNode implements Program {
+  private readonly settings: StoreOptions;
+  private readonly membership: Membership;
+  private readonly ring: AutoRing;
+  private store!: Handlers;
+  /** The view changes of this tick: whether each member is now in the view. */
+  private readonly changes = new Map<Address, boolean>();
+  /** The store's pending timers, by the number that it cancels them with. */
+  private readonly timers = new Map<number, { id: TimerId; callback: () => unknown }>();
+  private timersSet = 0;
+
+  constructor(
+    private readonly host: Host,
+    private readonly definition: AdaptedStore,
+    { membership, store, ring }: NodeOptions,
+    views?: ViewStore,
+  ) {
+    this.settings = store!;
+    this.ring = new AutoRing(host, ring.initial, () => {
+      this.reportChanges();
+    });
+    const joined = this.onJoined.bind(this);
+    const removed = this.onRemoved.bind(this);
+    const ignore = () => undefined;
+    const listener = {
+      joined,
+      returned: joined,
+      removed,
+      left: removed,
+      suspected: ignore,
+      aliveAgain: ignore,
+    };
+    this.membership = protocolOf(membership).create(host, membership, listener, views);
+  }
+
+  start(): void {
+    const {
+      replicas,
+      operationTimeoutTicks: timeoutTicks,
+      offerRetryTicks: retryTicks,
+    } = this.settings;
+    this.store = this.definition.create(this.storeHost(), { replicas, timeoutTicks, retryTicks });
+    // In a cluster that starts converged, the view is complete before the protocol reports anything.
+    const { view } = this.membership;
+    if (view.size > 1) for (const member of view.members()) this.onJoined(member, 0);
+    this.membership.start();
+  }
+
+  leave(): void {
+    this.membership.leave();
+  }
+
+  onMessage(from: Address, message: Message): boolean {
+    if (message.kind === 'operation') this.coordinate(message as Operation, from);
+    else if (!this.definition.messages.has(message.kind))
+      return this.membership.onMessage(from, message);
+    else requireSynchronous('onMessage', this.store.onMessage(from, message));
+    return true;
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind === RING_CHANGE) this.ring.onRingChange();
+    else if (kind !== STORE_TIMER) this.membership.onTimer(kind, data);
+    else {
+      const { callback } = this.timers.get(data)!;
+      this.timers.delete(data);
+      requireSynchronous('a timer callback', callback());
+    }
+  }
+
+  onDisk(): void {
+    return;
+  }
+
+  onCommand(command: Message): void {
+    if (command.kind === 'operation') this.coordinate(command as Operation, undefined);
+  }
+
+  status(): NodeStatus {
+    const members = [...this.membership.view.members()].sort((a, b) => a - b).map(nodeName);
+    return { members, ring: this.ring.status() };
+  }
+
+  inspect(): unknown {
+    const { membership, ring, store } = this;
+    return {
+      members: membership.inspect(),
+      ring: ring.current.inspect(),
+      store: store.inspect?.(),
+    };
+  }
+
+  /** @param client the sender of the request; undefined for an operation that the scenario lists */
+  private coordinate(request: Operation, client: Address | undefined): void {
+    const { host } = this;
+    const operation = toStoreOperation(request, this.settings);
+    const fields = eventFieldsOf(operation);
+    host.record({ kind: 'invoked', ...fields, value: request.value, options: request.options });
+    let hasResponded = false;
+    const returned = this.store.onOperation(operation, (result, value) => {
+      if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
+      hasResponded = true;
+      const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };
+      host.record({ kind: 'completed', ...fields, ...ended, replaced: undefined });
+      if (client === undefined) return;
+      const response: OperationResponse = {
+        kind: 'answer',
+        client: request.client,
+        request: request.request,
+        ...ended,
+      };
+      host.send(client, response);
+    });
+    requireSynchronous('onOperation', returned);
+  }
+
+  private onJoined(member: Address, incarnation: number): void {
+    this.changes.set(member, true);
+    this.ring.joined(member, incarnation);
+  }
+
+  private onRemoved(member: Address): void {
+    this.changes.set(member, false);
+    this.ring.removed(member);
+  }
+
+  private reportChanges(): void {
+    const joined: Address[] = [];
+    const removed: Address[] = [];
+    for (const [member, isInView] of this.changes) (isInView ? joined : removed).push(member);
+    this.changes.clear();
+    requireSynchronous('onMembershipChange', this.store.onMembershipChange?.({ joined, removed }));
+  }
+
+  private storeHost(): StoreHost {
+    const { host, ring, timers, definition, settings } = this;
+    return {
+      self: host.self,
+      boot: host.boot,
+      random: { below: (bound) => host.random.below(bound) },
+      monotonicNow: () => host.monotonicNow(),
+      wallNow: () => host.wallNow(),
+      send: (to, message) => {
+        if (!definition.messages.has(message.kind))
+          throw new TypeError(`the store does not declare the message kind ${message.kind}`);
+        host.send(to, message);
+      },
+      setTimer: (delay, callback) => {
+        if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
+        const timer = ++this.timersSet;
+        timers.set(timer, { id: host.setTimer(delay, STORE_TIMER, timer), callback });
+        return timer;
+      },
+      cancel: (timer) => {
+        const pending = timers.get(timer);
+        if (pending !== undefined) host.cancel(pending.id);
+        timers.delete(timer);
+      },
+      members: () => ring.current.owners.map(({ address }) => address),
+      replicasOf: (key) =>
+        ring.current.preferenceList(key, settings.replicas).map(({ address }) => address),
+      recordServed: (operation, result, value) => {
+        const ended = resultFieldsOf(operation, result, value);
+        host.record({ kind: 'served', ...eventFieldsOf(operation), ...ended, version: NO_VERSION });
+      },
+    };
+  }
+}

@@ -1,0 +1,50 @@
+/** Converts between a custom store's operations and results, and the events that checks read. */
+
+import type { Operation, OperationResponse } from '../store/messages';
+import type { StoreOptions } from '../store/store';
+import type { StoreOperation, StoreResult } from './store-api';
+
+type Ending = Pick<OperationResponse, 'outcome' | 'reason'>;
+
+const ENDINGS: Readonly<Record<StoreResult, Ending>> = {
+  ok: { outcome: 'ok', reason: '' },
+  notFound: { outcome: 'fail', reason: 'no such key' },
+  exists: { outcome: 'fail', reason: 'exists' },
+  unknown: { outcome: 'unknown', reason: 'no quorum' },
+};
+
+export function toStoreOperation(
+  { client, request, operation: type, key, value, options }: Operation,
+  { readQuorum, writeQuorum }: StoreOptions,
+): StoreOperation {
+  const { quorum = 0, ttlTicks = 0 } = options ?? {};
+  return Object.freeze({
+    client,
+    request,
+    type,
+    key,
+    // A scripted read carries the value that it expects, which the store must not see.
+    value: type === 'read' || type === 'delete' ? '' : value,
+    quorum: quorum > 0 ? quorum : type === 'read' ? readQuorum : writeQuorum,
+    ttlTicks,
+  });
+}
+
+export function eventFieldsOf({ client, request, type, key }: StoreOperation) {
+  return { client, request, operation: type, key };
+}
+
+/** @throws TypeError if the store reports a result that the operation cannot have */
+export function resultFieldsOf(
+  { type, value: written }: StoreOperation,
+  result: StoreResult,
+  value: unknown,
+): Ending & { readonly value: string } {
+  const rejection = type === 'create' ? ['exists'] : type === 'put' ? [] : ['notFound'];
+  const allowed = ['ok', ...rejection, 'unknown'];
+  if (!allowed.includes(result))
+    throw new TypeError(`${type} cannot have the result ${result}: expected ${allowed.join(', ')}`);
+  if (type !== 'read' || result !== 'ok') return { ...ENDINGS[result], value: written };
+  if (typeof value !== 'string') throw new TypeError('a successful read must return a string');
+  return { ...ENDINGS.ok, value };
+}

@@ -1,0 +1,91 @@
+/** The parts of a definition that custom protocols and stores share: a name and messages. */
+
+import { InputError } from '../../common/input-error';
+import type { Field } from '../../node/fields';
+import { type AnyKinded, Catalog } from '../../node/message';
+import { nodeMessages } from '../../node/node';
+
+/** Declares a message kind of a custom protocol. */
+export interface CustomMessage {
+  /** Type number on the wire: 224 to 255, unique within the protocol. */
+  readonly number: number;
+  /**
+   * The message's fields other than `kind`, in encoding order. Declare them with the `fields`
+   * helpers.
+   */
+  readonly fields: Readonly<Record<string, Field<unknown>>>;
+}
+
+/** The message declarations of a custom protocol, by kind. */
+export type CustomMessages = Readonly<Record<string, CustomMessage>>;
+
+/** Message declarations by kind, with or without wire numbers. */
+export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'fields'>>>;
+
+/**
+ * The union of the message types that `Declarations` declares.
+ *
+ * ```ts
+ * const messages = { ping: { number: 224, fields: { round: fields.counter } } };
+ * type Ping = MessageOf<typeof messages>; // { kind: 'ping'; round: number }
+ * ```
+ */
+export type MessageOf<Declarations extends MessageDeclarations> = string extends keyof Declarations
+  ? AnyKinded
+  : {
+      [K in keyof Declarations & string]: { readonly kind: K } & {
+        readonly [F in keyof Declarations[K]['fields']]: ReturnType<
+          Declarations[K]['fields'][F]['read']
+        >;
+      };
+    }[keyof Declarations & string];
+
+/** Throws an `InputError` about one part of a definition, or about all of it if `part` is empty. */
+export type Reject = (part: string, problem: string) => never;
+
+export function tableOf(
+  value: unknown,
+  part: string,
+  reject: Reject,
+): Readonly<Record<string, unknown>> {
+  if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
+  return reject(part, 'must be an object, which may be empty');
+}
+
+export function rejecter(origin: string): Reject {
+  return (part, problem) => {
+    throw new InputError(part === '' ? origin : `${origin}: ${part}`, problem);
+  };
+}
+
+type Members = Readonly<Record<string, unknown>>;
+
+/** Validates the name of a plug-in, and that it has a table of messages. */
+export function requireDefinition(
+  given: unknown,
+  kind: string,
+  reject: Reject,
+): Members & { readonly name: string; readonly messages: Members } {
+  if (typeof given !== 'object' || given === null) reject('', `a ${kind} must be an object`);
+  const { name, messages, ...rest } = given as Members;
+  if (name === undefined && messages === undefined)
+    reject('', `must export a ${kind} as its default export`);
+  if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name))
+    reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
+  return { ...rest, name, messages: tableOf(messages, 'messages', reject) };
+}
+
+/** Validates message declarations, whose wire numbers must already be valid. */
+export function catalogOf(messages: Members, reject: Reject): Catalog {
+  for (const [kind, declared] of Object.entries(messages)) {
+    const { fields } = (declared as Partial<CustomMessage> | null) ?? {};
+    const part = `messages.${kind}`;
+    if (nodeMessages.has(kind)) reject(part, 'a built-in message already has this name');
+    for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
+      const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
+      const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');
+      if (!isFieldType) reject(`${part}.fields.${field}`, 'must be a field type from `fields`');
+    }
+  }
+  return Catalog.of(messages as Parameters<typeof Catalog.of>[0]);
+}

@@ -1,0 +1,185 @@
+import '../../src/jest';
+import {
+  cluster,
+  type CustomStore,
+  type Expectation,
+  fields,
+  keyValueStore,
+  loadScenario,
+  runScenario,
+  simulation,
+  type StoreNode,
+} from 'ringsim';
+import protocol from '../../examples/gossip-membership';
+import store from '../../examples/quorum-store';
+import { clusterNodeMessages } from '../../src/node/cluster/catalogs';
+import { LOOKS_AT } from '../../src/scenario/generated/validators';
+import { scaledTrials } from '../support/trials';
+
+const PARTS = {
+  membership: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
+  store: ['create', 'delete', 'read', 'update'],
+};
+
+test.each([
+  ['the example protocol', PARTS.membership, { protocol }],
+  ['the example store', PARTS.store, { store }],
+  ['the example store on the example protocol', PARTS.store, { protocol, store }],
+])('%s earns 90 of 90 points', (_, names, plugins) => {
+  const scenarios = names.map((name) => loadScenario(`testcases/${name}.conf`, plugins));
+  for (let seed = 1; seed <= scaledTrials(10); seed++) {
+    const points = scenarios.map((each) => runScenario(each, { seed: `${seed}` }).grade!.points);
+    expect({ seed, points: points.reduce((a, b) => a + b) }).toEqual({ seed, points: 90 });
+  }
+});
+
+const WORKLOAD = {
+  nodes: 4,
+  duration: '12s',
+  replication: { n: 3 },
+  workload: {
+    clients: 1,
+    ratePerClient: '10/s',
+    keys: 2,
+    from: '4s',
+    mix: { read: '50%', put: '25%', delete: '25%' },
+  },
+} as const;
+
+/** A store on which every node handles operations with `onOperation`. */
+function storeWith(onOperation: StoreNode['onOperation']): CustomStore {
+  return { name: 'test', messages: {}, create: () => ({ onOperation, onMessage: jest.fn() }) };
+}
+
+describe('checks', () => {
+  const good = runScenario(cluster(WORKLOAD, { store }));
+
+  test('pass for a correct store if they read only what clients observe', () => {
+    expect(good).acknowledgedWritesSurvive();
+    expect(good).deletesStayDeleted();
+    expect(good).readsWereWritten();
+    expect(good).availability({ atLeast: 1 });
+  });
+
+  test('fail for an incorrect store', () => {
+    const inventing = storeWith((_, respond) => {
+      respond('ok', 'invented');
+    });
+    const run = runScenario(cluster(WORKLOAD, { store: inventing }));
+    expect(run).not.acknowledgedWritesSurvive();
+    expect(run).not.readsWereWritten();
+    const silent = runScenario(cluster(WORKLOAD, { store: storeWith(jest.fn()) }));
+    expect(silent).not.availability({ atLeast: 0.1 });
+  });
+
+  const CLIENT_VISIBLE =
+    /^(acknowledgedWritesSurvive|availability|deletesStayDeleted|linearizable|outcome|readsWereWritten)$/;
+  const INTERNAL = Object.entries(LOOKS_AT).flatMap(([check, subject]) =>
+    subject === 'store' && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
+  );
+
+  test('neither pass nor fail if they need the internals of the built-in store', () => {
+    const { expected } = runScenario({
+      ...good.scenario,
+      expect: INTERNAL,
+      expectFailure: INTERNAL,
+    });
+    expect(expected.length).toBeGreaterThan(10);
+    for (const { result, verdict } of expected)
+      expect([result, verdict.reason]).toEqual([
+        'unknown',
+        expect.stringMatching(/^does not apply/),
+      ]);
+    expect(() => {
+      expect(good).not.toReplicate('k1');
+    }).toThrow('does not apply');
+  });
+});
+
+test('a store sees membership changes and can cancel its timers', () => {
+  const seen: unknown[] = [];
+  const watching = keyValueStore({
+    name: 'watching',
+    messages: {},
+    create: (host) => {
+      host.cancel(host.setTimer(1, () => seen.push('canceled')));
+      return {
+        onOperation: jest.fn(),
+        onMessage: jest.fn(),
+        onMembershipChange: (change) => {
+          if (host.self === 1 && host.monotonicNow() > 50)
+            seen.push({ ...change, members: host.members().length });
+        },
+      };
+    },
+  });
+  const faults = [{ id: 'crash', at: 100, crash: { nodes: [2] }, restartAfter: 100 }];
+  runScenario(cluster({ nodes: 3, store: true, faults }, { store: watching }));
+  expect(seen).toEqual([
+    { joined: [], removed: [2], members: 2 },
+    { joined: [2], removed: [], members: 3 },
+  ]);
+});
+
+test("a store cannot see the value that the course's reads expect", () => {
+  const echo = storeWith(({ value }, respond) => {
+    respond('ok', value);
+  });
+  const { operations } = runScenario(loadScenario('testcases/read.conf', { store: echo }));
+  expect(operations.find(({ id }) => id === 'T1')).toMatchObject({ outcome: 'ok', value: '' });
+});
+
+test.each<[StoreNode['onOperation'], string]>([
+  [
+    (_, respond) => {
+      respond('ok');
+    },
+    'a successful read must return a string',
+  ],
+  [
+    (_, respond) => {
+      respond('exists');
+    },
+    'read cannot have the result exists',
+  ],
+  [jest.fn().mockReturnValue(Promise.resolve()), 'onOperation returned a promise'],
+])('a violation of the interface stops the run: %#', (onOperation, problem) => {
+  const sim = simulation(cluster({ nodes: 1, store: true }, { store: storeWith(onOperation) }));
+  sim.runUntil(10).node('n1').read('k');
+  expect(() => sim.finish()).toThrow(problem);
+});
+
+test.each([
+  [{ replication: { readRepair: 'async' } }, 'replication.readRepair'],
+  [{ ring: 'operator' }, 'ring.policy'],
+  [{ storage: { kind: 'log' } }, 'storage'],
+  [{ workload: { ...WORKLOAD.workload, stamp: 'client' } }, 'workload.stamp'],
+] as const)('a setting of the built-in store is rejected: %j', (setting, key) => {
+  expect(() => cluster({ ...WORKLOAD, ...setting }, { store })).toThrow(
+    `${key}: applies only to the built-in store`,
+  );
+});
+
+describe('messages', () => {
+  test('can be named in faults', () => {
+    const lossy = cluster(WORKLOAD, { store })
+      .at('1s')
+      .link({ messages: ['executed'], loss: '100%' });
+    expect(runScenario(lossy)).not.availability({ atLeast: 0.1 });
+  });
+
+  test('must not share a name with those of the protocol', () => {
+    const clashing = {
+      ...storeWith(jest.fn()),
+      messages: { table: { fields: { x: fields.counter } } },
+    };
+    expect(() => cluster(WORKLOAD, { protocol, store: clashing })).toThrow(
+      'store: messages.table: the protocol gossip already has',
+    );
+  });
+
+  test('have wire numbers that no built-in message uses', () => {
+    const taken = clusterNodeMessages.kinds().filter(({ number }) => number >= 96 && number < 128);
+    expect(taken).toEqual([]);
+  });
+});
