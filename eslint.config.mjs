@@ -122,6 +122,11 @@ export default tseslint.config(
     rules: deterministic,
   },
   {
+    // A skeleton shows the parameters of the handlers that it leaves empty.
+    files: ['templates/**/*.ts'],
+    rules: { '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }] },
+  },
+  {
     files: ['**/*.mjs', '**/*.js', '**/*.cjs', 'Application'],
     ...tseslint.configs.disableTypeChecked,
   },

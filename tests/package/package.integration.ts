@@ -61,6 +61,12 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/quorum-store.ts',
     'package.json',
     'scenario.schema.json',
+    'templates/membership/protocol.test.ts',
+    'templates/membership/protocol.ts',
+    'templates/membership/scenario.yaml',
+    'templates/store/scenario.yaml',
+    'templates/store/store.test.ts',
+    'templates/store/store.ts',
   ]);
   expect(project.packed).toContain('types/index.d.ts');
   expect(project.packed).toContain('types/jest/index.d.ts');
@@ -80,8 +86,9 @@ test('every entry point in package.json is packed, and is built on installs from
   const files = targets.map((target) => normalize(target));
   expect(files.length).toBeGreaterThan(4);
   expect(files.filter((file) => !project.packed.includes(file))).toEqual([]);
-  // `prepare` is the only script that npm runs for git and directory dependencies.
-  expect(scripts['prepare']).toBe('make build types');
+  // `prepare` is the only script that npm runs for git and directory dependencies. An
+  // installed copy is already built and has no Makefile.
+  expect(scripts['prepare']).toBe('test ! -f Makefile || make build types');
 });
 
 test('every relative link in the docs points to a packed file', () => {
@@ -171,6 +178,26 @@ test('the scenario and the test that init writes both pass', () => {
   expect(stderr).toContain('Tests:       5 passed, 5 total');
   expect(code).toBe(0);
 });
+
+test.each([
+  ['membership', 'protocol.ts', 'gossip-membership.ts'],
+  ['store', 'store.ts', 'quorum-store.ts'],
+])(
+  'the %s template installs, compiles and tests, and passes the grader once it is solved',
+  (template, skeleton, solution) => {
+    const npm = (...args: string[]) => project.run('npm', '--prefix', template, ...args);
+    project.mustRun(PROGRAM, 'init', template, '--template', template);
+    expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund')).toMatchObject({
+      code: 0,
+    });
+    expect(npm('run', 'check')).toMatchObject({ code: 0 });
+    expect(npm('test').stderr).toMatch(/^Tests: +2 todo, 1 passed, 3 total$/m);
+    expect(npm('run', 'grade').code).toBe(1);
+    project.write(join(template, skeleton), project.read(join('examples', solution)));
+    expect(npm('run', 'grade')).toMatchObject({ code: 0 });
+  },
+  180_000,
+);
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];

@@ -22,7 +22,7 @@ const GROUPS: Readonly<Record<string, Loaders>> = {
     check: async () => (await import('./check.js')).check,
   },
   'Scenarios and the ring': {
-    init: async () => (await import('./init.js')).init,
+    init: async () => (await import('./init/init.js')).init,
     validate: async () => (await import('./validate.js')).validate,
     schema: async () => (await import('./schema.js')).schema,
     ring: async () => (await import('./ring/ring.js')).ring,

@@ -1,0 +1,59 @@
+/** The files that `init` writes without a template: a commented scenario and a Jest test. */
+
+export const SCENARIO = 'scenario.yaml';
+export const SCHEMA = 'scenario.schema.json';
+
+export function starterFiles(): Map<string, string> {
+  return new Map([
+    [SCENARIO, SCENARIO_TEXT],
+    ['scenario.test.js', TEST_TEXT],
+  ]);
+}
+
+const SCENARIO_TEXT = `# yaml-language-server: $schema=./${SCHEMA}
+# See ringsim's scenario reference for all keys. Editors use the schema for completion and validation.
+name: two nodes are partitioned and rejoin
+duration: 60s # simulated time, which advances in ticks of 1ms
+
+# Five nodes with a key-value store: three replicas of each key, quorums of two.
+cluster:
+  nodes: 5
+  ring: operator # a node keeps its keys while it is unreachable, so quorums always overlap
+  replication: { n: 3, r: 2, w: 2, clock: hybrid }
+
+# Message latency and loss rate.
+network:
+  latency: { distribution: uniform, min: 1ms, max: 10ms }
+  loss: 1%
+
+# Three clients, each sending ten operations per second.
+workload:
+  clients: 3
+  ratePerClient: 10/s
+  keys: 20
+  mix: { read: 60%, update: 40% }
+  stamp: client # a retried write keeps its timestamp, so it cannot overwrite a later write
+
+# Faults to inject. Each time a step runs, the seed picks a value from any range in it.
+faults:
+  - { at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 5s..8s } }
+  - { at: 30s, crash: { random: 1, restartAfter: 3s } }
+
+# Checks that must pass despite the faults.
+expect:
+  - viewsAgree
+  - acknowledgedWritesSurvive
+  - readsWereWritten
+`;
+
+const TEST_TEXT = `const { join } = require('node:path');
+const { test } = require('ringsim/jest');
+const { loadScenario, runScenario } = require('ringsim');
+
+const FILE = join(__dirname, '${SCENARIO}');
+
+test.seeds(5)('the scenario meets its expectations', ({ seed }) => {
+  const run = runScenario(loadScenario(FILE, { seed }), { seed });
+  expect(run.expected.filter(({ result }) => result !== 'pass')).toEqual([]);
+});
+`;

@@ -1,0 +1,11 @@
+import 'ringsim/jest';
+import { cluster, runScenario } from 'ringsim';
+import protocol from './protocol';
+
+test('a single node joins its own group', () => {
+  const run = runScenario(cluster({ nodes: 1, duration: '10s' }, { protocol }));
+  expect(run).toHaveJoined();
+});
+
+test.todo('five nodes all join');
+test.todo('every node removes a crashed node');

@@ -1,0 +1,7 @@
+# yaml-language-server: $schema=./scenario.schema.json
+name: a node crashes on a lossy network
+duration: 90s
+cluster: { nodes: 5 }
+network: { latency: 10ms, loss: 1% }
+faults: [{ at: 20s, crash: { random: 1 } }]
+expect: [viewsAgree, failedRemoved, noFalseRemovals]

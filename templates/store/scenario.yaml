@@ -1,0 +1,14 @@
+# yaml-language-server: $schema=./scenario.schema.json
+name: a node crashes while clients read and write
+duration: 40s
+cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
+network: { latency: 10ms }
+workload:
+  clients: 3
+  from: 5s
+  ratePerClient: 5/s
+  keys: 10
+  mix: { read: 60%, put: 40% }
+  retries: 0
+faults: [{ at: 10s, crash: { random: 1 } }]
+expect: [acknowledgedWritesSurvive, readsWereWritten, { availability: { atLeast: 80% } }]

@@ -1,0 +1,23 @@
+import { runCli } from '../support/run-cli';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { GOSSIP, QUORUM } from '../support/examples';
+
+const a = tempDirectoryPerTest();
+
+test.each([
+  ['membership', 'protocol', GOSSIP],
+  ['store', 'store', QUORUM],
+])("the %s template's scenario fails until the skeleton is solved", async (name, kind, solved) => {
+  const run = () => runCli(a.here, 'run', 'scenario.yaml', `--${kind}`, `${kind}.ts`, '--no-logs');
+  expect((await runCli(a.here, 'init', '--template', name)).code).toBe(0);
+  expect(await run()).toMatchObject({ code: 1, stderr: '' });
+  a.here.write(`${kind}.ts`, solved);
+  expect(await run()).toMatchObject({ code: 0, stderr: '' });
+});
+
+test("a template never overwrites a project's files", async () => {
+  a.here.write('package.json', '{}');
+  const { code, stderr } = await runCli(a.here, 'init', '--template', 'store');
+  expect([code, stderr]).toEqual([2, 'package.json: already exists; nothing was written\n']);
+  expect(a.here.list()).toEqual(['package.json']);
+});
