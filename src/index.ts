@@ -268,6 +268,7 @@ export type { Measures } from './analysis/measures/measures';
 export type { KindCount, MessageLoad, PerNodeSecond } from './analysis/measures/message-load';
 export type { DetectionTimes } from './analysis/measures/detection-progress';
 export type { RefusedMove } from './analysis/measures/refused-moves';
+export type { UnfinishedRingChange } from './analysis/state/ring-progress';
 export type { StoreMeasures } from './analysis/measures/store-measures';
 export type { NetworkCounts, NetworkOptions } from './simulation/network/emulnet';
 export type { Observation, Run } from './experiment/run';

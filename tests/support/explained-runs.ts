@@ -2,6 +2,7 @@ import { explainCheck, type ExplainedVerdict } from '../../src/analysis/explain/
 import { explainEvent, type Passes } from '../../src/analysis/explain/explain-event';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
+import { scenarioOf } from './yaml-files';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {
@@ -23,4 +24,13 @@ function runPasses<T>(scenario: Scenario, seed: string, passes: Passes<T>): T {
   let pass = passes.next();
   while (pass.done !== true) pass = passes.next(runWith(scenario, seed, pass.value.sinks));
   return pass.value;
+}
+
+/** Explains a failed check of a YAML scenario with seed 1, and undoes the line wrapping. */
+export function explanationOf(yaml: string, check: string): string {
+  return unwrap(explainedCheck(scenarioOf(yaml), '1', check)[0]!.lines);
+}
+
+export function unwrap(lines: readonly string[]): string {
+  return lines.join('\n').replace(/\n +(?=\S)/g, ' ');
 }

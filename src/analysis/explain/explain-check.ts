@@ -18,6 +18,7 @@ import { ValueOrigins } from './consistency/value-origins';
 import { MessageLoadCounter } from './network/message-load';
 import type { OperationEndEvent } from './consistency/stale-read';
 import { MissingMemberExplainer } from './membership/missing-member';
+import { RumorExplainer } from './membership/rumor';
 import { UndetectedFailureExplainer } from './membership/undetected-failure';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { wrapLine } from './format/wrap-line';
@@ -176,7 +177,12 @@ function* explainMissingMember(
 ): Passes<RenderedExplanation> {
   const ancestry = yield* firstPass(scenario, since, []);
   const event = ancestry.event as LifecycleEvent | MemberEvent;
-  const explainer = new MissingMemberExplainer(event, nodeName(observer), nodeName(member));
+  const explainer = new MissingMemberExplainer(
+    event,
+    nodeName(observer),
+    nodeName(member),
+    detectorTraitsOf(scenario),
+  );
   return yield* explainWith(scenario, event, ancestry, explainer, events);
 }
 
@@ -203,10 +209,9 @@ function* explainUndetectedFailure(
   events: number,
 ): Passes<RenderedExplanation> {
   const ancestry = yield* firstPass(scenario, failure, []);
-  const explainer = new UndetectedFailureExplainer(
-    ancestry.event as LifecycleEvent,
-    nodeName(observer),
-    detectorTraitsOf(scenario),
-  );
-  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
+  const event = ancestry.event as LifecycleEvent;
+  const name = nodeName(observer);
+  const undetected = new UndetectedFailureExplainer(event, name, detectorTraitsOf(scenario));
+  const explainer = new RumorExplainer(undetected, name, event.node);
+  return yield* explainWith(scenario, event, ancestry, explainer, events);
 }

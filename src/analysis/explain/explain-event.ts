@@ -5,10 +5,15 @@
 
 import type { RunRecord } from '../../history/run';
 import { earlyExpiryTicks } from '../checks/store/early-expiry';
+import { SinkRegistry } from '../checks/sink-registry';
+import { type ReadResult, ReadsAreMonotone } from '../checks/store/reads-are-monotone';
 import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
+import type { Version } from '../../node/store/record';
+import { KeyHolders } from './consistency/key-holders';
+import { ReadRegressionExplainer } from './consistency/read-regression';
 import { Ancestry } from './trace/ancestry';
 import type { Explainer, RenderedExplanation } from './types';
 import { Explanation } from './explanation';
@@ -38,31 +43,47 @@ export function* explainEvent(
   id: number,
 ): Passes<RenderedExplanation | { readonly events: number }> {
   const ledger = new StaleReadDetector(earlyExpiryTicks(scenario));
-  const ancestry = yield* firstPass(scenario, id, [ledger]);
+  const purges = new SinkRegistry(scenario.cluster).purgeTracker();
+  const earlierReads = new Map<number, ReadResult>();
+  const reads = new ReadsAreMonotone(purges, (read, earlier) => {
+    if (read === id) earlierReads.set(read, earlier);
+  });
+  const ancestry = yield* firstPass(scenario, id, [ledger, purges, reads]);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
-  if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed')) {
-    const staleRead = ledger.staleReads.find((read) => read.event === id);
-    return yield* explainWith(
-      scenario,
-      event,
-      ancestry,
-      new CustomStoreExplainer(event, staleRead),
-    );
-  }
   const stale = ledger.staleReads.find((read) => read.event === id);
+  if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed'))
+    return yield* explainWith(scenario, event, ancestry, new CustomStoreExplainer(event, stale));
+  const earlier = earlierReads.get(id);
   // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
-  const newer = stale === undefined || stale.supersededBy === 0 ? undefined : stale.supersededBy;
+  let newer = stale?.supersededBy ?? 0;
+  if (newer === 0 && earlier !== undefined)
+    newer = yield* findWrite((event as OperationEndEvent).key, earlier.version);
   const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
-  const explainer =
-    newer === undefined
+  let explainer =
+    newer === 0
       ? explainerFor(scenario, ancestry, hintTracker)
       : new StaleReadExplainer(
           event as OperationEndEvent,
-          (yield* firstPass(scenario, newer, [])).event as OperationEndEvent,
+          yield* findOperationEnd(scenario, newer),
           hintTracker,
         );
+  if (earlier !== undefined) {
+    const read = yield* findOperationEnd(scenario, earlier.event);
+    explainer = new ReadRegressionExplainer(read, explainer, hintTracker);
+  }
   return yield* explainWith(scenario, event, ancestry, explainer);
+}
+
+/** Returns the ID of the event that reports the write of a version, or 0 if there is none. */
+function* findWrite(key: string, version: Version): Passes<number> {
+  const holders = new KeyHolders(key);
+  yield { sinks: [holders], isEnough: () => false };
+  return holders.writes.of(version)?.id ?? 0;
+}
+
+function* findOperationEnd(scenario: Scenario, id: number): Passes<OperationEndEvent> {
+  return (yield* firstPass(scenario, id, [])).event as OperationEndEvent;
 }
 
 /** Collects the hints stored for a key. Returns undefined if hinted handoff is disabled. */

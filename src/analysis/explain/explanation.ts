@@ -22,6 +22,7 @@ import type {
 } from './types';
 import { hintLabel } from './hints/describe-hints';
 import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './format/node-state';
+import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from './trace/fault-steps';
 import { timeOf } from './format/times';
@@ -31,6 +32,8 @@ import { wrapLine } from './format/wrap-line';
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
 const DRAWN_MAX = 40;
+/** Events that do not depend on the state of the ring or the store. */
+const MEMBERSHIP_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain', 'removed', 'left'];
 
 /** Traces an event during the final replay of the run, and renders the explanation. */
 export class Explanation {
@@ -47,7 +50,7 @@ export class Explanation {
     private readonly explainer: Explainer,
     last = event.id,
   ) {
-    this.trace = new EventTrace(chain, explainer, last);
+    this.trace = new EventTrace(scenario, chain, explainer, last);
   }
 
   /**
@@ -63,6 +66,9 @@ export class Explanation {
     const nodes = this.nodesOf(analysis);
     const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
     const parts: Section[] = [
+      ...(scenario.cluster.store === undefined || MEMBERSHIP_KINDS.includes(event.kind)
+        ? []
+        : [clusterStateSection(nodes, context)]),
       { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
       {
         title: 'Causal chain, latest first:',

@@ -1,5 +1,6 @@
 /** Selects the explainer for each kind of event. */
 
+import type { MemberEvent, SuspicionEvent } from '../../history/event';
 import { asHeartbeat } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Ancestry } from './trace/ancestry';
@@ -8,6 +9,7 @@ import { HintExplainer } from './hints/hint-explainer';
 import { MessageLossExplainer } from './network/message-loss';
 import { HeartbeatTimeoutExplainer } from './membership/heartbeat-timeout';
 import { CoordinatorOutcomeExplainer } from './operations/coordinator-outcome';
+import { RumorExplainer } from './membership/rumor';
 import { SwimSuspicionExplainer } from './membership/swim-suspicion';
 import type { EventAnalysis, Explainer } from './types';
 import type { HintTracker } from './hints/hint-tracker';
@@ -50,20 +52,15 @@ export function explainerFor(
   ancestry: Ancestry,
   hintTracker: HintTracker | undefined,
 ): Explainer {
-  const { cluster } = scenario;
   const event = ancestry.event!;
   switch (event.kind) {
     case 'removed':
-    case 'suspected': {
-      const { membership } = cluster;
-      const traits = detectorTraitsOf(scenario);
-      if (hasProbes(membership)) return new SwimSuspicionExplainer(event, traits);
-      if (traits.usesDirectHeartbeats) return new HeartbeatTimeoutExplainer(event, 0, traits);
-      if (asHeartbeat(membership) === undefined) return NO_EXPLAINER;
-      const { suspect, remove } = roundsOf(cluster);
-      const rounds = event.kind === 'removed' ? remove : suspect;
-      return new HeartbeatTimeoutExplainer(event, ancestry.roundBefore(rounds), traits);
-    }
+    case 'suspected':
+      return new RumorExplainer(
+        detectorExplainer(scenario, ancestry, event),
+        event.node,
+        event.member,
+      );
     case 'answered':
       return new ClientOutcomeExplainer(event, hintTracker);
     case 'completed':
@@ -82,4 +79,20 @@ export function explainerFor(
     default:
       return NO_EXPLAINER;
   }
+}
+
+/** Returns the explainer for a suspicion or removal under the scenario's membership protocol. */
+function detectorExplainer(
+  scenario: Scenario,
+  ancestry: Ancestry,
+  event: SuspicionEvent | MemberEvent,
+): Explainer {
+  const { cluster } = scenario;
+  const traits = detectorTraitsOf(scenario);
+  if (hasProbes(cluster.membership)) return new SwimSuspicionExplainer(event, traits);
+  if (traits.usesDirectHeartbeats) return new HeartbeatTimeoutExplainer(event, 0, traits);
+  if (asHeartbeat(cluster.membership) === undefined) return NO_EXPLAINER;
+  const { suspect, remove } = roundsOf(cluster);
+  const rounds = event.kind === 'removed' ? remove : suspect;
+  return new HeartbeatTimeoutExplainer(event, ancestry.roundBefore(rounds), traits);
 }

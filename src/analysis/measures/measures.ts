@@ -33,7 +33,10 @@ export class MeasureCollector {
   private readonly store: StoreMeasureCollector | undefined;
 
   constructor(private readonly scenario: Scenario) {
-    this.store = scenario.cluster.store === undefined ? undefined : new StoreMeasureCollector();
+    this.store =
+      scenario.cluster.store === undefined
+        ? undefined
+        : new StoreMeasureCollector(scenario.cluster);
     this.sinks = [this.detection, this.upTime, ...(this.store?.sinks ?? [])];
   }
 

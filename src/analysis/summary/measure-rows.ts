@@ -1,5 +1,6 @@
 /** Formats a run's measurements as summary rows. */
 
+import type { RunRecord } from '../../history/run';
 import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -12,11 +13,15 @@ type Row = [name: string, value: string];
  * Returns the summary rows for a run's measurements. Rows must avoid the words that the course's
  * grading scripts grep for: joined, removed, failed, success, operation.
  */
-export function measureRows(measures: Measures, { tickMicros }: Scenario): Row[] {
+export function measureRows(
+  measures: Measures,
+  { tickMicros }: Scenario,
+  faults: RunRecord['plan']['faults'] = [],
+): Row[] {
   return [
     ...crashRows(measures, tickMicros),
     ...falseAlarmRows(measures),
-    ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros)),
+    ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros, faults)),
     ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),
   ];

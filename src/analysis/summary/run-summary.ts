@@ -36,7 +36,7 @@ export function summaryLines(
     ['messages', describeMessages(run)],
     ...commandRows(run),
     ...operationRows(operations, scenario),
-    ...(measures === undefined ? [] : measureRows(measures, scenario)),
+    ...(measures === undefined ? [] : measureRows(measures, scenario, run.plan.faults)),
     ['events', `${counts.events}`],
     ['wall time', `${wallSeconds.toFixed(3)} s`],
     ['seed', seed],

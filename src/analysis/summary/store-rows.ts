@@ -1,5 +1,6 @@
 /** Formats a run's store measurements as summary rows, omitting rows with nothing to report. */
 
+import type { RunRecord } from '../../history/run';
 import type { Damage, DamagedFile } from '../measures/storage-damage';
 import type { HintCounts } from '../measures/hint-counts';
 import type { RefusedMove } from '../measures/refused-moves';
@@ -8,6 +9,13 @@ import { type Address, nodeName } from '../../node/address';
 import { FILES } from '../../node/storage/file-names';
 import { formatTime } from '../../common/time-format';
 import type { RingRejectionReason } from '../../node/ring/ring-events';
+import { ActiveFaults } from '../explain/trace/active-faults';
+import type { UnfinishedRingChange } from '../state/ring-progress';
+import {
+  describeBlockers,
+  describeRingChange,
+  formatNodes,
+} from '../explain/format/describe-ring-change';
 
 type Row = [name: string, value: string];
 
@@ -16,13 +24,15 @@ type Row = [name: string, value: string];
  * course's grading scripts grep for: joined, removed, failed, success, operation.
  */
 export function storeRows(
-  { damage, refusedMoves, pendingMoves, hints }: StoreMeasures,
+  { damage, refusedMoves, pendingMoves, unfinishedRingChange, hints }: StoreMeasures,
   tickMicros?: number,
+  faults: RunRecord['plan']['faults'] = [],
 ): Row[] {
   return [
     ...damageRows(damage),
     ...rejectionRows(refusedMoves, tickMicros),
     ...pendingRows(pendingMoves),
+    ...stuckRows(unfinishedRingChange, faults, tickMicros),
     ...hintRows(hints),
   ];
 }
@@ -53,18 +63,6 @@ function rowOf(name: string, value: string, where: readonly { readonly node: Add
   return [[name, `${value}: ${formatNodes(where.map(({ node }) => node))}`]];
 }
 
-/** Maximum number of nodes listed by name. The rest are only counted. */
-const LISTED_MAX = 3;
-
-function formatNodes(nodes: readonly Address[]): string {
-  const names = [...new Set(nodes)].map(nodeName);
-  const more = names.length - LISTED_MAX;
-  const listed = more > 0 ? [...names.slice(0, LISTED_MAX), `${more} more`] : names;
-  return listed.length === 1
-    ? listed[0]!
-    : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)!}`;
-}
-
 /**
  * Readable labels for the reasons why a node rejects a ring change. The internal names are part of
  * the event format, so they cannot be reworded.
@@ -92,6 +90,18 @@ function rejectionRows(refused: readonly RefusedMove[], tickMicros: number | und
 function pendingRows(moving: readonly Address[]): Row[] {
   if (moving.length === 0) return [];
   return [['unfinished', `ring changes at the end of the run: ${formatNodes(moving)}`]];
+}
+
+function stuckRows(
+  change: UnfinishedRingChange | undefined,
+  faults: RunRecord['plan']['faults'],
+  tickMicros: number | undefined,
+): Row[] {
+  if (change === undefined) return [];
+  const what = describeRingChange(change, tickMicros);
+  const blockers = describeBlockers(change, ActiveFaults.atEndOf({ faults }));
+  if (blockers.length === 0) return change.isStarted ? [] : [['unfinished', what]];
+  return [['stuck', what], ...blockers.map((blocker): Row => ['because', blocker])];
 }
 
 function hintRows({ stored, ...fates }: HintCounts): Row[] {

@@ -131,7 +131,7 @@ async function inspectDivergence(
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const { event } = ancestry;
   if (event === undefined) return { event, chain: [], plan };
-  const trace = new EventTrace(ancestry.chain(), { on: () => undefined });
+  const trace = new EventTrace(seeded.scenario, ancestry.chain(), { on: () => undefined });
   await driveRun(seeded, [trace], () => trace.isComplete);
   const chain = formatCausalChain(trace.chain, trace.causes, plan).slice(1);
   return { event, chain, plan };

@@ -10,7 +10,8 @@ import {
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { HintCounter } from '../../../src/analysis/measures/hint-counts';
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
-import { PendingMoves } from '../../../src/analysis/measures/pending-moves';
+import { NodeConditions } from '../../../src/analysis/state/node-conditions';
+import { RingProgress } from '../../../src/analysis/state/ring-progress';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
@@ -198,15 +199,24 @@ test('nodes still joining the ring at the end are recorded', () => {
 });
 
 test('an old ring version from a lagging node does not reopen a completed ring change', () => {
-  const moves = new PendingMoves();
+  const settings = cluster({
+    nodes: 4,
+    later: [4],
+    store: true,
+    ring: { policy: 'operator' },
+  }).cluster;
+  const moves = new RingProgress(settings, new NodeConditions(settings));
   for (const data of [
     { epoch: 2, moving: [4] },
     { epoch: 3, moving: [] },
     { epoch: 2, moving: [4] },
   ]) {
-    moves.on({ data } as unknown as EventView);
+    moves.on({
+      kind: 'ringChanged',
+      data: { added: [], taken: [], places: [], ...data },
+    } as unknown as EventView);
   }
-  expect(moves.all).toEqual([]);
+  expect(moves.moving).toEqual([]);
 });
 
 test('store measures are not collected without a store', () => {

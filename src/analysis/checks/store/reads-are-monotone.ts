@@ -16,7 +16,7 @@ import type { RawVerdict } from '../../../history/verdict';
 
 const CHECK = 'readsAreMonotone';
 
-interface ReadResult {
+export interface ReadResult {
   readonly version: Version;
   /** Whether the read returned a value, as opposed to "key not found". */
   readonly isValue: boolean;
@@ -42,7 +42,11 @@ export class ReadsAreMonotone implements EventSink {
   private readonly reads = new Map<RequestKey, Read>();
   private readonly violations = new Violations();
 
-  constructor(private readonly purges: PurgeTracker) {}
+  /** @param onRegression called with the event that completes a read, and the earlier result */
+  constructor(
+    private readonly purges: PurgeTracker,
+    private readonly onRegression?: (event: number, earlier: ReadResult) => void,
+  ) {}
 
   on({ kind, id, time, data }: EventView): void {
     const payload = data as StoreCompletedEvent;
@@ -78,6 +82,7 @@ export class ReadsAreMonotone implements EventSink {
     if (compareVersions(version, floor.version) >= 0) return;
     if (outcome !== 'ok' && !floor.isValue) return;
     if (this.purges.mayBePurged(key, floor.version, time)) return;
+    this.onRegression?.(event, floor);
     const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
     const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
     this.violations.add(

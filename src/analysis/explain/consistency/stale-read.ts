@@ -5,18 +5,16 @@
 
 import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
 import type { EventView } from '../../../node/events';
-import {
-  marksOfOperation,
-  describeSupersedingWrite,
-  describeReplicaExchange,
-} from '../operations/describe-attempt';
+import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
 import { type NamedAttempt, RingMismatch } from './ring-mismatch';
 import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { MissedWrite } from './missed-write';
+import { readPathSection, repliesUsedBy, usedAttempt } from './read-path';
+import { joinWithAnd } from '../format/join-with-and';
 import { lifecycleOf, describeNodeState } from '../format/node-state';
-import { type Attempt, hasAnswered, OperationTrace } from '../operations/operation-trace';
+import { type Attempt, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 
@@ -38,7 +36,8 @@ export class StaleReadExplainer implements Explainer {
 
   /**
    * @param event the end of the stale read
-   * @param newer the end of the write or delete that the read should have seen
+   * @param newer the end of the write or delete that the read should have seen; for a write that
+   * no coordinator completed, the event in which a replica applied it
    * @param hintTracker hints for the key, if hinted handoff is enabled
    */
   constructor(
@@ -58,12 +57,12 @@ export class StaleReadExplainer implements Explainer {
 
   analyze(context: ExplainContext): EventAnalysis {
     const { read, write, newer } = this;
-    const used = this.usedAttempt();
+    const used = usedAttempt(read, this.event);
     const asked = this.finalAttempts(used);
     return {
       why: this.reason(used, context),
       parts: [
-        this.readPathSection(used, context),
+        readPathSection('Read path', read, used, context),
         write.writePathSection(`Write path of the newer ${newer.operation}:`, context),
         hintsSection(write.operationTrace.hints(), context, this.event),
         this.missedWriteSection(used, context),
@@ -85,26 +84,37 @@ export class StaleReadExplainer implements Explainer {
 
   private reason(used: Attempt | undefined, context: ExplainContext): string {
     const { newer, write } = this;
-    const who = newer.kind === 'answered' ? `client ${newer.client}` : newer.node;
+    const coordinator = write.finalAttempt?.coordinator ?? newer.node;
+    const who = newer.kind === 'answered' ? `client ${newer.client}` : coordinator;
     const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
     const what = `${who}'s ${describeOperation(newer)}${value}`;
+    const heard = repliesUsedBy(used);
+    const isAcknowledged = newer.kind !== 'served' && newer.outcome === 'ok';
+    if (!isAcknowledged || newer.id > (this.read.asked ?? used ?? this.event).id)
+      return this.describeIncompleteWrite(what, heard, context);
     const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
-    const heard = this.repliesUsedBy(used);
     const [instead] = heard.map((node) => write.operationTrace.supersedingWrite(node));
     if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
     return `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(instead)}.`;
   }
 
-  /** Returns the replicas whose replies the read used. */
-  private repliesUsedBy(used: Attempt | undefined): string[] {
-    const answered = used?.exchanges.filter((part) => hasAnswered(part, used)) ?? [];
-    return answered.map(({ request }) => request.to);
-  }
-
-  /** Returns the attempt whose result was returned to the client. */
-  private usedAttempt(): Attempt | undefined {
-    const { attempts } = this.read;
-    return attempts.findLast(({ end }) => end?.outcome === this.event.outcome) ?? attempts.at(-1);
+  /** Explains a read that missed a write that had not been acknowledged when the read began. */
+  private describeIncompleteWrite(
+    what: string,
+    heard: readonly string[],
+    context: ExplainContext,
+  ): string {
+    const { newer, event, write } = this;
+    const state =
+      newer.kind === 'served' || newer.id > event.id || newer.outcome === 'ok'
+        ? 'had not completed when this read began'
+        : `had ended with outcome ${newer.outcome} at ${eventTimeOf(newer, context)} and was not rolled back`;
+    const applied = [...write.operationTrace.served].filter(([, { outcome }]) => outcome === 'ok');
+    const holders =
+      applied.length === 0
+        ? ''
+        : ` The write had reached ${joinWithAnd(applied.map(([node]) => node))}.`;
+    return `The newer version came from ${what}, which ${state}.${holders} This read used the replies of ${joinWithAnd(heard)}.`;
   }
 
   /**
@@ -120,26 +130,12 @@ export class StaleReadExplainer implements Explainer {
     ];
   }
 
-  private readPathSection(used: Attempt | undefined, context: ExplainContext): Section {
-    if (used === undefined) return { title: 'Read path:', lines: [] };
-    const order = [...used.exchanges].sort(
-      (a, b) => Number(hasAnswered(b, used)) - Number(hasAnswered(a, used)),
-    );
-    return {
-      title: `Read path (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)}):`,
-      lines: order.map((part) => {
-        const note = hasAnswered(part, used) ? undefined : 'not used';
-        return describeReplicaExchange(part, used, this.read, context, note);
-      }),
-    };
-  }
-
   /**
    * Builds the report section that explains why each replica that answered the read lacked the
    * newer write.
    */
   private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
-    const lines = this.repliesUsedBy(used).flatMap((node) => {
+    const lines = repliesUsedBy(used).flatMap((node) => {
       const readAt = this.read.served.get(node)?.id ?? Infinity;
       const stored = this.write.operationTrace.served.get(node);
       const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
@@ -171,7 +167,8 @@ export class StaleReadExplainer implements Explainer {
 
   private endMarks(): DiagramMark[] {
     const { event, newer } = this;
-    return [event, newer].map(({ time, node, outcome }) => {
+    const ends = [event, newer].filter(({ kind, id }) => kind !== 'served' && id <= event.id);
+    return ends.map(({ time, node, outcome }) => {
       return { time, node, text: `=${outcome}`, weight: 4 };
     });
   }

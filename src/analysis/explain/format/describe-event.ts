@@ -238,7 +238,7 @@ export function describeOperation({
 }
 
 /** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */
-function describeResult({
+export function describeResult({
   operation,
   outcome,
   reason,

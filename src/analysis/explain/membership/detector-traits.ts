@@ -19,6 +19,8 @@ export interface DetectorTraits {
   readonly usesDirectHeartbeats: boolean;
   /** True if a member must learn that it is suspected in order to refute the suspicion. */
   readonly usesRefutation: boolean;
+  /** True if a node may restart without a higher incarnation. */
+  readonly mayRestartStale: boolean;
   /**
    * A sentence that states the protocol's suspicion and removal timeouts. Empty for protocols other
    * than heartbeat gossip and phi accrual.
@@ -35,6 +37,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
       carriers: ['gossip', 'joinReply', 'joinRequest'],
       usesDirectHeartbeats: false,
       usesRefutation: false,
+      mayRestartStale: heartbeat.incarnations !== 'kept',
       limits: `A member is suspected after ${durationOf(failTicks, scenario)} without a new heartbeat and removed after ${durationOf(removeTicks, scenario)}.`,
     };
   }
@@ -45,6 +48,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
       carriers: ['beat'],
       usesDirectHeartbeats: true,
       usesRefutation: false,
+      mayRestartStale: false,
       limits: `A member is suspected when its phi value reaches ${threshold} and removed ${durationOf(removeTicks, scenario)} later.`,
     };
   }
@@ -55,6 +59,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
     carriers,
     usesDirectHeartbeats: false,
     usesRefutation: hasProbes(membership),
+    mayRestartStale: false,
     limits: '',
   };
 }

@@ -16,6 +16,7 @@ import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../t
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
+import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../format/node-state';
 import { timeOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
@@ -149,6 +150,8 @@ export class LivenessTracker {
 
 export class HeartbeatTimeoutExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
+  /** Either node may be the cause, because peers stop gossiping to a node that they ignore. */
+  private readonly restarts: readonly StaleRestart[];
 
   /** @param since the earliest tick at which the observer may have last heard from the member */
   constructor(
@@ -157,17 +160,21 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     traits: DetectorTraits,
   ) {
     this.liveness = new LivenessTracker(event.node, event.member, since, traits);
+    const nodes = traits.mayRestartStale ? [event.member, event.node] : [];
+    this.restarts = nodes.map((node) => new StaleRestart(node));
   }
 
   on(event: EventView, sendOrder: () => number): void {
     if (event.id !== this.event.id) this.liveness.on(event, sendOrder);
+    for (const restart of this.restarts) restart.on(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
     const { since } = this.liveness;
     const { node, member } = this.event;
     const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(since, context)}.`;
-    return { why, ...this.liveness.report(context) };
+    const restarts = this.restarts.flatMap((restart) => restart.describe(since, context));
+    return { why: [why, ...restarts].join(' '), ...this.liveness.report(context) };
   }
 }
 

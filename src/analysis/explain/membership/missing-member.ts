@@ -11,6 +11,8 @@ import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates'
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { lastLifecycleMark } from '../format/node-state';
 import { formatStepName } from '../trace/fault-steps';
+import type { DetectorTraits } from './detector-traits';
+import { StaleRestart } from './stale-restart';
 import { eventTimeOf, timeOf } from '../format/times';
 
 export class MissingMemberExplainer implements Explainer {
@@ -23,6 +25,7 @@ export class MissingMemberExplainer implements Explainer {
   private incarnation = 0;
   /** Messages sent by the member, and messages from the observer to the member. */
   private readonly messages = new MessageTracker();
+  private readonly restart: StaleRestart | undefined;
   private readonly observerAddress: number;
   private readonly memberAddress: number;
 
@@ -31,13 +34,16 @@ export class MissingMemberExplainer implements Explainer {
     private readonly event: MemberEvent | LifecycleEvent,
     private readonly observer: NodeName,
     private readonly member: NodeName,
+    { mayRestartStale }: DetectorTraits,
   ) {
+    if (mayRestartStale) this.restart = new StaleRestart(member);
     this.observerAddress = parseAddress(observer)!;
     this.memberAddress = parseAddress(member)!;
   }
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, id, node, a } = event;
+    this.restart?.on(event);
     if (kind === 'sent') {
       const isRelevant =
         node === this.memberAddress || (node === this.observerAddress && a === this.memberAddress);
@@ -60,6 +66,7 @@ export class MissingMemberExplainer implements Explainer {
     return {
       why: `When the run ended at ${end}, ${member} was missing from ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
       parts: [
+        { title: 'Incarnations:', lines: this.restart?.describe(since, context) ?? [] },
         {
           title: `Messages since ${timeOf(since, context)}:`,
           lines: [

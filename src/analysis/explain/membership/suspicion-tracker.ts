@@ -1,11 +1,10 @@
 /**
- * Tracks how suspicions, removals and refutations of one member spread under a SWIM-style protocol.
+ * Tracks how suspicions and refutations of one member spread under a SWIM-style protocol.
  * A node suspects a member either after its own probe fails or because of gossip.
  */
 
 import {
   toSimulationEvent,
-  type MemberEvent,
   type SimulationEvent,
   type SuspicionEvent,
 } from '../../../history/event';
@@ -39,7 +38,6 @@ export class SuspicionTracker {
   readonly refutations: SimulationEvent[] = [];
   /** The active suspicion of each node whose own probe of the member failed, oldest first. */
   private readonly accusers = new Map<Address, SuspicionRecord>();
-  private readonly removals = new Map<Address, MemberEvent>();
   /** Unanswered probes of the member, by probing node. */
   private readonly probes = new Map<Address, ProbeTrace>();
   /** The timer or message currently being handled. */
@@ -55,11 +53,6 @@ export class SuspicionTracker {
   /** The sender of the message being handled; undefined while a timer is being handled. */
   get informant(): NodeName | undefined {
     return this.handled.from;
-  }
-
-  /** The earliest removal of the member by a node that has not added it back since. */
-  get firstRemoval(): MemberEvent | undefined {
-    return [...this.removals.values()][0];
   }
 
   /** The earliest suspicion that was raised by a failed probe and is still active. */
@@ -90,10 +83,7 @@ export class SuspicionTracker {
     const { node, kind } = event;
     if ((event.data as { readonly member: Address }).member !== this.member) return;
     if (kind === 'suspected') this.onSuspected(event);
-    else if (kind === 'removed') {
-      if (this.informant === undefined)
-        this.removals.set(node, toSimulationEvent(event) as MemberEvent);
-    } else {
+    else {
       this.forget(node);
       const isOther = this.own !== undefined && node !== this.observer;
       if (isOther && this.refutations.length < REFUTATIONS_KEPT) {
@@ -116,14 +106,13 @@ export class SuspicionTracker {
   }
 
   /**
-   * Forgets that `node` suspected or removed the member. Called when `node` learns that the member
+   * Forgets that `node` suspected the member. Called when `node` learns that the member
    * is alive, or when `node` goes down.
    */
   private forget(node: Address): void {
     this.accusers.delete(node);
-    this.removals.delete(node);
     if (node === this.observer) this.own = undefined;
   }
 }
 
-const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned', 'removed'];
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'];

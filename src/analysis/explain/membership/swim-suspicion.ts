@@ -74,7 +74,6 @@ export class SwimSuspicionExplainer implements Explainer {
     const drawing = drawProbe(suspicion);
     const lines = [
       ...this.describeSuspicion(own, context),
-      ...(informant === undefined ? [] : this.describeFirstRemoval(context)),
       ...this.describeRefutations(own, context),
       ...livenessReport.parts.flatMap((part) => part.lines),
     ];
@@ -99,12 +98,6 @@ export class SwimSuspicionExplainer implements Explainer {
         ? 'after its own probe failed'
         : `based on gossip from ${own.informant}`;
     return [`${describeEventWithTime(own.event, context)}, ${how}.`];
-  }
-
-  private describeFirstRemoval(context: ExplainContext): string[] {
-    const { firstRemoval } = this.suspicions;
-    if (firstRemoval === undefined) return [];
-    return [`${describeEventWithTime(firstRemoval, context)} and was the first node to do so.`];
   }
 
   private describeRefutations(own: SuspicionRecord | undefined, context: ExplainContext): string[] {

@@ -13,6 +13,8 @@ import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { type ClientExchange, type Attempt, OperationTrace } from './operation-trace';
+import { describeConditions } from '../format/node-condition';
+import { describeNodeState, lifecycleOf } from '../format/node-state';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
 
@@ -59,17 +61,22 @@ export class ClientOutcomeExplainer implements Explainer {
 
   private reason(last: Attempt | undefined, context: ExplainContext): string {
     const { outcome } = this.event;
-    const exchange = this.operationTrace.clientExchanges.at(-1);
+    const { operationTrace } = this;
+    const exchange = operationTrace.clientExchanges.at(-1);
     if (exchange !== undefined && exchange.request.fate !== 'arrived') {
-      return `The client's request to ${exchange.request.to} ${describeFate(exchange.request, context)}.`;
+      const lost = `request to ${exchange.request.to} ${describeFate(exchange.request, context)}.`;
+      if (last?.end?.outcome !== 'unknown') return `The client's ${lost}`;
+      // The client retried only because a coordinator found no quorum, so that is the root cause.
+      const subject = `Attempt ${this.numberOf(last)}`;
+      return `${explainAttemptOutcome(last, 'unknown', operationTrace, context, subject)} The client's last ${lost}`;
     }
     if (last === undefined) return 'No node coordinated the operation.';
     const answer = exchange?.answer;
     if (outcome === 'unknown' && answer !== undefined && answer.fate !== 'arrived') {
       return `The response from ${answer.from} ${describeFate(answer, context)}.`;
     }
-    if (last.end === undefined) return `Coordinator ${last.coordinator} never responded.`;
-    const reason = explainAttemptOutcome(last, last.end.outcome, this.operationTrace, context);
+    if (last.end === undefined) return this.explainSilentCoordinator(last, context);
+    const reason = explainAttemptOutcome(last, last.end.outcome, operationTrace, context);
     if (last.end.outcome === outcome) return reason;
     return last.end.outcome === 'fail'
       ? `${reason} However, an earlier attempt may have taken effect.`
@@ -102,27 +109,54 @@ export class ClientOutcomeExplainer implements Explainer {
     return { title: 'Attempts:', lines: [...began, ...shown] };
   }
 
-  private describeClientExchange(
-    { request, answer }: ClientExchange,
-    context: ExplainContext,
-  ): string {
-    const { to, sentAt, fate, fateAt } = request;
+  /** Explains an attempt that was unfinished when the client timed out. */
+  private explainSilentCoordinator(last: Attempt, context: ExplainContext): string {
+    const { coordinator, time } = last;
+    if (lifecycleOf(coordinator, context).some((event) => event.time > time))
+      return `Coordinator ${coordinator} never responded. ${describeNodeState(coordinator, context, time)}`;
+    const waiting = `Coordinator ${coordinator} was still waiting when the client timed out.`;
+    if (last.exchanges.length === 0) return waiting;
+    return `${waiting} ${explainAttemptOutcome(last, 'unknown', this.operationTrace, context)}`;
+  }
+
+  private describeClientExchange(exchange: ClientExchange, context: ExplainContext): string {
+    const { request, answer } = exchange;
+    const { to, sentAt, fate } = request;
     if (fate !== 'arrived') {
       return `the request sent to ${to} at ${timeOf(sentAt, context)} ${describeFate(request, context)}.`;
     }
-    const attempt = this.operationTrace.attempts.find(({ coordinator, time }) => {
-      return coordinator === to && time === fateAt;
-    });
-    const took =
-      attempt === undefined
-        ? `${to} received a duplicate of the request at ${timeOf(fateAt, context)}.`
-        : summarizeAttempt(attempt, context);
+    const attempts = this.operationTrace.attempts.filter(
+      (each) => this.exchangeOf(each) === exchange,
+    );
+    const took = [
+      ...(attempts[0]?.coordinator === to ? [] : this.describeReceipt(request, attempts, context)),
+      ...attempts.map((attempt) => summarizeAttempt(attempt, context)),
+    ].join(' ');
     if (answer === undefined || answer.fate === 'arrived') return took;
     return `${took} The response to the client ${describeFate(answer, context)}.`;
   }
 
+  /** Describes a node that received the client's request and did not begin to coordinate it. */
+  private describeReceipt(
+    { to, fateAt, fateId }: ClientExchange['request'],
+    attempts: readonly Attempt[],
+    context: ExplainContext,
+  ): string[] {
+    const when = timeOf(fateAt, context);
+    if (attempts.length > 0) return [`${to} received the request at ${when} and forwarded it.`];
+    const isDuplicate = this.operationTrace.attempts.some(
+      ({ coordinator, id }) => coordinator === to && id < fateId,
+    );
+    if (isDuplicate) return [`${to} received a duplicate of the request at ${when}.`];
+    return [
+      `${to} received the request at ${when}, which started no new attempt.`,
+      ...describeConditions(to, fateId, context),
+    ];
+  }
+
   private lastAttemptSection(last: Attempt, context: ExplainContext): Section {
-    const count = this.operationTrace.attempts.length;
+    const { attempts, clientExchanges } = this.operationTrace;
+    const count = clientExchanges.length || attempts.length;
     const nextCommand =
       last.end === undefined ? [] : [`Use --event ${last.end.id} for the coordinator's side.`];
     const lines = last.exchanges.map((part) =>
@@ -130,8 +164,28 @@ export class ClientOutcomeExplainer implements Explainer {
     );
     return {
       title:
-        count === 1 ? 'Replica responses:' : `Replica responses in the last attempt (${count}):`,
+        count === 1
+          ? 'Replica responses:'
+          : `Replica responses in attempt ${this.numberOf(last)} of ${count}:`,
       lines: [...lines, ...nextCommand],
     };
+  }
+
+  /** Returns an attempt's number in the report, which also counts requests that never arrived. */
+  private numberOf(attempt: Attempt): number {
+    const { attempts, clientExchanges } = this.operationTrace;
+    const exchange = this.exchangeOf(attempt);
+    return 1 + (exchange ? clientExchanges.indexOf(exchange) : attempts.indexOf(attempt));
+  }
+
+  /**
+   * Returns the client's request that started an attempt: the one whose delivery caused it or, if a
+   * node forwarded the request to the coordinator, the latest one that had arrived.
+   */
+  private exchangeOf({ id, cause }: Attempt): ClientExchange | undefined {
+    const arrived = this.operationTrace.clientExchanges.filter(
+      ({ request }) => request.fate === 'arrived' && request.fateId < id,
+    );
+    return arrived.find(({ request }) => request.fateId === cause) ?? arrived.at(-1);
   }
 }

@@ -6,6 +6,8 @@ import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/
 import { joinWithAnd } from '../format/join-with-and';
 import { marksOfHints } from '../hints/describe-hints';
 import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
+import { describeConditions } from '../format/node-condition';
+import { describeStuckRingChange } from './cluster-state';
 import { describeNodeState } from '../format/node-state';
 import {
   type Attempt,
@@ -18,16 +20,20 @@ import { eventTimeOf, timeOf } from '../format/times';
 import { quoteValue } from '../format/describe-event';
 import type { OperationResultEvent } from './write-versions';
 
-/** Explains an attempt's outcome in complete sentences. */
+/**
+ * Explains an attempt's outcome in complete sentences.
+ * @param subject how to refer to an attempt that did not reach a quorum
+ */
 export function explainAttemptOutcome(
   attempt: Attempt,
   outcome: Outcome,
   operationTrace: OperationTrace,
   context: ExplainContext,
+  subject = 'It',
 ): string {
   const { scenario } = context;
   const { exchanges, time } = attempt;
-  const needed = requiredQuorumOf(attempt, operationTrace, scenario);
+  const needed = requiredQuorumOf(attempt, operationTrace, context);
   const quorum = needed.count;
   if (exchanges.length === 0)
     return `The coordinator's ring had too few replicas for a quorum of ${quorum}.`;
@@ -57,7 +63,7 @@ export function explainAttemptOutcome(
     return `${replicas} rejected it (${joinWithAnd(why)}).`;
   }
   const what = isRead ? ['reply', 'replies'] : ['acknowledgment', 'acknowledgments'];
-  const needs = `It needed ${quorum} ${what[quorum === 1 ? 0 : 1]!}${needed.remark}`;
+  const needs = `${subject} needed ${quorum} ${what[quorum === 1 ? 0 : 1]!}${needed.remark}`;
   const others =
     rejected.length === 0 ? '' : `; ${rejected.length} rejected it (${joinWithAnd(why)})`;
   const asHints =
@@ -69,7 +75,28 @@ export function explainAttemptOutcome(
     good.map(({ request }) => request.to),
   );
   const contacted = `The coordinator contacted ${names(exchanges)} at ${timeOf(time, context)}`;
-  return `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`;
+  return [
+    `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`,
+    ...exchanges.flatMap((part) => explainIgnoredRequest(part, operationTrace, context)),
+    ...describeStuckRingChange(context),
+  ].join(' ');
+}
+
+/** Whether a replica received a request but neither executed nor answered it. */
+function isIgnored(part: ReplicaExchange, operationTrace: OperationTrace): boolean {
+  const { request, reply } = part;
+  if (request.fate !== 'arrived' || reply !== undefined) return false;
+  return !operationTrace.served.has(request.to) && operationTrace.hintAt(part) === undefined;
+}
+
+/** If a replica ignored a request because of its own state, describes that state. */
+function explainIgnoredRequest(
+  part: ReplicaExchange,
+  operationTrace: OperationTrace,
+  context: ExplainContext,
+): string[] {
+  const { to, fateId } = part.request;
+  return isIgnored(part, operationTrace) ? describeConditions(to, fateId, context) : [];
 }
 
 /** Gives the reason why a replica rejected a request. */
@@ -110,8 +137,9 @@ export function describeReplicaExchange(
   const received = `${label}: received the request at ${timeOf(request.fateAt, context)}`;
   const served = operationTrace.served.get(to);
   const hint = operationTrace.hintAt(part);
-  if (served === undefined && hint === undefined && reply === undefined) {
-    return `${received} but did not process it. ${describeNodeState(to, context, attempt.time)}`;
+  if (isIgnored(part, operationTrace)) {
+    const why = explainIgnoredRequest(part, operationTrace, context).join(' ');
+    return `${received} but did not process it. ${why || describeNodeState(to, context, attempt.time)}`;
   }
   const hinted =
     hint === undefined
@@ -168,7 +196,7 @@ export function summarizeAttempt(attempt: Attempt, context: ExplainContext): str
   const { coordinator, time, end, exchanges } = attempt;
   const ended =
     end === undefined
-      ? `never finished. ${describeNodeState(coordinator, context, time)}`
+      ? `had not finished. ${describeNodeState(coordinator, context, time)}`
       : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}.`;
   const replies = exchanges.flatMap(({ reply }) => reply ?? []);
   const requests = exchanges.map(({ request }) => request);

@@ -12,7 +12,12 @@ import type {
   Outcome,
   StoreServedEvent,
 } from '../../../node/store/events';
-import type { OperationName, Reason, RequestId } from '../../../node/store/messages';
+import type {
+  OperationName,
+  Reason,
+  ReplicaRequest,
+  RequestId,
+} from '../../../node/store/messages';
 import type { Version } from '../../../node/store/record';
 import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
@@ -50,6 +55,8 @@ export interface ClientExchange {
 /** A coordinator's request to one replica in one attempt, and the reply. */
 export interface ReplicaExchange {
   readonly request: TrackedMessage;
+  /** Whether the receiver stands in for a replica that is down, in a sloppy quorum. */
+  readonly isFallback: boolean;
   reply: TrackedMessage | undefined;
 }
 
@@ -131,8 +138,8 @@ export class OperationTrace {
    * node. For a write, this is the hint that stores the write. For a read, it is the hint that the
    * node held when the request arrived.
    */
-  hintAt({ request: { to, fate, fateId } }: ReplicaExchange): TrackedHint | undefined {
-    if (fate !== 'arrived' || this.served.has(to)) return undefined;
+  hintAt({ request: { to, fate, fateId }, isFallback }: ReplicaExchange): TrackedHint | undefined {
+    if (!isFallback || fate !== 'arrived' || this.served.has(to)) return undefined;
     if (this.of.operation === 'read') return this.hintTracker?.heldAt(to, fateId);
     return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
   }
@@ -232,6 +239,8 @@ export class OperationTrace {
       const request = this.messages.track(event, sendOrder());
       if (request !== undefined) this.clientExchanges.push({ request, answer: undefined });
     } else if (type === 'answer' && this.ends.has(event.cause)) {
+      // Ignore a coordinator's response to a node that forwarded the request.
+      if (nodeName(event.a) !== this.asked?.node) return;
       const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
       if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
       exchange.answer = this.messages.track(event, sendOrder());
@@ -239,7 +248,8 @@ export class OperationTrace {
       const attempt = this.latestOf(node);
       if (attempt?.cause !== event.cause) return;
       const request = this.messages.track(event, sendOrder());
-      if (request !== undefined) attempt.exchanges.push({ request, reply: undefined });
+      const isFallback = ((event.data as ReplicaRequest).options?.home ?? 0) !== 0;
+      if (request !== undefined) attempt.exchanges.push({ request, isFallback, reply: undefined });
     } else if (type === 'replicaReply' && this.causes.has(event.cause)) {
       const part = this.latestOf(nodeName(event.a))?.exchanges.find(({ request }) => {
         return request.to === node;

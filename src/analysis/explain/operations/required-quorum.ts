@@ -2,8 +2,8 @@
  * Computes the quorum that an attempt needed, allowing for pending replicas during a ring change.
  */
 
-import type { Scenario } from '../../../scenario/model/scenario';
 import { joinWithAnd } from '../format/join-with-and';
+import type { ExplainContext } from '../types';
 import type { Attempt, OperationTrace } from './operation-trace';
 import type { PendingReplica } from './ring-history';
 
@@ -21,12 +21,12 @@ export interface RequiredQuorum {
 export function requiredQuorumOf(
   { quorum, coordinator, id }: Attempt,
   { of, rings }: OperationTrace,
-  scenario: Scenario,
+  context: ExplainContext,
 ): RequiredQuorum {
-  const { store, ring } = scenario.cluster;
+  const { store, ring } = context.scenario.cluster;
   const { readQuorum = 0, writeQuorum = 0 } = store ?? {};
   const own = quorum ?? (of.operation === 'read' ? readQuorum : writeQuorum);
-  const pending = rings.pendingAt(coordinator, id, of.key, scenario);
+  const pending = rings.pendingAt(coordinator, id, of.key, context);
   if (ring.pending === 'slot') return { count: own, remark: '', slots: pending };
   if (ring.pending === 'none' || pending.length === 0) return { count: own, remark: '', slots: [] };
   const pendingNames = joinWithAnd(pending.map((each) => each.pending));

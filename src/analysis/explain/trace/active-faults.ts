@@ -31,6 +31,12 @@ export class ActiveFaults {
     private readonly changes: ReadonlyMap<string, FaultStart>,
   ) {}
 
+  /** Returns the faults of a finished run, for callers that know no event IDs. */
+  static atEndOf(plan: Pick<RunRecord['plan'], 'faults'>): ActiveFaults {
+    const starts = plan.faults.map(({ id, at }) => [id, { id: 0, time: at }] as const);
+    return new ActiveFaults(plan, new Map(starts));
+  }
+
   /** Returns when a fault step took effect, or undefined if it had not by the end of the replay. */
   changeOf(step: ResolvedFault): FaultStart | undefined {
     return this.changes.get(step.id);
@@ -55,6 +61,16 @@ export class ActiveFaults {
       nodes.length === 1 ? isEnd(from) || isEnd(to) : isEnd(from) && isEnd(to);
     return this.activeAt(event)
       .filter(({ step, rules }) => rules.some(isTouched) || machinesOf(step).some(isAmong))
+      .map(({ step }) => step);
+  }
+
+  /** Returns the steps that cut a link between two of the nodes and have not been healed. */
+  cutsAmong(nodes: readonly number[]): ResolvedFault[] {
+    const isEnd = (end: LinkRule['from']) =>
+      end === 'all' || end.some((each) => nodes.includes(each));
+    const isCut = ({ cut, from, to }: LinkRule) => cut === true && isEnd(from) && isEnd(to);
+    return this.activeAt(Infinity)
+      .filter(({ rules }) => rules.some(isCut))
       .map(({ step }) => step);
   }
 

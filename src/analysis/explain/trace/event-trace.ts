@@ -1,6 +1,6 @@
 /**
- * Observes the final replay of a run. It collects the causal chain, node lifecycle events and
- * fault times, and forwards events to the explainer.
+ * Observes the final replay of a run. It collects the causal chain, the state of the nodes and the
+ * ring, and fault times, and forwards events to the explainer.
  */
 
 import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../../history/event';
@@ -8,6 +8,9 @@ import { EVENT_LEVELS } from '../../../history/history';
 import type { Address } from '../../../node/address';
 import type { EventSink, EventView } from '../../../node/events';
 import { SendOrder } from '../../../simulation/network/send-order';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { NodeConditions } from '../../state/node-conditions';
+import { RingProgress } from '../../state/ring-progress';
 import type { FaultStart } from './active-faults';
 
 /** Receives every event of the final replay of the run. */
@@ -40,6 +43,10 @@ export class EventTrace implements EventSink {
   readonly causes = new Map<number, SimulationEvent>();
   /** When each link, clock or disk fault took effect, by step id. */
   readonly changes = new Map<string, FaultStart>();
+  readonly nodes: NodeConditions;
+  readonly ring: RingProgress;
+  /** The tick of the latest event. */
+  now = 0;
   private readonly lifecycles = new Map<Address, SimulationEvent[]>();
   private readonly wanted: ReadonlySet<number>;
   private readonly order = new SendOrder();
@@ -50,10 +57,13 @@ export class EventTrace implements EventSink {
    * @param last id of the event that ends the replay: the event being explained, or a later one
    */
   constructor(
+    { cluster }: Scenario,
     readonly chain: readonly number[],
     private readonly watcher: TraceObserver,
     readonly last = chain[0]!,
   ) {
+    this.nodes = new NodeConditions(cluster);
+    this.ring = new RingProgress(cluster, this.nodes);
     const kept =
       chain.length <= LATEST_RETAINED + EARLIEST_RETAINED
         ? chain
@@ -79,6 +89,9 @@ export class EventTrace implements EventSink {
       // A step that affects several nodes records one event per node; keep the first.
       if (!this.changes.has(step)) this.changes.set(step, { id, time });
     }
+    this.now = time;
+    this.nodes.on(event);
+    this.ring.on(event);
     this.watcher.on(event, this.sendOrder);
     this.isComplete = id === this.last;
   }

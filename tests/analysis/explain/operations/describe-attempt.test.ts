@@ -8,13 +8,16 @@ import {
   OperationTrace,
   type ReplicaExchange,
 } from '../../../../src/analysis/explain/operations/operation-trace';
+import { NO_EXPLAINER } from '../../../../src/analysis/explain/select-explainer';
+import { EventTrace } from '../../../../src/analysis/explain/trace/event-trace';
 import { cluster } from '../../../../src/index';
 import { NO_VERSION } from '../../../../src/node/store/record';
 import type { Outcome } from '../../../../src/node/store/events';
 import type { OperationName, Reason } from '../../../../src/node/store/messages';
 
 const version = NO_VERSION;
-const SCENE = { scenario: cluster({ nodes: 5, store: true }) } as unknown as ExplainContext;
+const scenario = cluster({ nodes: 5, store: true });
+const SCENE = { scenario, trace: new EventTrace(scenario, [1], NO_EXPLAINER) } as ExplainContext;
 
 /**
  * Explains an attempt, given the replies of n1, n2 and so on. An undefined reply is a rejection for
@@ -36,6 +39,7 @@ function reason(
     }
     return {
       request: { ...base, id: i, from: 'n1', to: node, type: 'replicaRequest' },
+      isFallback: false,
       reply: { ...base, id: 100 + i, from: node, to: 'n1', type: 'replicaReply' },
     };
   });

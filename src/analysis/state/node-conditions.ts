@@ -1,0 +1,146 @@
+/** Infers from a run's events which nodes are up, and when a running node could not serve requests. */
+
+import type { Address } from '../../node/address';
+import type { StartupEvent } from '../../node/cluster/cluster-events';
+import type { EventSink, EventView } from '../../node/events';
+import type { Scenario } from '../../scenario/model/scenario';
+
+/** A period in which a running node ignores some or all requests. */
+export type Condition = {
+  /** ID of the event that began the period. */
+  readonly id: number;
+  readonly time: number;
+  /** ID of the event that ended the period; Infinity while it lasts. */
+  endId: number;
+} & ConditionKind;
+
+type ConditionKind =
+  /** The node has lost its data, and is streaming it from the other replicas. */
+  | { readonly kind: 'rebuilding'; readonly cause: 'wiped' | 'corrupt' | 'outdated' }
+  /** The node is replaying its WAL. */
+  | { readonly kind: 'recovering' }
+  /** The server has not passed its startup checks. `report` is its latest message about them. */
+  | { readonly kind: 'starting'; readonly report: string | undefined };
+
+/** Maximum number of periods kept per node. The newest are kept. */
+const CONDITIONS_MAX = 64;
+
+export class NodeConditions implements EventSink {
+  readonly kinds = [
+    ...['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'],
+    ...['startup', 'groupStarted', 'joinTried', 'recovered', 'storageDamaged', 'served', 'rebuilt'],
+  ];
+  private readonly responsive = new Set<Address>();
+  /** Nodes that lost their storage and have not yet regained both their data and their vote. */
+  private readonly voteless = new Set<Address>();
+  private readonly fullDisks = new Set<Address>();
+  private readonly storageIds = new Map<Address, number>();
+  private readonly conditions = new Map<Address, Condition[]>();
+
+  constructor(private readonly cluster: Scenario['cluster']) {}
+
+  /** Whether a node is running and not paused. */
+  isUp(node: Address): boolean {
+    return this.responsive.has(node);
+  }
+
+  /** Whether a node lost its Paxos state along with its data, and so cannot vote on ring changes. */
+  hasLostVote(node: Address): boolean {
+    return this.voteless.has(node);
+  }
+
+  hasFullDisk(node: Address): boolean {
+    return this.fullDisks.has(node);
+  }
+
+  /** Returns a node's conditions, oldest first, at an event or by default at the latest one. */
+  of(node: Address, event = Number.MAX_SAFE_INTEGER): Condition[] {
+    const all = this.conditions.get(node) ?? [];
+    return all.filter(({ id, endId }) => id <= event && event < endId);
+  }
+
+  on(event: EventView): void {
+    const { kind, node, data } = event;
+    switch (kind) {
+      case 'started':
+        this.onStarted(event);
+        return;
+      case 'crashed':
+      case 'stopped':
+        // A rebuild resumes after a restart, so it does not end here.
+        this.end(event, 'recovering');
+        this.end(event, 'starting');
+        this.responsive.delete(node);
+        return;
+      case 'paused':
+        this.responsive.delete(node);
+        return;
+      case 'resumed':
+        this.responsive.add(node);
+        return;
+      case 'changed':
+        this.onFault(node, (data as { readonly text: string }).text);
+        return;
+      case 'startup':
+        this.onStartup(event, data as StartupEvent);
+        return;
+      case 'groupStarted':
+      case 'joinTried':
+        if (this.end(event, 'starting')) this.begin(event, { kind: 'recovering' });
+        return;
+      case 'recovered':
+        this.end(event, 'recovering');
+        return;
+      case 'storageDamaged':
+        this.begin(event, { kind: 'rebuilding', cause: 'corrupt' });
+        return;
+      case 'served':
+        // A node that waits to regain its vote serves requests before it reports `rebuilt`.
+        if (this.voteless.has(node)) this.end(event, 'rebuilding');
+        return;
+      case 'rebuilt':
+        this.voteless.delete(node);
+        this.end(event, 'rebuilding');
+    }
+  }
+
+  private onStarted(event: EventView): void {
+    const { node, b: storageId } = event;
+    const { preset, storage } = this.cluster;
+    const isWiped = (this.storageIds.get(node) ?? storageId) !== storageId;
+    this.storageIds.set(node, storageId);
+    this.responsive.add(node);
+    if (isWiped) this.begin(event, { kind: 'rebuilding', cause: 'wiped' });
+    if (preset !== undefined) this.begin(event, { kind: 'starting', report: undefined });
+    else if (storage?.kind === 'log') this.begin(event, { kind: 'recovering' });
+  }
+
+  private onStartup(event: EventView, { step, text }: StartupEvent): void {
+    if (step === 'reset') this.begin(event, { kind: 'rebuilding', cause: 'outdated' });
+    else if (this.end(event, 'starting')) this.begin(event, { kind: 'starting', report: text });
+  }
+
+  private onFault(node: Address, text: string): void {
+    if (text.includes('"full":true')) this.fullDisks.add(node);
+    else if (text.includes('"full":false')) this.fullDisks.delete(node);
+  }
+
+  private begin(event: EventView, condition: ConditionKind): void {
+    const { id, time, node } = event;
+    if (condition.kind === 'rebuilding') {
+      // Under the `auto` ring policy, a node that has lost its data serves requests immediately.
+      if (this.cluster.ring.policy === 'auto') return;
+      this.voteless.add(node);
+    }
+    this.end(event, condition.kind);
+    const earlier = this.conditions.get(node)?.slice(1 - CONDITIONS_MAX) ?? [];
+    this.conditions.set(node, [...earlier, { ...condition, id, time, endId: Infinity }]);
+  }
+
+  /** Ends the node's condition of this kind. Returns false if it had none. */
+  private end({ id, node }: EventView, kind: Condition['kind']): boolean {
+    const condition = this.of(node).find((each) => each.kind === kind);
+    if (condition !== undefined) condition.endId = id;
+    return condition !== undefined;
+  }
+}

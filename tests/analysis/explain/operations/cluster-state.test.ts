@@ -1,0 +1,102 @@
+/** Explanations of operations that failed because of the state of a replica or of the ring. */
+
+import { explanationOf } from '../../../support/explained-runs';
+
+/** Explains a read at 7 s that needs n2, because n1 is down. */
+function readNeedingN2(faults: string): string {
+  return explanationOf(
+    `duration: 9s
+cluster: { nodes: 3, replication: {}, storage: { kind: log } }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: a, value: v, coordinator: n1 }
+    - { id: r, at: 7s, operation: read, key: a, coordinator: n3 }
+faults: [{ at: 4s, crash: n1 }, ${faults}]
+expect: [{ outcome: { operation: r, is: ok } }]`,
+    'outcome',
+  );
+}
+
+const headline = (text: string) => text.split('\n', 1)[0];
+
+describe('a replica that ignored a request', () => {
+  test('was wiped and is rebuilding, even after another restart', () => {
+    const text = readNeedingN2(`
+      { at: 5s, crash: { nodes: n2, wipe: true, restartAfter: 100ms } },
+      { at: 6s, crash: { nodes: n2, restartAfter: 100ms } }`);
+    const state = /n2 was wiped and restarted at 5.1 s \(event \d+\), and was still rebuilding/;
+    expect(headline(text)).toMatch(state);
+    expect(text).toMatch(new RegExp(`did not process it. ${state.source}`));
+    expect(text).not.toContain('up continuously');
+  });
+
+  test('found its data corrupt', () => {
+    const text = readNeedingN2(`
+      { at: 5s, disk: { nodes: n2, rot: log, bytes: [30, 40] } },
+      { at: 6s, crash: { nodes: n2, restartAfter: 100ms } }`);
+    expect(headline(text)).toMatch(/n2 found its data corrupt at .* still rebuilding/);
+  });
+
+  test('was replaying its WAL', () => {
+    const text = readNeedingN2(`
+      { at: 5s, disk: { nodes: n2, slow: 2s } },
+      { at: 6s, crash: { nodes: n2, restartAfter: 100ms } }`);
+    expect(headline(text)).toMatch(/n2 began replaying its WAL at 6.1 s .* had not finished/);
+  });
+
+  test('is not said to be rebuilding after its rebuild has finished', () => {
+    const text = readNeedingN2(`
+      { at: 1s, crash: { nodes: n2, wipe: true, restartAfter: 100ms } },
+      { at: 6s, link: { from: n2, to: n3, cut: true } }`);
+    expect(text).toContain('link cut');
+    expect(text).not.toContain('rebuilding');
+  });
+});
+
+function availability(cluster: string, faults: string, from: string): string {
+  return explanationOf(
+    `duration: 14s
+cluster: ${cluster}
+workload: { clients: 1, ratePerClient: 3/s, keys: 10 }
+faults: [${faults}]
+expect: [{ availability: { atLeast: 100%, from: ${from} } }]`,
+    'availability',
+  );
+}
+
+test('a stuck ring change is blamed, not the last retry', () => {
+  const text = availability(
+    '{ nodes: 5, replication: {}, ring: { hash: murmur3, tokens: 16, pending: slot } }',
+    `{ at: 4s, crash: [n4, n5] }, { at: 5s, removeOwner: n4 }, { at: 6s, removeOwner: n5 },
+     { at: 10s, link: { from: c1, cut: true } }`,
+    '7s',
+  );
+  expect(headline(text)).toMatch(
+    /unknown\. Attempt \d needed 2 .* A ring change was stuck \(the removal of n4 from the ring, started at 5[.\d]* s\): n4 and n5 are down.* The client's last request/,
+  );
+  expect(text).toContain('Also waiting to join or leave: n5.');
+});
+
+test('attempts whose request never arrived count in the number of an attempt', () => {
+  const text = availability('{ nodes: 3, replication: {} }', '{ at: 6s, crash: [n1, n2] }', '6s');
+  const coordinated = [...text.matchAll(/Attempt (\d): n\d began coordinating/g)];
+  const last = Number(coordinated.at(-1)![1]);
+  expect(last).toBeGreaterThan(coordinated.length);
+  expect(text).toContain(`Replica responses in attempt ${last} of 4:`);
+});
+
+test('with the production preset, a forwarded request is followed to its coordinator', () => {
+  const text = explanationOf(
+    `duration: 14s
+cluster: { nodes: 4, preset: production }
+workload: { clients: 1, ratePerClient: 3/s, keys: 5 }
+faults:
+  - { at: 8s, crash: n1 }
+  - { at: 9s, crash: { nodes: n2, wipe: true, restartAfter: 1s } }
+expect: [{ availability: { atLeast: 99% } }]`,
+    'availability',
+  );
+  expect(headline(text)).toMatch(/still waiting when the client timed out.* n2 was wiped/);
+  expect(text).toMatch(/and forwarded it\. n\d began coordinating/);
+  expect(text).not.toMatch(/duplicate|held a hint/);
+});

@@ -1,0 +1,81 @@
+import { MeasureCollector } from '../../../src/analysis/measures/measures';
+import { measureRows } from '../../../src/analysis/summary/measure-rows';
+import { runScenario } from '../../../src/experiment/application';
+import { scenarioOf } from '../../support/yaml-files';
+
+/** Returns the summary's rows about unfinished ring changes, with times in whole seconds. */
+function rows(faults: string, duration = '6s'): string[] {
+  const scenario = scenarioOf(`duration: ${duration}
+cluster:
+  nodes: 6
+  later: [n6]
+  membership: swim
+  replication: {}
+  ring: { hash: murmur3, tokens: 16, pending: slot, streamFrom: replaced }
+faults: [{ at: 500ms, start: n6 }, ${faults}]`);
+  const measures = new MeasureCollector(scenario);
+  const { plan } = runScenario(scenario, '1', measures.sinks);
+  return measureRows(measures.finish([]), scenario, plan.faults)
+    .filter(([name]) => ['unfinished', 'stuck', 'because'].includes(name))
+    .map((row) => row.join(' ').replace(/\.\d+ s/, ' s'));
+}
+
+const REMOVE = '{ at: 3s, removeOwner: n4 }';
+
+test.each([
+  ['crash: [n4, n5]', 'started', 'n4 and n5 are down, so too few replicas remain to stream from'],
+  ['crash: n5', 'started', 'n5 is down, so not every new replica can stream its token ranges'],
+  ['pause: n5', 'started', 'n5 is down, so not every new replica can stream its token ranges'],
+  [
+    'crash: [n3, n4, n5]',
+    'requested',
+    'n3, n4 and n5 are down, so no majority of the owners can vote',
+  ],
+  ['disk: { nodes: n5, full: true }', 'started', 'n5 has no disk space for the ring state'],
+  [
+    'crash: { nodes: [n2, n3, n5], wipe: true, restartAfter: 100ms }',
+    'requested',
+    'n2, n3 and n5 have lost the ring state, so no majority of the owners can vote',
+  ],
+  [
+    'id: split, partition: { groups: [[n1, n2], [n3, n4, n5]] }',
+    'requested',
+    'step "split" cuts links between the nodes involved',
+  ],
+])('names what blocks a ring change after %s', (fault, state, blocker) => {
+  expect(rows(`{ at: 2s, ${fault} }, ${REMOVE}`).slice(-2)).toEqual([
+    `stuck the removal of n4 from the ring, ${state} at 3 s`,
+    `because ${blocker}`,
+  ]);
+});
+
+test('names a joining node that is down', () => {
+  expect(rows('{ at: 2s, crash: n6 }, { at: 3s, addOwner: n6 }')).toEqual([
+    'unfinished ring changes at the end of the run: n6',
+    'stuck the addition of n6 to the ring, started at 3 s',
+    'because n6 is down, so not every new replica can stream its token ranges',
+  ]);
+});
+
+test.each([
+  ['completed', REMOVE],
+  ['was rejected', '{ at: 3s, forceRemove: n4 }'],
+  [
+    'completed after a heal',
+    `{ at: 2s, partition: { groups: [[n1], [n2, n3, n4, n5]], for: 1200ms } }, ${REMOVE}`,
+  ],
+  ['was forced', `{ at: 2s, crash: [n4, n5] }, ${REMOVE}, { at: 12s, forceRemove: [n4, n5] }`],
+])('reports nothing about a change that %s', (_, faults) => {
+  expect(rows(faults, '20s')).toEqual([]);
+});
+
+test('owners that are removed by force do not block their own removal', () => {
+  const faults = `{ at: 2s, crash: [n3, n4, n5] }, { at: 15s, forceRemove: [n3, n4, n5] },
+    { at: 15s, link: { messages: [ringStreamed], hold: true } }`;
+  expect(rows(faults, '15001ms')).toEqual([
+    'unfinished the removal of n3 from the ring, requested at 15 s',
+  ]);
+  expect(rows(faults, '25s')).toEqual([
+    'unfinished ring changes at the end of the run: n3, n4 and n5',
+  ]);
+});
