@@ -98,14 +98,15 @@ export function formatTimeline({
   const lines = rows.flatMap(({ text, isContext, from, to }) => {
     const [start, end] = [from * scale, to === undefined ? width - 1 : to * scale];
     const fill = (isContext ? '-' : '=').repeat(Math.max(0, end - start - 1));
-    const bar = start === end ? '|' : `[${fill}${to === undefined ? '>' : ']'}`;
+    const [open, close] = isContext ? ['(', ')'] : ['[', ']'];
+    const bar = start === end ? '|' : `${open}${fill}${to === undefined ? '>' : close}`;
     const left = `  ${' '.repeat(start)}${bar}`.padEnd(width + 3);
     // Wrap with a blank margin, so that continuation lines stay to the right of the bars.
     const [first, ...rest] = wrapLine(' '.repeat(left.length) + escapeControlCharacters(text));
     return [left + first!.slice(left.length, WIDTH), ...rest];
   });
   const legend = rows.some(({ isContext }) => isContext)
-    ? ['[==] conflicts; [--] shows where a value came from.']
+    ? ['[==] conflicts; (--) shows where a value came from.']
     : [];
   const wrap = (text: string) => wrapLine(escapeControlCharacters(text));
   return [...wrap(title), ...lines, ...[...legend, ...notes].flatMap(wrap)];

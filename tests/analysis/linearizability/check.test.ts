@@ -93,9 +93,9 @@ test("a user's model needs only an initial state and a step function", () => {
   expect(formatConflict(queue, conflictOf(queue, history(3)) as never)).toEqual([
     'No order of the operations explains these 2 results together:',
     '  [==]               {"push":"a"} (0 to 2)',
-    '        [--]         {"push":"b"} (3 to 4)',
+    '        (--)         {"push":"b"} (3 to 4)',
     '              [==]   {} returned "b" (5 to 6)',
-    '[==] conflicts; [--] shows where a value came from.',
+    '[==] conflicts; (--) shows where a value came from.',
   ]);
 });
 
