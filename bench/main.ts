@@ -28,6 +28,7 @@ import {
   type Variant,
   VARIANTS,
 } from './scenario-events';
+import { linearizabilityChild, printLinearizability } from './linearizability';
 import { recoveryLines } from './log-recovery';
 import { millionKeysLines, restartChild, returnChild } from './million-keys';
 import { operationPathLines } from './operation-path';
@@ -271,6 +272,7 @@ const CHILDREN: Readonly<Record<string, (words: readonly string[]) => unknown>> 
   'whole run': ([nodes]) => wholeRunChild(Number(nodes)),
   averaging: ([nodes]) => averagingChild(Number(nodes)),
   swim: swimChild,
+  linearizability: linearizabilityChild,
   restart: ([keys]) => restartChild(Number(keys)),
   return: ([keys]) => returnChild(Number(keys)),
 };
@@ -298,6 +300,7 @@ async function main(): Promise<void> {
   for (const { what, figure, ...reference } of repairLines()) print(what, figure, reference);
   for (const { what, figure, ...reference } of recoveryLines()) print(what, figure, reference);
   for (const { what, figure, ...reference } of millionKeysLines()) print(what, figure, reference);
+  printLinearizability();
   seeds(40);
   wholeRun(100, 'under 1 s');
   wholeRun(500, 'none');

@@ -56,7 +56,11 @@ test.each(PAGES)('the commands in %s work as documented', async (document) => {
     }
     for (const { command, output } of info === 'console' ? transcriptsOf(content) : []) {
       const { code, stdout, stderr } = await run(command);
-      const expectedCode = /failed( its expectation)?\. Re(play|run):/.test(output) ? 1 : 0;
+      const expectedCode = /failed( its expectation)?\. Re(play|run):|is not linearizable/.test(
+        output,
+      )
+        ? 1
+        : 0;
       expect({ command, code, stderr, missing: missingExcerpts(output, stdout) }).toEqual({
         command,
         code: expectedCode,
