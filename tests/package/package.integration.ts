@@ -60,6 +60,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/gossip-membership.ts',
     'examples/quorum-store.ts',
     'package.json',
+    'proto/ringsim.proto',
     'scenario.schema.json',
     'templates/membership/protocol.test.ts',
     'templates/membership/protocol.ts',
@@ -67,6 +68,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'templates/store/scenario.yaml',
     'templates/store/store.test.ts',
     'templates/store/store.ts',
+    'testcases/histories/stale-read.edn',
   ]);
   expect(project.packed).toContain('types/index.d.ts');
   expect(project.packed).toContain('types/jest/index.d.ts');
