@@ -18,7 +18,7 @@ import { operation } from '../src/scenario/schema/keys/operations';
 import { replication } from '../src/scenario/schema/keys/replication';
 import { keysOf } from '../src/scenario/schema/core/container-kinds';
 import { ring } from '../src/scenario/schema/keys/ring';
-import { event, namingKeys, everyKeys, whenKeys } from '../src/scenario/schema/keys/steps';
+import { event, namingKeys, windowKeys, whenKeys } from '../src/scenario/schema/keys/steps';
 import { storage } from '../src/scenario/schema/keys/storage';
 import { clients, workload } from '../src/scenario/schema/keys/workload';
 import * as shape from '../src/common/validators';
@@ -71,12 +71,12 @@ export function inputTypesSource(): string {
     declaration(
       'Options of the `every` trigger.',
       'EveryWords',
-      inputFields(keysOf(everyKeys, false)),
+      inputFields(keysOf(windowKeys, false)),
     ),
     declaration(
       'Options of the `when` trigger.',
       'WhenWords',
-      inputFields(keysOf(whenKeys, false)),
+      inputFields(keysOf({ ...windowKeys, ...whenKeys }, false)),
     ),
     declaration('The input type of each fault action.', 'ActionWords', inputTypesOf(FAULTS)),
     declaration('The input type of each check.', 'CheckWords', inputTypesOf(CHECKS)),

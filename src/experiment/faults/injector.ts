@@ -149,9 +149,10 @@ export class FaultInjector {
 
   /** Returns the event listener that fires a fault step whenever its `when` pattern matches. */
   private trigger(step: Extract<FaultStep, { readonly when: unknown }>): EventSink {
-    const { id, when, times } = step;
+    const { id, when, times, first = 0, last = Infinity } = step;
     let seen = 0;
     const on = (event: EventView) => {
+      if (event.time < first || event.time > last) return;
       if (seen === times || !matchesPattern(event, when)) return;
       seen++;
       const drawn = this.drawn(step);

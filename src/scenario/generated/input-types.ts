@@ -452,14 +452,30 @@ export interface NamingWords {
 
 /** Options of the `every` trigger. */
 export interface EveryWords {
-  /** Time at which a repeating (`every`) step first runs. Default: one interval. */
+  /**
+   * Time at which an `every` step first runs, or a `when` step starts to match events. Default:
+   * one interval for `every`, the start for `when`.
+   */
   readonly from?: Duration;
-  /** Time after which a repeating (`every`) step stops running. Default: the end. */
+  /**
+   * Time after which an `every` step stops running, or a `when` step stops matching events.
+   * Default: the end.
+   */
   readonly to?: Duration;
 }
 
 /** Options of the `when` trigger. */
 export interface WhenWords {
+  /**
+   * Time at which an `every` step first runs, or a `when` step starts to match events. Default:
+   * one interval for `every`, the start for `when`.
+   */
+  readonly from?: Duration;
+  /**
+   * Time after which an `every` step stops running, or a `when` step stops matching events.
+   * Default: the end.
+   */
+  readonly to?: Duration;
   /** Delay between the `when` event and the step. Default: 1 tick. */
   readonly after?: Duration;
   /** Maximum number of times that `when` triggers the step. Default: 1. */

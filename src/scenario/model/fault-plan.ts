@@ -18,9 +18,15 @@ export type Trigger =
   | { readonly every: number; readonly first: number; readonly last: number }
   /**
    * Runs the step after each of the first `times` matching events, with a delay of `after` ticks
-   * (at least 1).
+   * (at least 1). Events before tick `first` or after tick `last` are ignored.
    */
-  | { readonly when: EventPattern; readonly after: number; readonly times: number };
+  | {
+      readonly when: EventPattern;
+      readonly after: number;
+      readonly times: number;
+      readonly first?: number;
+      readonly last?: number;
+    };
 
 /** Matches events by kind and, optionally, by node, member or key. */
 export interface EventPattern {

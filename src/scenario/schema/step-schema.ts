@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { FAULTS } from './keys/faults';
 import { duration, locatedText } from './core/scalar-kinds';
 import { schemasOf } from './core/container-kinds';
-import { event, namingKeys, everyKeys, whenKeys } from './keys/steps';
+import { event, namingKeys, windowKeys, whenKeys } from './keys/steps';
 import { withDescription, map, type ExclusiveKeys } from './core/zod-containers';
 import { describeUnknownStepKey } from './step-hints';
 
@@ -28,7 +28,7 @@ export const stepSchema = map(
   {
     id: namingKeys.id.schema,
     ...TRIGGERS,
-    ...schemasOf(everyKeys),
+    ...schemasOf(windowKeys),
     ...schemasOf(whenKeys),
     ...ACTIONS,
     announce: namingKeys.announce.schema,

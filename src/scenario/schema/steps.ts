@@ -86,22 +86,26 @@ function buildTrigger(document: StepDocument, path: Path, setting: BuildContext)
   const last = durationTicks - 1;
   rejectUnusedTriggerOptions(document, path, values);
   if (at !== undefined) return { at: values.ticks(at, last) };
+  const from = mapDefined(document.from, (found) => values.ticks(found, last));
+  const to = mapDefined(document.to, (found) => values.ticks(found, last));
   if (every !== undefined) {
     const ticks = values.ticks(every);
-    const from = mapDefined(document.from, (found) => values.ticks(found, last)) ?? ticks;
-    const to = mapDefined(document.to, (found) => values.ticks(found, last)) ?? last;
-    if (from > to)
+    const window = { first: from ?? ticks, last: to ?? last };
+    if (window.first > window.last)
       values.report(
         (document.from ?? every).path,
         'the step would never run: its first occurrence is after `to` or the end of the run',
       );
-    return { every: ticks, first: from, last: to };
+    return { every: ticks, ...window };
   }
   if (when === undefined) {
     values.report(path, 'the trigger has no value');
     return { at: 0 };
   }
+  if ((from ?? 0) > (to ?? last)) values.report([...path, 'to'], '`from` is after `to`');
   return {
+    ...(from === undefined ? {} : { first: from }),
+    ...(to === undefined ? {} : { last: to }),
     when: buildEventPattern(when, setting),
     after: mapDefined(after, (found) => values.ticks(found)) ?? 1,
     times: mapDefined(times, (found) => values.count(found)) ?? 1,
@@ -109,18 +113,21 @@ function buildTrigger(document: StepDocument, path: Path, setting: BuildContext)
 }
 
 /**
- * Reports an error if a fault step has `from` or `to` without `every`, or has `after` or `times`
- * without `when`.
+ * Reports an error if a fault step has `from` or `to` without `every` or `when`, or has `after` or
+ * `times` without `when`.
  */
 function rejectUnusedTriggerOptions(
   document: StepDocument,
   path: Path,
   values: ValueResolver,
 ): void {
-  const keys = { from: 'every', to: 'every', after: 'when', times: 'when' } as const;
-  for (const [key, trigger] of Object.entries(keys) as [keyof typeof keys, 'every' | 'when'][]) {
-    if (document[key] === undefined || document[trigger] !== undefined) continue;
-    const problem = `applies only to steps with \`${trigger}\``;
+  const repeating = ['every', 'when'] as const;
+  const keys = { from: repeating, to: repeating, after: ['when'], times: ['when'] } as const;
+  for (const key of Object.keys(keys) as (keyof typeof keys)[]) {
+    const triggers = keys[key];
+    const hasTrigger = triggers.some((trigger) => document[trigger] !== undefined);
+    if (document[key] === undefined || hasTrigger) continue;
+    const problem = `applies only to steps with \`${triggers.join('` or `')}\``;
     values.report([...path, key], problem, [...path, 'at']);
   }
 }

@@ -161,6 +161,9 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
       );
     }
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
+    const { first = 0 } = step;
+    requireInteger(withDetail(place, 'first'), first, 0, last);
+    requireInteger(withDetail(place, 'last'), step.last ?? last, first, last);
     requireInteger(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
     requireInteger(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
   }

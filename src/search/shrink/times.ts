@@ -42,7 +42,11 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
               ? {}
               : { clients: cutOff(workload.clients, lastTick) }),
           },
-    faults: scenario.faults.filter((step) => !('at' in step) || step.at <= lastTick),
+    faults: scenario.faults.flatMap((step) => {
+      if ('at' in step) return inTime([step]);
+      if ((step.first ?? 0) > lastTick) return [];
+      return (step.last ?? 0) > lastTick ? { ...step, last: lastTick } : step;
+    }),
     expect: expect.map((each) => cutOff(each, lastTick)),
   };
 }

@@ -103,5 +103,6 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
     member: member && nodeName(member),
     key,
   });
-  return { when, after: ticks(step.after), times: step.times };
+  const [from, to] = [step.first, step.last].map((tick) => (tick === undefined ? tick : ticks(tick)));
+  return { when, ...omitUndefined({ from, to }), after: ticks(step.after), times: step.times };
 }

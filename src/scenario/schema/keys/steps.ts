@@ -13,11 +13,11 @@ export const namingKeys = {
   announce: lines,
 };
 
-export const everyKeys = {
-  from: moment('Time at which a repeating (`every`) step first runs.', {
-    implicitDefault: 'one interval',
+export const windowKeys = {
+  from: moment('Time at which an `every` step first runs, or a `when` step starts to match events.', {
+    implicitDefault: 'one interval for `every`, the start for `when`',
   }),
-  to: moment('Time after which a repeating (`every`) step stops running.', {
+  to: moment('Time after which an `every` step stops running, or a `when` step stops matching events.', {
     implicitDefault: 'the end',
   }),
 };
