@@ -91,6 +91,8 @@ export const EVERY_ACTION: Scenario = cluster({
     { check: 'readsAreMonotone' },
     { check: 'versionsNeverFall' },
     { check: 'quorumsMeet' },
+    { check: 'oneRingPerEpoch' },
+    { check: 'ringChangesFinish', withinTicks: 60 },
     { check: 'quorumsKeepAcknowledged' },
     { check: 'oneVersionPerRequest' },
     { check: 'storageKeepsAcknowledged' },

@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../history/run';
 import { DetectionTracker } from '../measures/detection';
 import type { Expectation } from '../../scenario/model/expectation';
-import type { Scenario } from '../../scenario/model/scenario';
+import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
 import { detectionTime, disseminationTime } from './membership/detection-time';
 import { failedRemoved } from './membership/failed-removed';
@@ -12,7 +12,14 @@ import { SinkRegistry } from './sink-registry';
 import { type CheckEvaluator, createStoreEvaluator } from './store/evaluators';
 import { messageLoad } from './membership/message-load';
 import { noFalseRemovals } from './membership/no-false-removals';
-import { antiEntropyCycleTicks, mergeTicksOf, settleTicksOf } from './settle-time';
+import { OneRingPerEpoch } from './ring/one-ring-per-epoch';
+import { RingChangesFinish } from './ring/ring-changes-finish';
+import {
+  antiEntropyCycleTicks,
+  mergeTicksOf,
+  ringBackoffTicks,
+  settleTicksOf,
+} from './settle-time';
 import { finalizeVerdict, type ExpectationResult } from '../../history/verdict';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
@@ -90,6 +97,15 @@ export function createEvaluator(
     case 'noFalseRemovals': {
       const views = folds.of(ViewTracker);
       return () => noFalseRemovals(views, expectation);
+    }
+    case 'oneRingPerEpoch': {
+      const epochs = folds.of(OneRingPerEpoch);
+      return () => epochs.verdict();
+    }
+    case 'ringChangesFinish': {
+      const changes = folds.add(new RingChangesFinish(startingNodes(scenario.cluster)));
+      const ticks = within ?? settleTicks + mergeTicks + ringBackoffTicks(scenario);
+      return (_run, now) => changes.verdict(now, ticks);
     }
     case 'messageLoad':
       return (run, now) => messageLoad(run, now, expectation.atMost);

@@ -2,6 +2,7 @@
 
 import { parameterOf } from '../../node/membership/parameters';
 import { protocolOf } from '../../node/membership/protocols';
+import { BACKOFF_EXPONENT_MAX } from '../../node/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 
@@ -35,4 +36,12 @@ export function settleTicksOf({ cluster, network, disk }: Scenario): number {
 export function antiEntropyCycleTicks({ cluster }: Scenario): number {
   if (cluster.preset === undefined) return 0;
   return (cluster.nodes - 1) * (cluster.store?.antiEntropy?.everyTicks ?? 0);
+}
+
+/**
+ * Returns the extra ticks allowed for a ring change to make progress: the longest backoff of a Paxos
+ * proposer, which also exceeds the time after which the join of a dead node is canceled.
+ */
+export function ringBackoffTicks({ cluster }: Scenario): number {
+  return (1 << BACKOFF_EXPONENT_MAX) * (cluster.store?.offerRetryTicks ?? 0);
 }

@@ -688,6 +688,18 @@ export interface CheckWords {
     /** Number of false removals to tolerate. Default: 0. */
     readonly atMost?: Count;
   };
+  /** Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring. */
+  readonly oneRingPerEpoch: NoWords;
+  /**
+   * Under `ring: operator`, every requested ring change has completed or been rejected by the
+   * end of the run, and all live nodes have the newest ring.
+   */
+  readonly ringChangesFinish: {
+    /** Maximum time after the last fault for the checked condition to become true. */
+    readonly within?: Duration;
+    /** Event from which the `within` deadline is measured. Default: lastFault. */
+    readonly after?: 'lastFault';
+  };
   /**
    * At the end of the run, every acknowledged value is fully replicated. Stop clients early
    * (`workload.to`) so that the last writes can replicate.

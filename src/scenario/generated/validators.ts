@@ -481,6 +481,16 @@ export interface CheckOptions {
     /** Number of false removals to tolerate. Default: 0. */
     readonly atMost?: number;
   };
+  /** Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring. */
+  readonly oneRingPerEpoch: object;
+  /**
+   * Under `ring: operator`, every requested ring change has completed or been rejected by the
+   * end of the run, and all live nodes have the newest ring.
+   */
+  readonly ringChangesFinish: {
+    /** Maximum time after the last fault for the checked condition to become true. */
+    readonly withinTicks?: number;
+  };
   /**
    * At the end of the run, every acknowledged value is fully replicated. Stop clients early
    * (`workload.to`) so that the last writes can replicate.
@@ -620,6 +630,10 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     except: optional(list(address)),
     atMost: optional(natural),
   },
+  oneRingPerEpoch: {},
+  ringChangesFinish: {
+    withinTicks: optional(natural),
+  },
   replicated: {
     copies: optional(whole(1, 255)),
     withinTicks: optional(natural),
@@ -678,6 +692,8 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   viewsAgree: 'views',
   failedRemoved: 'views',
   noFalseRemovals: 'views',
+  oneRingPerEpoch: 'sums',
+  ringChangesFinish: 'sums',
   replicated: 'store',
   acknowledgedWritesSurvive: 'store',
   deletesStayDeleted: 'store',

@@ -52,7 +52,13 @@ const event = object({
 const TRIGGERS: Readonly<Record<string, Fields>> = {
   at: { at: natural },
   every: { every: natural, first: natural, last: natural },
-  when: { when: event, after: natural, times: natural, first: optional(natural), last: optional(natural) },
+  when: {
+    when: event,
+    after: natural,
+    times: natural,
+    first: optional(natural),
+    last: optional(natural),
+  },
 };
 const NAMED: Fields = { id: text, announce: optional(list(text)) };
 

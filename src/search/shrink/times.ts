@@ -42,10 +42,10 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
               ? {}
               : { clients: cutOff(workload.clients, lastTick) }),
           },
-    faults: scenario.faults.flatMap((step) => {
+    faults: scenario.faults.flatMap((step): FaultStep[] => {
       if ('at' in step) return inTime([step]);
       if ((step.first ?? 0) > lastTick) return [];
-      return (step.last ?? 0) > lastTick ? { ...step, last: lastTick } : step;
+      return [(step.last ?? 0) > lastTick ? { ...step, last: lastTick } : step];
     }),
     expect: expect.map((each) => cutOff(each, lastTick)),
   };

@@ -17,6 +17,8 @@ const READ = WRITTEN.replace('put: 100%', 'read: 60%, put: 20%, delete: 20%');
 const LOGS = WRITTEN.replace('replication: {}', 'replication: {}, storage: { kind: log }');
 const CRASH = 'faults: [{ at: 9s, crash: { nodes: n3, restartAfter: 5s } }]\n';
 const GONE = 'faults: [{ at: 1s, crash: n3 }]\n';
+const RING = IDLE.replace('nodes: 3', 'nodes: 4, ring: operator');
+const REMOVAL = 'faults: [{ at: 9s, removeOwner: n4 }]\n';
 const FAILED = IDLE.replace('20s', '60s') + GONE;
 
 function expecting(file: string, ...checks: string[]): Scenario {
@@ -40,6 +42,8 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   detectionTime: [IDLE, 'failure', FAILED, '{ first: 40s }'],
   disseminationTime: [IDLE, 'failure', FAILED, '{ atMost: 40s }'],
   messageLoad: [ALONE, 'message', IDLE, '{ atMost: 99/s }'],
+  oneRingPerEpoch: [RING, 'ring changes', RING + REMOVAL],
+  ringChangesFinish: [RING, 'ring changes', RING + REMOVAL],
   replicated: [IDLE, 'key', WRITTEN],
   replicasAgree: [IDLE, 'key', WRITTEN],
   acknowledgedWritesSurvive: [WRITTEN, 'read', READ],

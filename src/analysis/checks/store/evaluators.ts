@@ -30,6 +30,8 @@ type MembershipCheckName =
   | 'viewsAgree'
   | 'failedRemoved'
   | 'noFalseRemovals'
+  | 'oneRingPerEpoch'
+  | 'ringChangesFinish'
   | 'messageLoad'
   | 'detectionTime'
   | 'disseminationTime'

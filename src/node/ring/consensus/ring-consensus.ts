@@ -37,6 +37,9 @@ import {
 } from './ring-state';
 import type { PersistedRing } from './persisted-ring';
 
+/** The longest that a preempted proposer waits is 2 to this power, in retry periods. */
+export const BACKOFF_EXPONENT_MAX = 8;
+
 export interface ConsensusOptions {
   /**
    * Writes the ring state to disk, then calls `then` with whether the write succeeded. Writes must
@@ -362,7 +365,7 @@ export class RingConsensus {
   private onRejected({ round }: Ballot): void {
     this.round = Math.max(this.round, round);
     if (this.backoffPeriods > 0) return;
-    this.preemptions = Math.min(this.preemptions + 1, 8);
+    this.preemptions = Math.min(this.preemptions + 1, BACKOFF_EXPONENT_MAX);
     this.backoffPeriods = 1 + this.host.random.below(1 << this.preemptions);
   }
 

@@ -103,6 +103,8 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
     member: member && nodeName(member),
     key,
   });
-  const [from, to] = [step.first, step.last].map((tick) => (tick === undefined ? tick : ticks(tick)));
+  const [from, to] = [step.first, step.last].map((tick) =>
+    tick === undefined ? tick : ticks(tick),
+  );
   return { when, ...omitUndefined({ from, to }), after: ticks(step.after), times: step.times };
 }

@@ -116,6 +116,16 @@ export const CHECKS = {
       atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
     },
   ),
+  oneRingPerEpoch: check(
+    'sums',
+    'Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring.',
+  ),
+  ringChangesFinish: check(
+    'sums',
+    'Under `ring: operator`, every requested ring change has completed or been rejected by the end of the run, and all live nodes have the newest ring.',
+    {},
+    deadlineKeys,
+  ),
   replicated: check(
     'store',
     'At the end of the run, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',

@@ -14,12 +14,18 @@ export const namingKeys = {
 };
 
 export const windowKeys = {
-  from: moment('Time at which an `every` step first runs, or a `when` step starts to match events.', {
-    implicitDefault: 'one interval for `every`, the start for `when`',
-  }),
-  to: moment('Time after which an `every` step stops running, or a `when` step stops matching events.', {
-    implicitDefault: 'the end',
-  }),
+  from: moment(
+    'Time at which an `every` step first runs, or a `when` step starts to match events.',
+    {
+      implicitDefault: 'one interval for `every`, the start for `when`',
+    },
+  ),
+  to: moment(
+    'Time after which an `every` step stops running, or a `when` step stops matching events.',
+    {
+      implicitDefault: 'the end',
+    },
+  ),
 };
 
 export const whenKeys = {

@@ -1,0 +1,42 @@
+/** Agreement check for ring consensus: all nodes that adopt an epoch adopt the same ring state. */
+
+import type { RawVerdict } from '../../../history/verdict';
+import { type Address, nodeName } from '../../../node/address';
+import type { EventSink, EventView } from '../../../node/events';
+import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import { Violations } from '../violations';
+import { hasSameContent } from './adopted-ring';
+
+interface Adoption {
+  readonly node: Address;
+  readonly event: number;
+  readonly ring: RingChangedEvent;
+}
+
+export class OneRingPerEpoch implements EventSink {
+  readonly kinds = ['ringChanged'];
+  private readonly firstAdoptions = new Map<number, Adoption>();
+  private readonly violations = new Violations();
+
+  on({ id, node, time, data }: EventView): void {
+    const ring = data as RingChangedEvent;
+    const first = this.firstAdoptions.get(ring.epoch);
+    this.violations.hasChecked = true;
+    if (first === undefined) this.firstAdoptions.set(ring.epoch, { node, event: id, ring });
+    else if (!isSameProposal(first.ring, ring)) {
+      const other = `${nodeName(first.node)} had adopted a different one`;
+      const problem = `${nodeName(node)} adopted a ring for epoch ${ring.epoch} at tick ${time}, but ${other}`;
+      this.violations.add(problem, id, first.event);
+    }
+  }
+
+  verdict(): RawVerdict {
+    const passed = `every epoch had one ring (${this.firstAdoptions.size} checked)`;
+    return this.violations.verdict('oneRingPerEpoch', passed, 'ring changes to check');
+  }
+}
+
+/** Two proposals count as different even with equal content, because Paxos must choose only one. */
+function isSameProposal(a: RingChangedEvent, b: RingChangedEvent): boolean {
+  return a.coordinator === b.coordinator && a.boot === b.boot && hasSameContent(a, b);
+}

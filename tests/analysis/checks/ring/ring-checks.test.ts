@@ -1,0 +1,69 @@
+import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
+import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
+import { runScenario } from '../../../../src/experiment/run-scenario';
+import type { EventView } from '../../../../src/node/events';
+import { scenarioOf } from '../../../support/yaml-files';
+
+describe('oneRingPerEpoch', () => {
+  const ring = { ...INITIAL_RING, epoch: 2, coordinator: 1, boot: 1, moving: [4] };
+
+  function verdictOf(second: object) {
+    const check = new OneRingPerEpoch();
+    for (const [i, data] of [ring, { ...ring, ...second }].entries())
+      check.on({ id: 10 + i, node: 1 + i, time: 7, data } as EventView);
+    return check.verdict();
+  }
+
+  test.each([{}, { epoch: 3, moving: [5] }])(
+    'passes if the second ring differs by %j',
+    (second) => {
+      expect(verdictOf(second).verdict).toBe('pass');
+    },
+  );
+
+  test.each([{ moving: [5] }, { taken: [2] }, { coordinator: 2 }])(
+    'fails if the second ring differs by %j',
+    (second) => {
+      expect(verdictOf(second)).toMatchObject({
+        verdict: 'fail',
+        reason: 'n2 adopted a ring for epoch 2 at tick 7, but n1 had adopted a different one',
+        evidence: [11, 10],
+      });
+    },
+  );
+});
+
+describe('ringChangesFinish', () => {
+  function verdictOf(fault: string, within = '3s'): string {
+    const scenario = scenarioOf(`duration: 8s
+cluster: { nodes: 6, later: [n6], replication: {}, ring: { policy: operator, pending: slot } }
+faults: [${fault}, { at: 3s, removeOwner: { node: n5, by: n1 } }]
+expect: [{ ringChangesFinish: { within: ${within} } }]
+`);
+    const { verdict, reason } = runScenario(scenario).expected[0]!.verdict;
+    return `${verdict}: ${reason}`;
+  }
+
+  const drop = (link: string) => `{ at: 2s, link: { loss: 100%, ${link} } }`;
+  const STALE_SPARE = `{ at: 1s, start: n6 }, ${drop('messages: [ringState], to: n6')}`;
+
+  test.each([
+    [
+      drop('messages: [ringAccept]'),
+      'n1 has neither started nor rejected the command to remove n5',
+    ],
+    [drop('messages: [ringStreamed]'), 'n5 has not finished leaving the ring'],
+    [STALE_SPARE, 'the ring of epoch 3 has not reached n6'],
+  ])('fails with the fault %s', (fault, reason) => {
+    expect(verdictOf(fault)).toBe(`fail: ${reason}`);
+    expect(verdictOf(fault, '6s')).toMatch(/^unknown: .*too early to decide/);
+  });
+
+  test.each([
+    ['the command is rejected', '{ at: 2s, removeOwner: n4 }, { at: 2500ms, removeOwner: n3 }'],
+    ['the command is lost in a crash', `${drop('messages: [ringAccept]')}, { at: 4s, crash: n1 }`],
+    ['only a dead node lacks the newest ring', `${STALE_SPARE}, { at: 4s, crash: n6 }`],
+  ])('passes if %s', (_, fault) => {
+    expect(verdictOf(fault)).toMatch(/^pass: /);
+  });
+});
