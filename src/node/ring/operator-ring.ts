@@ -170,7 +170,11 @@ export class OperatorRing implements RingPolicy {
     this.changeQueue = new ChangeQueue(options.replicas, (state) => this.fits(state));
     this.consensus = new RingConsensus(host, first, {
       persist: (ring, then) => {
-        options.persist(ring, then);
+        options.persist(ring, (isDurable) => {
+          // The timer retries the write. An acceptor cannot respond until its vote is durable.
+          if (!isDurable) this.startRetryTimer();
+          then(isDurable);
+        });
       },
       decided: (state) => {
         this.onDecided(state);
