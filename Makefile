@@ -149,7 +149,7 @@ test-cluster: build
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
 	node dist/test-cluster.js
 
-# Measures how quickly the search finds each planted bug, or only BUG='deleted again'.
+# Measures how quickly the search finds each planted bug, or only BUG='stale purge schedule'.
 search-planted: $(DEPENDENCIES)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
 	node dist/search-planted.js

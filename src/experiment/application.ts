@@ -64,9 +64,10 @@ export class Application {
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
   private readonly faults: FaultInjector;
+  private handled: LastHandled | undefined;
 
   constructor(
-    private readonly scenario: Scenario,
+    readonly scenario: Scenario,
     private readonly seed: string,
     sinks: readonly EventSink[] = [],
     private readonly options: ApplicationOptions = {},
@@ -113,10 +114,7 @@ export class Application {
       ...(clientSetting === undefined ? {} : { clients: clientSetting.clients?.count ?? 0 }),
     });
     this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
-    if (origin !== undefined) {
-      this.userCode = { origin, handled: new LastHandled(this.messages) };
-      this.simulation.subscribe(this.userCode.handled);
-    }
+    if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
     if (views !== undefined) {
       const on = ({ node }: EventView) => {
         views.discardView(node);
@@ -147,9 +145,18 @@ export class Application {
     return this.simulation.now;
   }
 
-  /** Processes about `maxEvents` events. Returns true when the run is complete. */
-  advance(maxEvents = Infinity): boolean {
-    return this.simulation.advance(this.scenario.durationTicks - 1, maxEvents);
+  /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */
+  advance(maxEvents = Infinity, endTick = this.scenario.durationTicks): boolean {
+    return this.simulation.advance(endTick - 1, maxEvents);
+  }
+
+  /** Starts tracking the latest handler call, unless it is already tracked. */
+  trackHandlers(): LastHandled {
+    if (this.handled === undefined) {
+      this.handled = new LastHandled(this.messages);
+      this.simulation.subscribe(this.handled);
+    }
+    return this.handled;
   }
 
   /** Processes all events before `tick`. */

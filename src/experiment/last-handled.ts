@@ -1,4 +1,4 @@
-/** Tracks the latest handler call, for the error message when a user's protocol fails. */
+/** Tracks the latest handler call, for the error message when a handler throws or hangs. */
 
 import { nodeName } from '../node/address';
 import type { Catalog } from '../node/message';
@@ -7,22 +7,46 @@ import type { EventSink, EventView } from '../node/events';
 export class LastHandled implements EventSink {
   readonly kinds = ['started', 'delivered', 'timer', 'stored', 'command'];
   private readonly types: ReadonlyMap<number, string>;
-  private last = 'no handler has run yet';
+  /** A copy of the latest event's fields. It is formatted only on demand, because that is slow. */
+  private readonly last = {
+    id: 0,
+    time: 0,
+    node: 0,
+    kind: '',
+    a: 0,
+    c: 0,
+    data: undefined as unknown,
+  };
 
   constructor(messages: Catalog) {
     this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
   }
 
+  /** ID of the event that the latest handler call was for; 0 if no handler has run yet. */
+  get event(): number {
+    return this.last.id;
+  }
+
   /** Describes the latest handler call, such as `event 45: n3 received beat from n2, tick 12`. */
   get description(): string {
-    return this.last;
+    const { id, node, time } = this.last;
+    if (id === 0) return 'no handler has run yet';
+    return `event ${id}: ${nodeName(node)} ${this.describe()}, tick ${time}`;
   }
 
   on(event: EventView): void {
-    this.last = `event ${event.id}: ${nodeName(event.node)} ${this.describe(event)}, tick ${event.time}`;
+    const { last } = this;
+    last.id = event.id;
+    last.time = event.time;
+    last.node = event.node;
+    last.kind = event.kind;
+    last.a = event.a;
+    last.c = event.c;
+    last.data = event.data;
   }
 
-  private describe({ kind, a, c, data }: EventView): string {
+  private describe(): string {
+    const { kind, a, c, data } = this.last;
     switch (kind) {
       case 'delivered':
         return `received ${this.types.get(c) ?? 'a message'} from ${nodeName(a)}`;

@@ -4,6 +4,9 @@ import type { RunEvaluation } from '../experiment/run-evaluator';
 import { InputError } from '../common/input-error';
 import { ProgramError } from '../simulation/execution-context';
 
+/** The check name under which exceptions and infinite loops are reported. */
+export const CRASH = 'crash';
+
 /**
  * Identifies a kind of failure. Two runs with equal signatures are considered to fail the same way.
  */
@@ -14,23 +17,38 @@ export interface FailureSignature {
   readonly reason: string;
 }
 
+/** A signature together with the message that it was derived from. */
+export interface Finding extends FailureSignature {
+  readonly example: string;
+}
+
 /** The signature of the first failed check; undefined if every check passed or is undecided. */
 export function failureSignature({
   unmet,
 }: Pick<RunEvaluation, 'unmet'>): FailureSignature | undefined {
   const first = unmet.find(({ isUndecided }) => !isUndecided);
-  return first && { check: first.name, reason: generalizeReason(first.reason) };
+  return first && signatureOf(first.name, first.reason);
 }
 
 /** The signature of a run that threw an exception. */
 export function crashSignature(thrown: unknown): FailureSignature {
+  return signatureOf(CRASH, describeCrash(thrown));
+}
+
+export function findingOf(check: string, message: string): Finding {
+  return { ...signatureOf(check, message), example: message };
+}
+
+/** Describes an exception without the node, tick and event that the simulator adds to it. */
+export function describeCrash(thrown: unknown): string {
   const cause = thrown instanceof ProgramError ? thrown.cause : thrown;
-  // Use the text of an InputError directly, because it already describes the error in a custom
-  // protocol.
-  if (cause instanceof InputError)
-    return { check: 'crash', reason: generalizeReason(cause.problem) };
-  const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
-  return { check: 'crash', reason: generalizeReason(what) };
+  // The text of an InputError already describes the error in a plug-in.
+  if (cause instanceof InputError) return cause.problem;
+  return cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
+}
+
+function signatureOf(check: string, message: string): FailureSignature {
+  return { check, reason: generalizeReason(message) };
 }
 
 const VALUES = /"(?:[^"\\]|\\.)*"/gs;

@@ -1,25 +1,29 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
+import { parameterOf } from '../node/membership/parameters';
 import { type Expectation, needsStore } from '../scenario/model/expectation';
+import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 
 /** Classes of faults that can affect correctness, not just speed. */
 export type FaultClass =
   /** Crashes, partitions and message loss. */
-  | 'apart'
+  | 'outages'
   /** Requests that arrive long after their sender timed out. */
-  | 'late'
+  | 'delays'
   /** Clock skew. */
   | 'clocks'
   /** Power and disk failures. */
   | 'disks'
   /** Ring changes. */
-  | 'moves';
+  | 'ringChanges';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
   /** Maximum number of nodes that can lose their disks without breaking a guarantee. */
   readonly lostDisks: number;
+  /** Maximum number of nodes that can stop permanently. */
+  readonly lostNodes: number;
 }
 
 /** Performance checks, which no settings can guarantee under faults. */
@@ -36,15 +40,26 @@ const PERFORMANCE_CHECKS: readonly Expectation['check'][] = [
 /**
  * Checks that need anti-entropy; without it, a replica may never receive a write that it missed.
  */
-const CONVERGENCE_CHECKS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
+const REPLICATION_CHECKS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
 
 /**
  * Whether a correct cluster with the scenario's settings is expected to pass this check even when
  * faults are injected.
  */
-export function isGuarantee({ check }: Expectation, { cluster }: Scenario): boolean {
-  if (CONVERGENCE_CHECKS.includes(check)) return cluster.store?.antiEntropy !== undefined;
+export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean {
+  if (check === 'viewsAgree') return readmitsNodes(scenario);
+  if (check === 'oneVersionPerRequest') return isStampedOnce(scenario);
+  if (REPLICATION_CHECKS.includes(check)) return scenario.cluster.store?.antiEntropy !== undefined;
   return !PERFORMANCE_CHECKS.includes(check);
+}
+
+/** Whether a live node that was removed from its peers' views is certain to return to them. */
+function readmitsNodes({ cluster: { membership }, durationTicks }: Scenario): boolean {
+  return (
+    parameterOf(membership, 'heal') !== false &&
+    Number(parameterOf(membership, 'healLimitTicks') ?? Infinity) >= durationTicks &&
+    parameterOf(membership, 'incarnations') !== 'forgotten'
+  );
 }
 
 /**
@@ -52,33 +67,79 @@ export function isGuarantee({ check }: Expectation, { cluster }: Scenario): bool
  * faults, clock skew and power failures.
  */
 export function isSafe(scenario: Scenario): boolean {
-  return FAULT_CLASSES.every((harm) => harm === 'moves' || TOLERATES[harm](scenario));
+  return FAULT_CLASSES.every(
+    (faultClass) => faultClass === 'ringChanges' || TOLERATES[faultClass](scenario),
+  );
 }
 
 /** Returns the faults that can be injected without invalidating the scenario's expectations. */
 export function faultToleranceOf(scenario: Scenario): FaultTolerance {
-  const { cluster, expect } = scenario;
-  const expectsNothing = !expect.some(
+  const { cluster } = scenario;
+  const { store } = cluster;
+  if (exceedsTolerance(scenario)) return { classes: new Set(), lostDisks: 0, lostNodes: 0 };
+  const checksData = hasStoreChecks(scenario);
+  const nodes = startingNodes(cluster).length;
+  const { stopsNodes } = lastingFaultsOf(scenario);
+  if (store === undefined || (!checksData && cluster.ring.policy === 'auto')) {
+    const lostNodes = stopsNodes ? 0 : maxLostNodes(nodes);
+    return {
+      classes: new Set(FAULT_CLASSES),
+      lostDisks: store === undefined ? 0 : nodes,
+      lostNodes,
+    };
+  }
+  // Ring consensus needs reliable disks even if no check examines the stored data.
+  const classes = new Set(
+    FAULT_CLASSES.filter((each) => TOLERATES[each](scenario) || (!checksData && each !== 'disks')),
+  );
+  if (!classes.has('outages') || losesData(scenario) || stopsNodes)
+    return { classes, lostDisks: 0, lostNodes: 0 };
+  const { replicas, readQuorum, writeQuorum } = store;
+  // Limit disk losses to a minority of the ring owners, so that a majority keeps its Paxos state.
+  const lostDisks = Math.min(writeQuorum - 1, Math.floor((nodes - 1) / 2));
+  const lostNodes = Math.min(
+    lostDisks,
+    Math.min(replicas, nodes) - Math.max(readQuorum, writeQuorum),
+  );
+  return { classes, lostDisks, lostNodes: Math.max(0, lostNodes) };
+}
+
+/**
+ * Whether the scenario's own faults already exceed what its settings tolerate. Its store checks then
+ * pass only because of its particular timing and workload, so a search must leave those unchanged.
+ */
+export function exceedsTolerance(scenario: Scenario): boolean {
+  if (!hasStoreChecks(scenario)) return false;
+  return scenario.faults.some((step) => {
+    const { delay, hold = false, cut = false, loss = 0 } = 'link' in step ? step.link : {};
+    if ('pause' in step || hold || delay !== undefined) return !TOLERATES.delays(scenario);
+    const isOutage = 'crash' in step || 'leave' in step || 'partition' in step || cut || loss > 0;
+    return isOutage && !TOLERATES.outages(scenario);
+  });
+}
+
+/** Whether a search with generated faults evaluates any check of the store. */
+function hasStoreChecks(scenario: Scenario): boolean {
+  const isListed = scenario.expect.some(
     (each) => needsStore(each.check) && isGuarantee(each, scenario),
   );
-  const nodes = startingNodes(cluster).length;
-  if (expectsNothing && !isSafe(scenario))
-    return { classes: new Set(FAULT_CLASSES), lostDisks: nodes };
-  const classes = new Set(FAULT_CLASSES.filter((harm) => TOLERATES[harm](scenario)));
-  // Limit disk losses to a minority of the ring owners, so that a majority keeps its Paxos state.
-  const voters = Math.floor((nodes - 1) / 2);
-  const lostDisks = Math.min((cluster.store?.writeQuorum ?? 1) - 1, voters);
-  return { classes, lostDisks: classes.has('apart') && !losesData(scenario) ? lostDisks : 0 };
+  return isListed || isSafe(scenario);
+}
+
+/** Returns how many nodes can stop while two remain, whose views can then be compared. */
+export function maxLostNodes(nodes: number): number {
+  return Math.max(0, nodes - 2);
 }
 
 const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> = {
-  apart: ({ cluster: { store, ring } }) => {
+  outages: ({ cluster: { store, ring } }) => {
     if (store === undefined) return true;
     const { replicas, readQuorum, writeQuorum, quorum } = store;
     const quorumsIntersect = readQuorum + writeQuorum > replicas && 2 * writeQuorum > replicas;
     return ring.policy === 'operator' && quorum !== 'sloppy' && quorumsIntersect;
   },
-  late: isStampedOnce,
+  // A long delay has the same effect as message loss.
+  delays: (scenario) => TOLERATES.outages(scenario) && isStampedOnce(scenario),
   clocks: (scenario) => {
     const { store } = scenario.cluster;
     return store === undefined || (store.clock === 'hybrid' && isStampedOnce(scenario));
@@ -87,7 +148,7 @@ const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> =
     if (storage?.kind !== 'log') return true;
     return storage.fsync !== 'never' && storage.checksum && storage.renameBeforeTruncate;
   },
-  moves: ({ cluster: { ring } }) =>
+  ringChanges: ({ cluster: { ring } }) =>
     ring.pending !== 'none' && ring.streamFrom === 'replaced' && ring.epochCheck,
 };
 export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
@@ -105,6 +166,6 @@ function isStampedOnce({ workload }: Scenario): boolean {
  * Whether the scenario already contains a fault that destroys data: a disk wipe, bit rot or a
  * backup restore.
  */
-function losesData({ faults }: Scenario): boolean {
+export function losesData({ faults }: Scenario): boolean {
   return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step || 'restore' in step);
 }

@@ -5,9 +5,9 @@
 
 import type { RunEvaluation } from '../experiment/run-evaluator';
 import { nodeName } from '../node/address';
-import type { Expectation } from '../scenario/model/expectation';
 import type { EventPattern } from '../scenario/model/fault-plan';
-import { type FailureSignature, failureSignature } from './failure-signature';
+import type { Coverage, KindCount } from './coverage';
+import { type FailureSignature, type Finding, findingOf } from './failure-signature';
 
 /**
  * An event that the scenario expects in at least one run (a `sometimes` check), and the number of
@@ -18,19 +18,30 @@ export interface Goal {
   readonly runs: number;
 }
 
-export interface SeedResult {
-  /** The signature of the run's failure; undefined if the run did not fail. */
-  readonly failure: FailureSignature | undefined;
-  /** Whether no check failed but at least one was undecided. */
-  readonly isUnknown: boolean;
-  readonly goals: readonly Goal[];
+/** The details of a run that threw an exception or did not return from a handler. */
+export interface Crash {
+  /** ID of the event whose handler was running; 0 if no handler had run. */
+  readonly event: number;
+  readonly isHang: boolean;
 }
 
-/** Runs that failed the same check for the same reason. */
+export interface SeedResult {
+  /** The run's first failure, if any. */
+  readonly failure?: (Finding & { readonly crash?: Crash }) | undefined;
+  /** The first undecided check, if no check failed. */
+  readonly undecided?: Finding | undefined;
+  readonly goals: readonly Goal[];
+  readonly coverage?: Coverage | undefined;
+}
+
+/** Runs that failed the same check, or left it undecided, for the same reason. */
 export interface FailureGroup extends FailureSignature {
   readonly runs: number;
   /** The lowest seed in the group. */
   readonly seed: number;
+  /** The full message for that seed. Result files of format version 1 lack it. */
+  readonly example?: string | undefined;
+  readonly crash?: Crash | undefined;
 }
 
 export interface SearchResults {
@@ -38,27 +49,35 @@ export interface SearchResults {
   readonly unknown: number;
   /** The groups of failed runs, ordered by their lowest seed. */
   readonly failures: readonly FailureGroup[];
+  /** The groups of undecided runs, ordered by their lowest seed. */
+  readonly undecided: readonly FailureGroup[];
   readonly goals: readonly Goal[];
+  /** Empty unless the search generates faults. */
+  readonly coverage: Coverage;
 }
 
-export const NO_RESULTS: SearchResults = { runs: 0, unknown: 0, failures: [], goals: [] };
+export const NO_RESULTS: SearchResults = {
+  runs: 0,
+  unknown: 0,
+  failures: [],
+  undecided: [],
+  goals: [],
+  coverage: { faults: [], events: [] },
+};
 
-/**
- * Summarizes the evaluation of one run as the result that a search records for its seed.
- * @param asked if given, the run counts as undecided only if one of these checks is undecided
- */
-export function seedResultOf(
-  evaluation: RunEvaluation,
-  asked?: readonly Expectation[],
-): SeedResult {
-  const goals = (evaluation.expected ?? []).flatMap(({ expectation, verdict }): Goal[] => {
+/** Summarizes the evaluation of one run as the result that a search records for its seed. */
+export function seedResultOf({
+  expected = [],
+  unmet,
+}: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
+  const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return [];
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
-  const isAsked = (name: string) => asked?.some(({ check }) => check === name) !== false;
-  const { result, unmet } = evaluation;
-  const isUnknown = result === 'unknown' && unmet.some(({ name }) => isAsked(name));
-  return { failure: failureSignature(evaluation), isUnknown, goals };
+  const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
+  if (first === undefined) return { goals };
+  const finding = findingOf(first.name, first.reason);
+  return first.isUndecided ? { undecided: finding, goals } : { failure: finding, goals };
 }
 
 /** Formats an event pattern, such as `removed on n3 of n4`. */
@@ -73,32 +92,63 @@ export class ResultAccumulator {
   private runs = 0;
   private unknown = 0;
   private readonly failures = new Map<string, FailureGroup>();
-  private readonly goals = new Map<string, number>();
+  private readonly undecided = new Map<string, FailureGroup>();
+  private readonly goals = new Map<string, Goal>();
+  private readonly faults = new Map<string, KindCount>();
+  private readonly events = new Map<string, KindCount>();
 
   constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
   }
 
-  add(seed: number, { failure, isUnknown, goals }: SeedResult): void {
-    const failures = failure === undefined ? [] : [{ ...failure, runs: 1, seed }];
-    this.addAll({ runs: 1, unknown: isUnknown ? 1 : 0, failures, goals });
+  add(
+    seed: number,
+    { failure, undecided, goals, coverage = NO_RESULTS.coverage }: SeedResult,
+  ): void {
+    const groups = (finding?: Finding) => (finding ? [{ ...finding, runs: 1, seed }] : []);
+    this.addAll({
+      runs: 1,
+      unknown: undecided === undefined ? 0 : 1,
+      failures: groups(failure),
+      undecided: groups(undecided),
+      goals,
+      coverage,
+    });
   }
 
   /** Merges in the results of a range of seeds that follows all the seeds added so far. */
-  addAll({ runs, unknown, failures, goals }: SearchResults): void {
+  addAll({ runs, unknown, failures, undecided, goals, coverage }: SearchResults): void {
+    const signatureKey = ({ check, reason }: FailureGroup) => JSON.stringify([check, reason]);
     this.runs += runs;
     this.unknown += unknown;
-    for (const failure of failures) {
-      const key = JSON.stringify([failure.check, failure.reason]);
-      const known = this.failures.get(key) ?? { ...failure, runs: 0 };
-      this.failures.set(key, { ...known, runs: known.runs + failure.runs });
-    }
-    for (const { goal, runs } of goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + runs);
+    addRuns(this.failures, failures, signatureKey);
+    addRuns(this.undecided, undecided, signatureKey);
+    addRuns(this.goals, goals, ({ goal }) => goal);
+    addRuns(this.faults, coverage.faults, ({ kind }) => kind);
+    addRuns(this.events, coverage.events, ({ kind }) => kind);
   }
 
   results(): SearchResults {
-    const { runs, unknown } = this;
-    const goals = [...this.goals].map(([goal, times]) => ({ goal, runs: times }));
-    return { runs, unknown, failures: [...this.failures.values()], goals };
+    return {
+      runs: this.runs,
+      unknown: this.unknown,
+      failures: [...this.failures.values()],
+      undecided: [...this.undecided.values()],
+      goals: [...this.goals.values()],
+      coverage: { faults: [...this.faults.values()], events: [...this.events.values()] },
+    };
+  }
+}
+
+/** Adds up run counts by key. All other fields keep the values of the first item with that key. */
+function addRuns<T extends { readonly runs: number }>(
+  totals: Map<string, T>,
+  items: readonly T[],
+  keyOf: (item: T) => string,
+): void {
+  for (const item of items) {
+    const key = keyOf(item);
+    const known = totals.get(key);
+    totals.set(key, known === undefined ? item : { ...known, runs: known.runs + item.runs });
   }
 }

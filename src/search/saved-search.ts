@@ -3,11 +3,29 @@
 import { canonicalJson } from '../history/canonical-json';
 import { parseJson, requireFormat } from '../history/file-format';
 import { InputError } from '../common/input-error';
-import { count, list, object, oneOf, optional, type ValidatorOf, text } from '../common/validators';
-import { type FailureGroup, ResultAccumulator, type SearchResults, type Goal } from './results';
+import {
+  count,
+  flag,
+  list,
+  object,
+  oneOf,
+  optional,
+  type ValidatorOf,
+  text,
+} from '../common/validators';
+import type { Coverage, KindCount } from './coverage';
+import { GENERATOR_VERSION } from './generate/generator-version';
+import {
+  type Crash,
+  type FailureGroup,
+  NO_RESULTS,
+  ResultAccumulator,
+  type SearchResults,
+  type Goal,
+} from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 1;
+const VERSION = 2;
 
 /** A range of seeds, including both bounds. */
 export interface SeedRange {
@@ -33,6 +51,8 @@ export interface Search {
   /** Path of the `--store` module. */
   readonly store?: string | undefined;
   readonly faults: FaultMode;
+  /** The version of the fault generator; undefined if the search generates no faults. */
+  readonly generator?: number | undefined;
   /** The seed range of the whole search, across all shards. */
   readonly seeds: SeedRange;
 }
@@ -58,6 +78,17 @@ export function searchFile(saved: SavedSearch): SearchFile {
 }
 
 const seeds: ValidatorOf<SeedRange> = object<SeedRange>({ first: count, last: count });
+const groups = list(
+  object<FailureGroup>({
+    check: text,
+    reason: text,
+    runs: count,
+    seed: count,
+    example: optional(text),
+    crash: optional(object<Crash>({ event: count, isHang: flag })),
+  }),
+);
+const kinds = list(object<KindCount>({ kind: text, runs: count }));
 const validateSearchFile = object<SearchFile>({
   format: oneOf(FORMAT),
   version: oneOf(VERSION),
@@ -68,13 +99,16 @@ const validateSearchFile = object<SearchFile>({
     protocol: optional(text),
     store: optional(text),
     faults: oneOf('none', 'survivable', 'beyond'),
+    generator: optional(count),
     seeds,
   }),
   part: seeds,
   found: object<SearchResults>({
     runs: count,
     unknown: count,
-    failures: list(object<FailureGroup>({ check: text, reason: text, runs: count, seed: count })),
+    failures: groups,
+    undecided: groups,
+    coverage: object<Coverage>({ faults: kinds, events: kinds }),
     goals: list(object<Goal>({ goal: text, runs: count })),
   }),
 });
@@ -84,8 +118,9 @@ const validateSearchFile = object<SearchFile>({
  * @throws InputError if the JSON is not a valid saved search
  */
 export function readSearch(place: string, json: string): SavedSearch {
-  const value = parseJson(place, json);
-  requireFormat(place, value, FORMAT, VERSION);
+  const parsed = parseJson(place, json);
+  requireFormat(place, parsed, FORMAT, VERSION, 1);
+  const value = upgraded(parsed as UnvalidatedFile);
   validateSearchFile(value, `${place}: search`);
   const { search, part, found } = value as SearchFile;
   const isWithin = part.first >= search.seeds.first && part.last <= search.seeds.last;
@@ -93,6 +128,26 @@ export function readSearch(place: string, json: string): SavedSearch {
     throw new InputError(place, 'the seed ranges are inconsistent; was the file edited?');
   }
   return { search, part, found };
+}
+
+interface UnvalidatedFile {
+  readonly version: number;
+  readonly search?: Partial<Search> | null;
+  readonly found?: object | null;
+}
+
+/** Adds the fields that format version 1 lacks. Its faults all came from the first generator. */
+function upgraded(file: UnvalidatedFile): object {
+  if (file.version === VERSION) return file;
+  const { undecided, coverage } = NO_RESULTS;
+  const generator = file.search?.faults === 'none' ? {} : { generator: 1 };
+  const search = { ...file.search, ...generator };
+  return { ...file, version: VERSION, search, found: { undecided, coverage, ...file.found } };
+}
+
+/** Whether this version of ringsim would generate different faults for the seeds of a search. */
+export function hasOtherGenerator({ faults, generator }: Search): boolean {
+  return faults !== 'none' && generator !== GENERATOR_VERSION;
 }
 
 export function countOf({ first, last }: SeedRange): number {

@@ -20,6 +20,10 @@ import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { PLUGIN_KINDS, type Plugins } from '../../scenario/builder/plugins';
+import { parseFaultMode, withFaultFlags } from '../flags/fault-flags';
+import { withGeneratedFaults } from '../workers/with-generated-faults';
+import type { FaultMode } from '../../search/saved-search';
+import { endingAt } from '../../search/shrink/times';
 
 export const view = command({
   name: 'view',
@@ -30,7 +34,9 @@ export const view = command({
     const given = collectPositionals(runs, rest, 'view');
     if (given.length > 2)
       throw new InputError(PROGRAM, 'the view command accepts at most two runs');
-    if (given.length > 0) return viewCommand(given, seed, out, !noOpen, await loadPlugins(paths));
+    const faults = parseFaultMode(paths, given);
+    if (given.length > 0)
+      return viewCommand(given, { seed, faults, plugins: await loadPlugins(paths) }, out, !noOpen);
     const unused =
       seed === undefined ? PLUGIN_KINDS.find((kind) => paths[kind] !== undefined) : 'seed';
     if (unused !== undefined)
@@ -40,7 +46,7 @@ export const view = command({
 });
 
 function viewFlags(flags: Argv) {
-  return withPluginFlags(flags)
+  return withFaultFlags(withPluginFlags(flags))
     .positional('runs', {
       type: 'string',
       array: true,
@@ -80,22 +86,30 @@ interface GivenRun {
   readonly run: ViewerRun;
 }
 
-function viewCommand(
+interface RunOptions {
+  readonly seed: string | undefined;
+  readonly faults: FaultMode;
+  readonly plugins: Plugins;
+}
+
+async function viewCommand(
   given: readonly string[],
-  seed: string | undefined,
+  options: RunOptions,
   out: string | undefined,
   shouldOpen: boolean,
-  plugins: Plugins,
-): number {
+): Promise<number> {
+  const { seed, plugins } = options;
   if (seed !== undefined && given.every(isSavedRunPath)) {
     throw new InputError(
       '--seed',
       'this flag cannot be used with a saved run, which has its own seed',
     );
   }
-  const found = given.map((each) =>
-    isSavedRunPath(each) ? loadSavedRun(each, plugins) : loadScenarioRun(each, seed, plugins),
-  );
+  const found: GivenRun[] = [];
+  for (const each of given)
+    found.push(
+      isSavedRunPath(each) ? loadSavedRun(each, plugins) : await loadScenarioRun(each, options),
+    );
   const runs = found.map(({ run }, i) => {
     return found.length === 1 ? run : { ...run, given: given[i]! };
   });
@@ -138,10 +152,20 @@ function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
   return 0;
 }
 
-function loadScenarioRun(file: string, given: string | undefined, plugins: Plugins): GivenRun {
+async function loadScenarioRun(
+  file: string,
+  { seed: given, faults, plugins }: RunOptions,
+): Promise<GivenRun> {
   const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   const [named] = readScenarios([file], undefined, plugins);
-  return { name: named!.name, files: [file], run: { scenario: named!.scenarioFor(seed), seed } };
+  const { scenario, crashTick = 0 } = await withGeneratedFaults(
+    { scenario: named!.scenarioFor(seed), seed },
+    faults,
+  );
+  if (crashTick > 0)
+    printProse(`The run crashes at tick ${crashTick}, so the viewer ends just before it.`);
+  const shown = crashTick > 0 ? endingAt(scenario, crashTick) : scenario;
+  return { name: named!.name, files: [file], run: { scenario: shown, seed } };
 }
 
 function loadSavedRun(given: string, plugins: Plugins): GivenRun {

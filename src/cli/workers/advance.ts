@@ -1,11 +1,12 @@
 /**
- * Advances a simulation. If it runs plug-ins, also detects infinite loops,
+ * Advances a simulation and detects infinite loops in handlers. If it runs plug-ins, also detects
  * asynchronous code and nondeterminism.
  */
 
 import { promiseHooks } from 'node:v8';
 import type { Application } from '../../experiment/application';
 import type { LastHandled } from '../../experiment/last-handled';
+import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ProgramError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
@@ -17,23 +18,58 @@ import { formatThrown, UserCodeError } from './user-code-error';
  */
 const WATCHED_EVENTS = 2000;
 
+/** Number of events per batch for built-in code, whose handlers are known to be fast. */
+const BUILT_IN_EVENTS = 30_000;
+/** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
+const WATCHED_NODES_MAX = 10_000;
+
+/** Thrown when a handler of ringsim's own node code does not return. */
+class HangError extends Error {
+  override readonly name = 'HangError';
+}
+
+/** Whether an error from `advance` reports an infinite loop. */
+export function isHang(error: unknown): boolean {
+  return error instanceof HangError || (error instanceof UserCodeError && error.isTimeout);
+}
+
 /**
  * Processes about `maxEvents` events and returns true if the run is complete.
  * @throws InputError if a plug-in throws, hangs, or is asynchronous or nondeterministic.
  * The message names the event that the plug-in was handling.
  */
-export async function advance(
+export function advance(
   application: Application,
   maxEvents = Infinity,
   limitMs = LIMIT_MS,
 ): Promise<boolean> {
+  return advanceWithin(application, { maxEvents, limitMs });
+}
+
+/** Like `advance`, but processes all events before `endTick`. */
+export async function advanceTo(application: Application, endTick: number): Promise<void> {
+  await advanceWithin(application, { maxEvents: Infinity, limitMs: LIMIT_MS, endTick });
+}
+
+interface Limits {
+  readonly maxEvents: number;
+  readonly limitMs: number;
+  readonly endTick?: number;
+}
+
+async function advanceWithin(
+  application: Application,
+  { maxEvents, limitMs, endTick }: Limits,
+): Promise<boolean> {
   const { userCode } = application;
-  if (userCode === undefined) return application.advance(maxEvents);
-  const { origin, handled } = userCode;
+  if (userCode === undefined && !watchesBuiltInCode(application))
+    return application.advance(maxEvents, endTick);
+  const handled = application.trackHandlers();
+  const batch = userCode === undefined ? BUILT_IN_EVENTS : WATCHED_EVENTS;
   let left = maxEvents;
   const piece = () => {
-    const isDone = application.advance(Math.min(left, WATCHED_EVENTS));
-    left -= WATCHED_EVENTS;
+    const isDone = application.advance(Math.min(left, batch), endTick);
+    left -= batch;
     return isDone || left <= 0 ? isDone : undefined;
   };
   // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
@@ -42,14 +78,27 @@ export async function advance(
   for (;;) {
     await flushSignals();
     try {
-      const isDone = forbidPromises(handled, work);
+      const isDone = userCode === undefined ? work() : forbidPromises(handled, work);
       if (isDone !== undefined) return isDone;
     } catch (error) {
       const where = error instanceof PromiseCreatedError ? error.where : handled.description;
+      if (userCode === undefined)
+        throw error instanceof TimeLimitError
+          ? new HangError(`${error.message}, in ${where}`)
+          : error;
       const thrown = error instanceof ProgramError ? error.cause : undefined;
-      throw new UserCodeError(origin, `${describePluginError(error)}, in ${where}`, thrown);
+      const problem = `${describePluginError(error)}, in ${where}`;
+      throw new UserCodeError(userCode.origin, problem, thrown, error instanceof TimeLimitError);
     }
   }
+}
+
+/**
+ * Whether built-in code runs with a time limit. The limit needs a thread, so it is skipped for the
+ * course's short scenarios and when a test runs the CLI from source.
+ */
+function watchesBuiltInCode({ scenario }: Application): boolean {
+  return IS_BUNDLE && scenario.rubric === undefined && scenario.cluster.nodes <= WATCHED_NODES_MAX;
 }
 
 /** Thrown after code that must be synchronous has created a promise. */

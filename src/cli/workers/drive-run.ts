@@ -8,7 +8,9 @@ import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
-import { advance } from './advance';
+import { ProgramError } from '../../simulation/execution-context';
+import { advance, isHang } from './advance';
+import { UserCodeError } from './user-code-error';
 import { startRun } from './start-run';
 import { yieldToEventLoop, Progress } from '../terminal/terminal';
 
@@ -48,11 +50,13 @@ export class RunProgress extends Progress {
 /**
  * Runs a scenario to its end, or until `shouldStop` returns true after a batch of events.
  * @param sinks listeners for the simulation's events, or a function that creates them
+ * @param onCrash if given, a handler that throws or hangs ends the run and is reported to this function
  */
 export async function driveRun(
   { scenario, seed }: SeededScenario,
   sinks: readonly EventSink[] | ((application: Application) => readonly EventSink[]),
   shouldStop: () => boolean = () => false,
+  onCrash?: (error: Error) => void,
 ): Promise<RunRecord> {
   const application = await startRun(scenario, seed);
   const watching = typeof sinks === 'function' ? sinks(application) : sinks;
@@ -63,6 +67,11 @@ export async function driveRun(
       await progress.update(application.now);
       await yieldToEventLoop();
     }
+  } catch (error) {
+    const isCrash =
+      error instanceof ProgramError || error instanceof UserCodeError || isHang(error);
+    if (onCrash === undefined || !isCrash) throw error;
+    onCrash(error as Error);
   } finally {
     progress.stop();
   }
@@ -73,11 +82,15 @@ export async function driveRun(
  * Runs a multi-pass analysis of a scenario. Each time the `passes` generator yields a set of event
  * listeners, the scenario is rerun with those listeners attached. Returns the generator's result.
  */
-export async function runPasses<T>(seeded: SeededScenario, passes: Passes<T>): Promise<T> {
+export async function runPasses<T>(
+  seeded: SeededScenario,
+  passes: Passes<T>,
+  onCrash?: (error: Error) => void,
+): Promise<T> {
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
-    pass = passes.next(await driveRun(seeded, sinks, isEnough));
+    pass = passes.next(await driveRun(seeded, sinks, isEnough, onCrash));
   }
   return pass.value;
 }

@@ -12,7 +12,12 @@ const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
 /** An error in a plug-in. If the user's code made nested calls, a stack trace follows the message. */
 export class UserCodeError extends InputError {
   /** @param thrown what the user's code threw */
-  constructor(origin: string, problem: string, thrown: unknown) {
+  constructor(
+    origin: string,
+    problem: string,
+    thrown: unknown,
+    readonly isTimeout = false,
+  ) {
     super(origin, problem);
     const frames = thrown instanceof Error ? userFrames(thrown) : [];
     if (frames.length < 2) return;

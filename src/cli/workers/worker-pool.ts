@@ -21,6 +21,11 @@ export interface WorkerJob<Data, Result> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
   /**
+   * Whether the caller handles Ctrl-C itself. Such a job always runs on worker threads, because
+   * Ctrl-C during time-limited work on the main thread ends the process.
+   */
+  readonly handlesInterrupts?: true;
+  /**
    * Prepares a thread for this job and returns the function that runs its tasks.
    * @param data must be plain data, because each thread receives a copy
    */
@@ -50,7 +55,7 @@ export async function* runTasks<Data, Result>(
   threads: number,
   signal?: AbortSignal,
 ): AsyncGenerator<Result> {
-  if (threads > 1 || (IS_BUNDLE && taskCount >= MANY_TASKS)) {
+  if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
     yield* new WorkerPool<Result>({ name: work.name, data }, taskCount, threads, signal).runTasks();
     return;
   }

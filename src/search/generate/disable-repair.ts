@@ -13,8 +13,8 @@ import { isSafe } from '../fault-tolerance';
  */
 export function withoutRepair(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster } = scenario;
-  const isDrawn = random.stream('search: mending').below(3) === 0;
-  if (cluster.store === undefined || !isSafe(scenario) || !isDrawn) return scenario;
+  const isChosen = random.stream('search: repair').below(3) === 0;
+  if (cluster.store === undefined || !isSafe(scenario) || !isChosen) return scenario;
   const { hints: _hints, antiEntropy: _antiEntropy, readRepair: _repair, ...store } = cluster.store;
   return { ...scenario, cluster: { ...cluster, store } };
 }

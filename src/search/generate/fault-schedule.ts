@@ -2,10 +2,23 @@
 
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { RandomRoot, Stream } from '../../simulation/random';
-import { FAULT_KINDS, type Focus, FOCUSES, type Span, type FaultTargets } from './fault-kinds';
+import {
+  type FaultKind,
+  type FaultKinds,
+  type FaultTargets,
+  type Focus,
+  FOCUSES,
+} from './fault-kind';
+import { BASIC_KINDS } from './basic-kinds';
 import { INCIDENT_KINDS } from './incident-kinds';
+import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { logUniform, oneOf } from './random-choice';
+import { RING_KINDS } from './ring-kinds';
 import type { FaultClass } from '../fault-tolerance';
+
+const KINDS: FaultKinds = { ...BASIC_KINDS, ...RING_KINDS, ...INCIDENT_KINDS, ...MEMBERSHIP_KINDS };
+/** The name of every kind of generated fault. */
+export const FAULT_KIND_NAMES = Object.keys(KINDS);
 
 /** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
@@ -19,59 +32,83 @@ const TICKS_MIN = 3;
  */
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 
-interface FaultTiming {
-  /** The earliest tick at which a fault may be scheduled. Event-triggered faults are exempt. */
+export interface FaultSettings {
+  /** Prepended to every step ID. */
+  readonly prefix: string;
+  readonly targets: FaultTargets;
+  readonly classes: ReadonlySet<FaultClass>;
+  /** Whether faults may start or restart nodes. */
+  readonly mayStartNodes: boolean;
+  /** Kinds that every run enables, because one of its checks has nothing to examine without them. */
+  readonly required: readonly string[];
+  /** The earliest tick at which a fault may start. */
   readonly firstTick: number;
-  /** The tick by which every scheduled fault must have ended. Event-triggered faults are exempt. */
+  /** The tick by which every temporary fault must have ended. */
   readonly lastTick: number;
   /**
    * The base duration, in ticks, from which the lengths of faults and the gaps between them are
    * derived.
    */
   readonly scaleTicks: number;
+  /** The base duration for the kinds that test failure detection. */
+  readonly detectionTicks: number;
+}
+
+export interface GeneratedFaults {
+  readonly steps: readonly FaultStep[];
+  /**
+   * Maps each kind that applies to the scenario to the IDs of its faults' main steps. The list is
+   * empty if this run does not have the kind.
+   */
+  readonly kinds: ReadonlyMap<string, readonly string[]>;
+}
+
+interface Period {
+  readonly at: number;
+  readonly ticks: number;
 }
 
 /**
- * Generates a fault plan. Each kind and each fault has its own random stream, so a longer run
- * extends the same plan, and enabling one kind does not affect another.
- * @param prefix prepended to every step id
+ * Generates a fault plan. Each kind and each fault has its own random stream, so enabling one kind
+ * does not change the faults of another.
  */
-export function generateFaults(
-  random: RandomRoot,
-  prefix: string,
-  targets: FaultTargets,
-  classes: ReadonlySet<FaultClass>,
-  times: FaultTiming,
-): FaultStep[] {
+export function generateFaults(random: RandomRoot, settings: FaultSettings): GeneratedFaults {
+  const { targets, classes, required, mayStartNodes } = settings;
   const focus = pickFocus(random.stream('search: focus'), targets, classes);
-  const drawn = Object.entries({ ...FAULT_KINDS, ...INCIDENT_KINDS }).flatMap(([name, kind]) => {
-    const { focuses = [], faultClass, appliesTo, steps } = kind;
+  const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
+  const steps: FaultStep[] = [];
+  const kinds = new Map<string, readonly string[]>();
+  for (const [name, kind] of Object.entries(KINDS)) {
+    const { focuses = [], conflicts, faultClass, appliesTo } = kind;
+    if (faultClass !== undefined && !classes.has(faultClass)) continue;
+    if (appliesTo?.(targets) === false) continue;
     const draw = random.stream(`search: ${name}`);
     const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';
-    const isDrawn = draw.between(0, 1) < PROBABILITIES[role];
-    if (
-      !isDrawn ||
-      (faultClass !== undefined && !classes.has(faultClass)) ||
-      appliesTo?.(targets) === false
-    )
-      return [];
-    const spans = role === 'main' ? consecutiveSpans : scatteredSpans;
-    const plan: FaultStep[] = [];
-    let n = 0;
-    for (const { at, ticks } of spans(draw, times.scaleTicks)) {
-      if (at >= times.lastTick || ++n > FAULTS_MAX) break;
-      if (at < times.firstTick || at + ticks > times.lastTick) continue;
-      const own = random.stream(`search: ${name} ${n}`);
-      plan.push(...steps(own, { id: `${prefix}${name} ${n}`, at, ticks }, targets));
-    }
-    return plan;
-  });
-  return [...drawn, ...blackout(random, prefix, targets, classes, times)];
+    const isChosen = draw.between(0, 1) < PROBABILITIES[role] || required.includes(name);
+    const isEnabled = isChosen && !conflicts?.(targets).some((other) => kinds.get(other)?.length);
+    const periods = isEnabled ? periodsOf(draw, kind, role === 'main', settings) : [];
+    const ids = periods.flatMap((period, i) => {
+      const id = `${settings.prefix}${name} ${i + 1}`;
+      const since = periods[i - 1]?.at ?? settings.firstTick;
+      const own = random.stream(`search: ${name} ${i + 1}`);
+      const fault = kind.steps(own, { id, since, ...period }, targets);
+      if (!isAllowed(fault)) return [];
+      steps.push(...fault);
+      return id;
+    });
+    kinds.set(name, ids);
+  }
+  const last = blackout(random, settings);
+  return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
+}
+
+function startsNodes(step: FaultStep): boolean {
+  return 'start' in step || 'restartAfter' in step;
 }
 
 /**
  * Picks the test area that the run's faults concentrate on, such as disk failures. Returns
- * undefined in a quarter of the runs, and also if the picked area does not apply to the cluster.
+ * undefined in a fifth of the runs, and also if the picked area does not apply to the cluster.
  */
 function pickFocus(
   draw: Stream,
@@ -79,16 +116,41 @@ function pickFocus(
   classes: ReadonlySet<FaultClass>,
 ): Focus | undefined {
   const focus = oneOf(draw, [undefined, ...FOCUSES]);
+  const changesRing = targets.spareOwners > 0 && classes.has('ringChanges');
   const applies = {
     disks: targets.hasLog,
-    ranges: targets.hasSpareOwners && classes.has('moves'),
-    order: targets.keys.length > 0 && classes.has('late'),
+    ranges: changesRing,
+    order: targets.keys.length > 0 && classes.has('delays'),
+    consensus: changesRing,
   };
   return focus !== undefined && applies[focus] ? focus : undefined;
 }
 
+/** Returns the periods in which the faults of one kind are active, in order. */
+function periodsOf(
+  draw: Stream,
+  kind: FaultKind,
+  isMain: boolean,
+  settings: FaultSettings,
+): Period[] {
+  const { firstTick, lastTick } = settings;
+  const scaleTicks = kind.testsDetection === true ? settings.detectionTicks : settings.scaleTicks;
+  if (kind.timing === 'once') {
+    if (lastTick - firstTick < TICKS_MIN) return [];
+    const at = draw.integer(firstTick, lastTick - TICKS_MIN);
+    return [{ at, ticks: logUniform(draw, TICKS_MIN, lastTick - at) }];
+  }
+  const generate = isMain || kind.timing === 'consecutive' ? consecutivePeriods : scatteredPeriods;
+  const periods: Period[] = [];
+  for (const { at, ticks } of generate(draw, scaleTicks)) {
+    if (at >= lastTick || periods.length === FAULTS_MAX) break;
+    if (at >= firstTick && at + ticks <= lastTick) periods.push({ at, ticks });
+  }
+  return periods;
+}
+
 /** Generates fault periods at random intervals and of widely varying duration. They may overlap. */
-function* scatteredSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span, 'id'>> {
+function* scatteredPeriods(draw: Stream, scaleTicks: number): Generator<Period> {
   const betweenTicks = logUniform(draw, Math.ceil(scaleTicks / 4), 2 * scaleTicks);
   for (let at = 0; ;) {
     at += draw.integer(1, 2 * betweenTicks);
@@ -97,7 +159,7 @@ function* scatteredSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span,
 }
 
 /** Generates back-to-back fault periods, each long enough for the cluster to react. */
-function* consecutiveSpans(draw: Stream, scaleTicks: number): Generator<Omit<Span, 'id'>> {
+function* consecutivePeriods(draw: Stream, scaleTicks: number): Generator<Period> {
   const shortest = TICKS_MIN + Math.floor(scaleTicks / 8);
   for (let at = 0; ;) {
     at += draw.integer(1, 2 * shortest);
@@ -111,13 +173,14 @@ function* consecutiveSpans(draw: Stream, scaleTicks: number): Generator<Omit<Spa
  * In half of the runs, cuts power to all nodes after the other faults have ended. This forces every
  * node to replay its WAL, which reveals any damage to its files.
  */
-function blackout(
-  random: RandomRoot,
-  prefix: string,
-  { nodes, hasLog }: FaultTargets,
-  classes: ReadonlySet<FaultClass>,
-  { lastTick, scaleTicks }: FaultTiming,
-): FaultStep[] {
+function blackout(random: RandomRoot, settings: FaultSettings): FaultStep[] {
+  const {
+    prefix,
+    targets: { nodes, hasLog },
+    classes,
+    lastTick,
+    scaleTicks,
+  } = settings;
   const draw = random.stream('search: blackout');
   if (draw.below(2) === 0 || !hasLog || !classes.has('disks')) return [];
   const unsynced = oneOf(draw, ['lost', 'torn'] as const);

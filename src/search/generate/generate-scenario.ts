@@ -3,52 +3,43 @@
 import {
   antiEntropyCycleTicks,
   mergeTicksOf,
+  ringBackoffTicks,
   settleTicksOf,
 } from '../../analysis/checks/settle-time';
 import { protocolOf } from '../../node/membership/protocols';
-import { clientsOf } from '../../scenario/parts/clients';
-import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { type Scenario, startingNodes } from '../../scenario/model/scenario';
-import type { Script } from '../../scenario/parts/workload';
+import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { RandomRoot } from '../../simulation/random';
-import { isClockJump, survivesClockJumps, withTtls } from './clock-jump';
+import { checksOf } from './checks';
+import { isClockJump, withTtls } from './clock-jump';
 import { withGeneratedWorkload } from './workload';
-import { generateFaults } from './fault-schedule';
-import type { FaultTargets } from './fault-kinds';
-import { guaranteedChecks } from '../guaranteed-checks';
-import { oneOf, someOf } from './random-choice';
+import { type GeneratedFaults, generateFaults } from './fault-schedule';
+import { faultTargetsOf } from './fault-targets';
 import { maxClockSkew } from './clock-skew';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
 import {
+  exceedsTolerance,
   FAULT_CLASSES,
-  isGuarantee,
-  isSafe,
   type FaultTolerance,
   faultToleranceOf,
+  maxLostNodes,
 } from '../fault-tolerance';
+import { lastingFaultsOf } from '../lasting-faults';
 
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
   readonly beyond?: boolean;
 }
 
-/**
- * Maximum number of nodes that generated faults can target. This keeps the node lists in fault
- * steps short for large clusters.
- */
-const TARGETS_MAX = 500;
-/** Maximum number of workload keys that faults target. */
-const KEYS_MAX = 20;
+export interface GeneratedScenario {
+  readonly scenario: Scenario;
+  readonly kinds: GeneratedFaults['kinds'];
+}
+
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
-const NO_SCRIPT: Script = { announcements: [], operations: [] };
-/**
- * The tolerance to assume when a search ignores the cluster's guarantees and may inject any fault.
- */
-const ALL_FAULTS: FaultTolerance = { classes: new Set(FAULT_CLASSES), lostDisks: Infinity };
 
 /**
  * Adds random faults to a scenario, and randomly lowers its timeouts and size limits. Also
@@ -57,49 +48,92 @@ const ALL_FAULTS: FaultTolerance = { classes: new Set(FAULT_CLASSES), lostDisks:
 export function generateScenario(
   scenario: Scenario,
   seed: string,
-  { beyond = false }: GenerateOptions = {},
+  options?: GenerateOptions,
 ): Scenario {
+  return generate(scenario, seed, options).scenario;
+}
+
+/** Like `generateScenario`, but also reports which steps belong to which kind of fault. */
+export function generate(
+  scenario: Scenario,
+  seed: string,
+  { beyond = false }: GenerateOptions = {},
+): GeneratedScenario {
   const random = new RandomRoot(seed);
-  const limited = withoutRepair(
-    withSmallLimits(withGeneratedWorkload(scenario, random), random, roundTripTicksOf(scenario)),
-    random,
-  );
-  const { classes, lostDisks } = beyond ? ALL_FAULTS : faultToleranceOf(scenario);
-  const drawn = generateFaults(
-    random,
-    prefixFor(scenario.faults),
-    faultTargetsOf(limited, random, lostDisks),
-    classes,
-    // End the faults early, so that clients keep running afterward and can observe whether their
-    // writes survived.
-    {
-      firstTick: firstTickOf(scenario, random),
-      lastTick: Math.floor(scenario.durationTicks * 0.75),
-      scaleTicks: scaleTicksOf(limited),
-    },
-  );
-  const durationTicks = scenario.durationTicks + convergenceTicksOf(limited);
-  return {
-    ...limited,
-    cluster: beyond ? limited.cluster : withLongerGrace(limited.cluster, drawn, durationTicks),
+  const limited = exceedsTolerance(scenario) ? scenario : withVariedSettings(scenario, random);
+  const { steps, kinds } = faultsFor(scenario, limited, random, beyond);
+  const joined = kinds.get('late join')?.length ? withNewcomer(limited) : limited;
+  const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
+  const generated: Scenario = {
+    ...joined,
+    cluster: beyond ? joined.cluster : withLongerGrace(joined.cluster, steps, durationTicks),
     durationTicks,
-    workload: withTtls(limited.workload, drawn, random),
-    faults: [...scenario.faults, ...drawn],
-    expect: checksOf(limited),
+    workload: withTtls(joined.workload, steps, random),
+    faults: [...scenario.faults, ...steps],
+    expect: checksOf(joined),
     expectFailure: [],
     rubric: undefined,
   };
+  return { scenario: generated, kinds };
+}
+
+function withVariedSettings(scenario: Scenario, random: RandomRoot): Scenario {
+  const loaded = withGeneratedWorkload(scenario, random);
+  return withoutRepair(withSmallLimits(loaded, random, roundTripTicksOf(scenario)), random);
 }
 
 /**
- * Returns the first tick at which faults may start. Under the production preset, most runs delay
- * faults until bootstrap has finished. Bootstrap needs every node, so earlier faults would often
- * prevent the cluster from forming.
+ * Generates the faults of a run.
+ * @param limited the scenario with its limits lowered for this run
  */
-function firstTickOf({ cluster }: Scenario, random: RandomRoot): number {
-  return cluster.preset === undefined || random.stream('search: bootstrap').below(8) === 0
-    ? 0
-    : BOOTSTRAP_TICKS;
+function faultsFor(
+  scenario: Scenario,
+  limited: Scenario,
+  random: RandomRoot,
+  beyond: boolean,
+): GeneratedFaults {
+  const { cluster, expect, durationTicks } = scenario;
+  const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario);
+  const { membership, nodes, store } = limited.cluster;
+  const detectionTicks = protocolOf(membership).noticeTicks(membership, nodes);
+  const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
+  // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
+  const disturbsBootstrap =
+    cluster.preset !== undefined && random.stream('search: bootstrap').below(8) === 0;
+  const formedTick =
+    cluster.preset === undefined ? startTick(scenario, nodes) + detectionTicks : BOOTSTRAP_TICKS;
+  // Without an introducer, a node that has not joined yet never can.
+  const waitsForCluster = cluster.preset === undefined ? !mayStartNodes : !disturbsBootstrap;
+  const lostNodes = disturbsBootstrap && !beyond ? 0 : tolerance.lostNodes;
+  return generateFaults(random, {
+    prefix: prefixFor(scenario.faults),
+    targets: faultTargetsOf(limited, random, { ...tolerance, lostNodes }),
+    classes: tolerance.classes,
+    mayStartNodes,
+    required: expect.some(({ check }) => check === 'failedRemoved') ? ['permanent crash'] : [],
+    firstTick: waitsForCluster ? formedTick : 0,
+    // End the faults early, so that clients keep running afterward and can observe whether their
+    // writes survived.
+    lastTick: Math.floor(durationTicks * 0.75),
+    scaleTicks: Math.min(detectionTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity)),
+    detectionTicks,
+  });
+}
+
+/** Returns the tolerance to assume when a search ignores the cluster's guarantees. */
+function unlimitedTolerance({ cluster }: Scenario): FaultTolerance {
+  return {
+    classes: new Set(FAULT_CLASSES),
+    lostDisks: Infinity,
+    lostNodes: maxLostNodes(cluster.nodes),
+  };
+}
+
+/** Adds a node that stays down until a fault step starts it. */
+function withNewcomer(scenario: Scenario): Scenario {
+  const { cluster } = scenario;
+  const nodes = cluster.nodes + 1;
+  return { ...scenario, cluster: { ...cluster, nodes, later: [...cluster.later, nodes] } };
 }
 
 /** Extends the tombstone grace period so that it exceeds the clock skew that the faults cause. */
@@ -127,65 +161,17 @@ function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): nu
 }
 
 /**
- * Returns the base duration for generated faults: the failure detection time or a few operation
- * timeouts, whichever is shorter.
- */
-function scaleTicksOf({ cluster }: Scenario): number {
-  const { membership, nodes, store } = cluster;
-  const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
-  return Math.min(noticeTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity));
-}
-
-/**
  * Returns the number of ticks that the cluster is given to converge after the faults have ended.
  */
 function convergenceTicksOf(scenario: Scenario): number {
   const settleTicks = settleTicksOf(scenario);
   // Allow 50% more than the normal membership convergence time, because a live node can still be
   // declared dead shortly after a fault has ended.
-  return Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario) + antiEntropyCycleTicks(scenario);
-}
-
-function faultTargetsOf(scenario: Scenario, random: RandomRoot, lostDisks: number): FaultTargets {
-  const { cluster, workload, faults, network } = scenario;
-  const nodes = startingNodes(cluster).slice(0, TARGETS_MAX);
-  const { clients, operations } = 'course' in workload ? NO_SCRIPT : workload;
-  const keys = [
-    ...operations.map(({ key }) => key),
-    ...Array.from({ length: Math.min(clients?.keys.count ?? 0, KEYS_MAX) }, (_, i) => `k${i + 1}`),
-  ];
-  const isMoved = faults.some(
-    (step) => 'addOwner' in step || 'removeOwner' in step || 'forceRemove' in step,
-  );
-  const spare = nodes.length - (cluster.store?.replicas ?? Infinity);
-  return {
-    nodes,
-    clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
-    wipeable: someOf(random.stream('search: lost disks'), nodes, lostDisks),
-    keys: cluster.store === undefined ? [] : keys,
-    incidents:
-      cluster.preset &&
-      oneOf(random.stream('search: incidents'), ['restores', 'addresses'] as const),
-    survivesClockJumps: survivesClockJumps(cluster),
-    hasLog: cluster.storage?.kind === 'log',
-    hasSpareOwners: cluster.ring.policy === 'operator' && !isMoved && spare > 0,
-    shortTicks: cluster.store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
-  };
-}
-
-/**
- * Returns the checks for a run with generated faults: the scenario's checks that must hold under
- * faults, plus the checks that its settings guarantee.
- */
-function checksOf(scenario: Scenario): Expectation[] {
-  const { cluster, expect } = scenario;
-  const own = expect
-    .filter((each) => each.check !== 'sometimes' && isGuarantee(each, scenario))
-    .map(({ check }) => ({ check }) as Expectation);
-  const atRest: Expectation[] = cluster.nodes > PAIRS_NODES_MAX ? [] : [{ check: 'viewsAgree' }];
-  const goals = expect.filter(({ check }) => check === 'sometimes');
-  const all = [...own, ...atRest, ...(isSafe(scenario) ? guaranteedChecks(scenario) : [])];
-  return [...goals, ...new Map(all.map((each) => [each.check, each])).values()];
+  const viewTicks = Math.ceil(1.5 * settleTicks) + mergeTicksOf(scenario);
+  // A ring change can wait for the views to converge, and its own deadline restarts at each epoch.
+  const hasConsensus = scenario.cluster.ring.policy === 'operator';
+  const ringTicks = hasConsensus ? viewTicks + ringBackoffTicks(scenario) : 0;
+  return viewTicks + ringTicks + antiEntropyCycleTicks(scenario);
 }
 
 /**
@@ -193,7 +179,7 @@ function checksOf(scenario: Scenario): Expectation[] {
  * contain steps generated by an earlier search.
  */
 function prefixFor(faults: readonly FaultStep[]): string {
-  let prefix = 'drawn ';
-  while (faults.some(({ id }) => id.startsWith(prefix))) prefix = `re${prefix}`;
+  let prefix = 'generated ';
+  while (faults.some(({ id }) => id.startsWith(prefix))) prefix = `new ${prefix}`;
   return prefix;
 }

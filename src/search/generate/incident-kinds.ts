@@ -4,7 +4,7 @@
  */
 
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
-import { type FaultKind, someNodes, type Span } from './fault-kinds';
+import { type FaultKinds, someNodes, type Span } from './fault-kind';
 import { oneOf } from './random-choice';
 
 /**
@@ -13,16 +13,15 @@ import { oneOf } from './random-choice';
  */
 const LATEST_BACKUP_TICK = 3000;
 
-export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
-  'first node loses its disk': {
-    appliesTo: ({ incidents, wipeable, nodes }) =>
-      incidents !== undefined && wipeable.includes(nodes[0]!),
+export const INCIDENT_KINDS: FaultKinds = {
+  'lost disk on the first node': {
+    appliesTo: ({ isProduction, wipeable, nodes }) => isProduction && wipeable.includes(nodes[0]!),
     steps: (_, { id, at, ticks }, { nodes }) => [
       { id, at, crash: { nodes: nodes.slice(0, 1) }, wipe: true, restartAfter: ticks },
     ],
   },
-  'old copy': {
-    appliesTo: ({ incidents, wipeable }) => incidents === 'restores' && wipeable.length > 0,
+  'backup restore': {
+    appliesTo: ({ isProduction, wipeable }) => isProduction && wipeable.length > 0,
     steps: (draw, span, { wipeable }) => {
       const node = { nodes: [oneOf(draw, wipeable)] };
       return [
@@ -32,7 +31,7 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   clone: {
-    appliesTo: ({ incidents, wipeable }) => incidents !== undefined && wipeable.length > 0,
+    appliesTo: ({ isProduction, wipeable }) => isProduction && wipeable.length > 0,
     steps: (draw, span, { wipeable }) => {
       const node = { nodes: [oneOf(draw, wipeable)] };
       return [
@@ -41,9 +40,11 @@ export const INCIDENT_KINDS: Readonly<Record<string, FaultKind>> = {
       ];
     },
   },
-  'addresses change': {
-    faultClass: 'apart',
-    appliesTo: ({ incidents }) => incidents === 'addresses',
+  'address change': {
+    // A node that is restored at a new address stops and waits for an operator.
+    conflicts: () => ['backup restore'],
+    faultClass: 'outages',
+    appliesTo: ({ isProduction }) => isProduction,
     steps: (draw, { id, at }, { nodes }) => [
       { id, at, changeAddress: draw.below(2) === 0 ? { nodes } : someNodes(draw, nodes) },
     ],

@@ -7,6 +7,9 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { logUniform } from './random-choice';
 
+/** How many consecutive failure detections a run should have time for. */
+const DETECTIONS = 8;
+
 /** A setting's value, given as a plain number or as a multiple of the request round-trip time. */
 type Size = number | { readonly roundTrips: number };
 
@@ -54,28 +57,33 @@ export function withSmallLimits(
 ): Scenario {
   const sizeOf = (size: Size) =>
     typeof size === 'number' ? size : size.roundTrips * roundTripTicks;
-  return LIMITS.reduce(
-    (limited, { field, min, max = Infinity }) => {
+  const limited = LIMITS.reduce(
+    (before, { field, min, max = Infinity }) => {
       const low = sizeOf(min);
       const high = Math.min(numberIn(scenario, field) ?? 0, max);
       const draw = random.stream(`search: ${field.join('.')}`);
-      if (high <= low || draw.below(2) === 0) return limited;
-      return withNumbers(limited, [{ field, low, high }], () => logUniform(draw, low, high));
+      if (high <= low || draw.below(2) === 0) return before;
+      return withNumbers(before, [{ field, low, high }], () => logUniform(draw, low, high));
     },
-    withSlowDisks(withFastMembership(scenario, roundTripTicks), random, roundTripTicks),
+    withFastMembership(scenario, roundTripTicks),
   );
+  return withSlowDisks(limited, random, roundTripTicks);
 }
 
 /**
- * Scales down all membership intervals by one factor, as far as the round-trip time allows. The
- * cluster then converges sooner, which shortens the run.
+ * Scales down all membership intervals by one factor, until `DETECTIONS` failure detections fit
+ * into the run or the round-trip time allows no more. Shorter intervals would only add messages.
  */
 function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenario {
-  const { membership } = scenario.cluster;
+  const { membership, nodes } = scenario.cluster;
   const answerTicks = ['probeTimeoutTicks', 'periodTicks']
     .map((name) => Number(parameterOf(membership, name) ?? 0))
     .find((ticks) => ticks > 0);
-  const faster = Math.floor((answerTicks ?? 0) / roundTripTicks);
+  const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
+  const faster = Math.min(
+    Math.floor((answerTicks ?? 0) / roundTripTicks),
+    Math.ceil((DETECTIONS * noticeTicks) / scenario.durationTicks),
+  );
   if (faster < 2) return scenario;
   const times = Object.entries(protocolOf(membership).parameters).flatMap(([name, { kind }]) => {
     const ticks = kind === 'time' ? Number(parameterOf(membership, name)) : 0;
@@ -89,11 +97,13 @@ function withFastMembership(scenario: Scenario, roundTripTicks: number): Scenari
   return { ...scenario, cluster: { ...scenario.cluster, membership: fast } };
 }
 
-/** Slows down fsync, so that power failures interrupt writes. */
-function withSlowDisks(scenario: Scenario, random: RandomRoot, mostTicks: number): Scenario {
+/** Slows down fsync, so that power failures interrupt writes, but not so much that all writes time out. */
+function withSlowDisks(scenario: Scenario, random: RandomRoot, roundTripTicks: number): Scenario {
   const { disk, cluster } = scenario;
   const draw = random.stream('search: disk');
-  if (cluster.storage?.kind !== 'log' || draw.below(2) === 0) return scenario;
-  const fsyncTicks = (disk.fsyncTicks ?? 0) + logUniform(draw, 1, mostTicks);
+  const spareTicks = (cluster.store?.operationTimeoutTicks ?? 0) - roundTripTicks;
+  const maxTicks = Math.min(roundTripTicks, Math.floor(spareTicks / 4));
+  if (cluster.storage?.kind !== 'log' || maxTicks < 1 || draw.below(2) === 0) return scenario;
+  const fsyncTicks = (disk.fsyncTicks ?? 0) + logUniform(draw, 1, maxTicks);
   return { ...scenario, disk: { ...disk, fsyncTicks } };
 }

@@ -1,6 +1,6 @@
-/** Varies the client workload by seed. The request rate stays the same, so runs take no longer. */
+/** Varies the client workload by seed. */
 
-import type { ClientsOptions } from '../../scenario/parts/clients';
+import { type ClientsOptions, expectedOperationCount } from '../../scenario/parts/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
@@ -10,22 +10,55 @@ import { oneOf } from './random-choice';
  * be checked.
  */
 const FEW_READS = 0.1;
+/** The factors by which a run may reduce the request rate, if `OPERATIONS_MIN` operations remain. */
+const SLOWDOWNS = [1, 2, 4, 8];
+const OPERATIONS_MIN = 200;
+/** Approximate number of operations that the default client would send in a whole run. */
+const DEFAULT_OPERATIONS = 200;
 
 /**
- * Randomizes the workload's key count and operation mix. Few keys make operations conflict, whereas
- * many keys make it less likely that a wrong value is overwritten before a check sees it.
+ * Randomizes the workload's key count, operation mix and request rate. Few keys make operations
+ * conflict, whereas many keys or a low rate make it less likely that a wrong value is overwritten before a check sees it.
  */
 export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): Scenario {
   const { workload } = scenario;
-  if ('course' in workload || workload.clients === undefined) return scenario;
-  const { keys, mix } = workload.clients;
+  if ('course' in workload) return scenario;
+  if (workload.clients === undefined)
+    return { ...scenario, workload: { ...workload, ...defaultClients(scenario) } };
+  const { keys, mix, intervalTicks } = workload.clients;
+  const slowdowns = SLOWDOWNS.filter(
+    (factor) =>
+      factor === 1 || expectedOperationCount(workload.clients!) >= factor * OPERATIONS_MIN,
+  );
   const draw = random.stream('search: clients');
   const clients = {
     ...workload.clients,
     keys: { ...keys, count: oneOf(draw, [keys.count, draw.integer(1, 2), draw.integer(16, 48)]) },
     mix: draw.below(2) === 0 ? mix : mostlyWrites(mix),
+    intervalTicks: intervalTicks * oneOf(draw, slowdowns),
   };
   return { ...scenario, workload: { ...workload, clients } };
+}
+
+/**
+ * Returns clients for a store scenario that has none. Faults can easily make a few scripted
+ * operations fail, which would leave the store checks nothing to examine.
+ */
+function defaultClients({ cluster, durationTicks }: Scenario): { clients?: ClientsOptions } {
+  if (cluster.store === undefined) return {};
+  const clients: ClientsOptions = {
+    count: 1,
+    loop: 'closed',
+    intervalTicks: Math.ceil(durationTicks / DEFAULT_OPERATIONS),
+    keys: { count: 4, distribution: 'uniform' },
+    mix: { read: 0.5, update: 0, put: 0.35, delete: 0.15 },
+    timeoutTicks: 2 * cluster.store.operationTimeoutTicks,
+    retries: 0,
+    backoffTicks: 1,
+    firstTick: Math.floor(durationTicks / 4),
+    lastTick: durationTicks - 1,
+  };
+  return { clients };
 }
 
 /** Replaces most reads with deletes and writes, if the workload has deletes at all. */

@@ -28,7 +28,6 @@ export class Trials {
   private runs = 0;
   /** Digests of candidates that did not reproduce the failure. */
   private readonly rejected = new Set<string>();
-  private readonly causesMax: number;
 
   /** @param scenario must reproduce the failure */
   constructor(
@@ -38,7 +37,6 @@ export class Trials {
   ) {
     this.smallest = scenario;
     this.run = runAndCheck(scenario, seed).run;
-    this.causesMax = this.trivialCauses(this.run);
   }
 
   /**
@@ -54,7 +52,8 @@ export class Trials {
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
     const { run, failure } = runAndCheck(scenario, this.seed);
-    const reproduces = isSame(failure, this.failure) && this.trivialCauses(run) <= this.causesMax;
+    const reproduces =
+      isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
     if (reproduces) [this.smallest, this.run] = [scenario, run];
     else this.rejected.add(digest);
     yield this.smallest;

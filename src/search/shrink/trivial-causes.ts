@@ -11,6 +11,7 @@ import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
 import type { Target } from '../../scenario/parts/target';
+import { isConvergenceCheck } from '../convergence-checks';
 import { guaranteedChecks } from '../guaranteed-checks';
 import { faultToleranceOf } from '../fault-tolerance';
 
@@ -28,20 +29,17 @@ export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   if (!promised[0] && promised[1]!) return true;
   const [now, before] = [scenario, than].map((each) => faultToleranceOf({ ...each, faults: [] }));
   const losesDisks = scenario.faults.some((step) => 'wipe' in step && step.wipe);
-  const isAsSafe = [...before!.classes].every((harm) => now!.classes.has(harm));
+  const isAsSafe = [...before!.classes].every((faultClass) => now!.classes.has(faultClass));
   return !isAsSafe || (losesDisks && now!.lostDisks < before!.lostDisks);
 }
 
 type Plan = RunRecord['plan'];
 
-/** Convergence checks, which can pass only after all faults have ended. */
-const CONVERGENCE_CHECKS = ['viewsAgree', 'failedRemoved', 'replicated', 'replicasAgree'];
-
 /**
  * Counts the steps that would make a check fail with any protocol, such as faults that never heal.
  */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
-  if (CONVERGENCE_CHECKS.includes(check)) return countActiveFaults(faults);
+  if (isConvergenceCheck(check)) return countActiveFaults(faults);
   // An operation on a key that was never written always fails.
   return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
 }

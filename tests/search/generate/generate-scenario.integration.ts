@@ -1,11 +1,10 @@
 import { runScenario } from '../../../src/experiment/application';
-import { RunEvaluator } from '../../../src/experiment/run-evaluator';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
-import type { Scenario } from '../../../src/scenario/model/scenario';
 import { failureSignature } from '../../../src/search/failure-signature';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { trialSeeds } from '../../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../../support/yaml-files';
+import { runGenerated } from '../run-generated';
 import { SAFE } from './safe-scenario';
 
 test('every shipped scenario with generated faults round-trips through YAML', () => {
@@ -26,17 +25,23 @@ test('a generated scenario has the same fingerprint after a YAML round trip', ()
   }
 });
 
-test('no acknowledged write is lost under faults that the settings tolerate', () => {
-  const kinds = new Set<string>();
+test('the safe scenario passes under every kind of fault that its settings tolerate', () => {
+  const reached = new Set<string>();
   for (const seed of trialSeeds(80)) {
-    const generated = generateScenario(SAFE, seed);
-    for (const { id } of generated.faults) kinds.add(id.replace(/ \d+.*/, ''));
-    expect([seed, failureIn(generated, seed)]).toEqual([seed, undefined]);
+    const { unmet, coverage } = runGenerated(SAFE, seed);
+    for (const { kind, runs } of coverage.faults) if (runs > 0) reached.add(kind);
+    expect([seed, unmet]).toEqual([seed, []]);
   }
-  expect(kinds.size).toBeGreaterThan(10);
+  expect(reached.size).toBeGreaterThan(20);
 });
 
-function failureIn(scenario: Scenario, seed: string) {
-  const evaluator = new RunEvaluator(scenario);
-  return failureSignature(evaluator.finish(runScenario(scenario, seed, evaluator.sinks)));
-}
+test.each(SHIPPED_YAML.filter(([name]) => name.includes('.cure.')))(
+  '%s raises no false alarm under generated faults',
+  (_, text) => {
+    for (const seed of ['1', '2', '3'])
+      expect([seed, failureSignature(runGenerated(scenarioOf(text, seed), seed))]).toEqual([
+        seed,
+        undefined,
+      ]);
+  },
+);

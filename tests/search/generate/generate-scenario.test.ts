@@ -1,4 +1,6 @@
-import { generateScenario } from '../../../src/search/generate/generate-scenario';
+import { digestOf } from '../../../src/history/canonical-json';
+import { generate, generateScenario } from '../../../src/search/generate/generate-scenario';
+import { GENERATOR_VERSION } from '../../../src/search/generate/generator-version';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
@@ -11,13 +13,41 @@ test('a generated scenario round-trips through YAML', () => {
   expect(scenarioOf(toYaml(generated))).toEqual(generated);
 });
 
-test('a longer run keeps all faults of a shorter one, except for the final power failure', () => {
-  const longer = { ...SAFE, durationTicks: 3 * SAFE.durationTicks };
-  for (const seed of SEEDS.slice(0, 20)) {
-    const some = generateScenario(SAFE, seed).faults.filter(({ id }) => id !== 'drawn blackout');
-    const more = new Map(generateScenario(longer, seed).faults.map((step) => [step.id, step]));
-    expect(some.map(({ id }) => more.get(id))).toEqual(some);
-  }
+test('the faults of each seed change only together with the generator version', () => {
+  const plans = SEEDS.map((seed) => generateScenario(SAFE, seed).faults);
+  expect([GENERATOR_VERSION, digestOf(plans)]).toEqual([2, 'ab0832036e4ddc61']);
+});
+
+test('every event-triggered fault stops matching before the last quarter of the run', () => {
+  const triggered = SEEDS.flatMap((seed) => generateScenario(SAFE, seed).faults).filter(
+    (step) => 'when' in step,
+  );
+  expect(triggered.length).toBeGreaterThan(0);
+  expect(triggered.filter(({ last = Infinity }) => last > 0.75 * SAFE.durationTicks)).toEqual([]);
+});
+
+test('an owner stops permanently only if the run has no other ring changes', () => {
+  const runs = Array.from({ length: 100 }, (_, i) => generate(SAFE, String(i)));
+  const permanent = runs.filter(({ kinds }) => kinds.get('permanent crash')?.length);
+  expect(permanent.length).toBeGreaterThan(0);
+  const steps = permanent.flatMap(({ scenario }) => scenario.faults);
+  expect(steps.filter((step) => 'addOwner' in step)).toEqual([]);
+});
+
+test('a scenario whose own faults exceed its guarantees keeps its settings and workload', () => {
+  const written = scenarioOf(`duration: 20s
+cluster: { nodes: 3, replication: { quorum: sloppy, hints: {} } }
+faults: [{ at: 5s, partition: { groups: [[n1], [n2, n3]], for: 2s } }]
+expect: [acknowledgedWritesSurvive]`);
+  const { scenario, kinds } = generate(written, '1');
+  expect([scenario.cluster, scenario.workload]).toEqual([written.cluster, written.workload]);
+  expect([...kinds.keys()]).toEqual([
+    'duplicates',
+    'reordering',
+    'slow disk',
+    'full disk',
+    'nearly full disk',
+  ]);
 });
 
 test('at most W - 1 nodes lose their disks, unless `beyond` is set', () => {
@@ -34,7 +64,7 @@ test('runs that focus on disks combine most kinds of disk fault', () => {
     const kinds = generateScenario(SAFE, seed).faults.map(({ id }) => id.replace(/ \d+.*/, ''));
     return new Set(kinds.filter((kind) => /(full|slow) disk/.test(kind))).size;
   };
-  // 16 % of runs have four of the five kinds. Picking a random third of all kinds would give 5 %.
+  // 13 % of runs have four of the five kinds. Picking a random third of all kinds would give 5 %.
   const seeds = Array.from({ length: 400 }, (_, i) => String(i));
   expect(seeds.filter((seed) => kindsWith(seed) >= 4).length).toBeGreaterThan(40);
 });

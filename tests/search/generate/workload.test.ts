@@ -4,11 +4,11 @@ import { RandomRoot } from '../../../src/simulation/random';
 import { scenarioOf } from '../../support/yaml-files';
 
 /** Returns the client settings that 40 seeds generate from a workload with eight keys. */
-function drawnWith(mix: string) {
+function generatedWith(mix: string, rate = '5/s') {
   const scenario = scenarioOf(`
 duration: 10s
 cluster: { nodes: 3, replication: {} }
-workload: { clients: 2, ratePerClient: 5/s, keys: 8, mix: ${mix} }
+workload: { clients: 2, ratePerClient: ${rate}, keys: 8, mix: ${mix} }
 `);
   return Array.from({ length: 40 }, (_, seed) => {
     const { workload } = withGeneratedWorkload(scenario, new RandomRoot(String(seed)));
@@ -17,7 +17,7 @@ workload: { clients: 2, ratePerClient: 5/s, keys: 8, mix: ${mix} }
 }
 
 test('the generated key count can be lower, equal or higher', () => {
-  const signs = drawnWith('{ read: 100% }').map(({ keys }) => Math.sign(keys.count - 8));
+  const signs = generatedWith('{ read: 100% }').map(({ keys }) => Math.sign(keys.count - 8));
   expect(new Set(signs)).toEqual(new Set([-1, 0, 1]));
 });
 
@@ -26,7 +26,14 @@ test.each([
   ['{ read: 80%, update: 10%, delete: 10% }', [0.1, 0.4], [0]],
   ['{ read: 80%, update: 20% }', [0], [0]],
 ])('the mix %s gets more deletes and puts only if it already has some', (given, deletes, puts) => {
-  const drawn = drawnWith(given);
-  expect(new Set(drawn.map(({ mix }) => mix.delete))).toEqual(new Set(deletes));
-  expect(new Set(drawn.map(({ mix }) => mix.put ?? 0))).toEqual(new Set(puts));
+  const generated = generatedWith(given);
+  expect(new Set(generated.map(({ mix }) => mix.delete))).toEqual(new Set(deletes));
+  expect(new Set(generated.map(({ mix }) => mix.put ?? 0))).toEqual(new Set(puts));
+});
+
+test('only a large workload is slowed down', () => {
+  const intervals = (rate?: string) =>
+    new Set(generatedWith('{ read: 100% }', rate).map(({ intervalTicks }) => intervalTicks));
+  expect(intervals()).toEqual(new Set([200]));
+  expect(intervals('100/s')).toEqual(new Set([10, 20, 40]));
 });

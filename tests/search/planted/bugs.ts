@@ -1,10 +1,12 @@
 /**
- * Bugs of kinds that real systems have had. Each is a small patch to the node code that `make test`
- * does not catch. If you add a test that catches one, remove it from this list.
+ * Bugs of kinds that real systems have had. Each is a small patch to the node code that a search
+ * must find.
  */
 
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
+import { CONSENSUS_BUGS } from './consensus-bugs';
+import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
 
 const KEEP_FAILED_REMOVALS =
@@ -13,8 +15,10 @@ const KEEP_FAILED_REMOVALS =
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CLOCK_BUGS,
   ...CLUSTER_BUGS,
+  ...MEMBERSHIP_BUGS,
+  ...CONSENSUS_BUGS,
   {
-    name: 'tombstone not stored yet',
+    name: 'early tombstone ack',
     effect:
       'A replica acknowledges a tombstone before it is durable, and loses it in a power failure.',
     file: 'store/replica/tombstone-gc.ts',
@@ -23,7 +27,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       '      } else {\n        this.replica.onCopy(from, key, tombstone(version));\n        held.push({ key, version });\n      }',
   },
   {
-    name: 'deleted again',
+    name: 'stale purge schedule',
     effect:
       "A key's second tombstone is purged on the first one's schedule, before all replicas have it.",
     file: 'store/replica/tombstone-gc.ts',
@@ -31,70 +35,70 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: '    this.steps.delete(key);\n',
   },
   {
-    name: 'late order to forget',
+    name: 'purge removes a value',
     effect: 'A late purge request removes a value that was written after the tombstone.',
     file: 'store/replica/tombstone-gc.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
     wrong: 'stored !== undefined && covers(stored.version, version);',
   },
   {
-    name: 'offer answered too soon',
+    name: 'early offer response',
     effect: 'A replica answers an offer with a version that it has not finished storing.',
     file: 'store/repair/stabilizer.ts',
     right: 'replica.get(key);\n      if (stored === undefined || ',
     wrong: "replica.get(key) && replica['latest'](key);\n      if (stored === undefined || ",
   },
   {
-    name: 'older copy streamed',
+    name: 'streaming skips a key',
     effect: 'A joining node skips streaming a key if it has any version of it, even an older one.',
     file: 'store/streaming/sessions.ts',
     right: 'return stored !== undefined && covers(stored.version, version);',
     wrong: 'return stored !== undefined && covers(version, version);',
   },
   {
-    name: 'any copy will do',
+    name: 'streaming accepts old copy',
     effect: 'A joining node stops waiting for a key when any copy arrives, even an older one.',
     file: 'store/streaming/sessions.ts',
     right: 'if (version === undefined || !this.hasVersion(key, version)) continue;',
     wrong: 'if (version === undefined) continue;',
   },
   {
-    name: 'newer tombstone forgotten',
+    name: 'purge removes newer tombstone',
     effect: 'A late purge request removes a newer tombstone.',
     file: 'store/replica/tombstone-gc.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
     wrong: 'stored?.deleted === true && covers(stored.version, version);',
   },
   {
-    name: 'late removal',
+    name: 'reordered removal',
     effect: 'A removal that failed on a full disk is retried after later writes, and undoes them.',
     file: 'storage/wal-storage.ts',
     right: '[...this.failedRemovals, ...this.takeGroup()]',
     wrong: '[...this.takeGroup(), ...this.failedRemovals]',
   },
   {
-    name: 'second refusal',
+    name: 'second removal not retried',
     effect: 'A removal that fails while an earlier one is waiting for disk space is never retried.',
     file: 'storage/wal-storage.ts',
     right: KEEP_FAILED_REMOVALS,
     wrong: `if (this.failedRemovals.length === 0) ${KEEP_FAILED_REMOVALS}`,
   },
   {
-    name: 'one removal of a batch',
+    name: 'one removal retried',
     effect: 'If several removals fail on a full disk, only the first is retried.',
     file: 'storage/wal-storage.ts',
     right: KEEP_FAILED_REMOVALS,
     wrong: `${KEEP_FAILED_REMOVALS}.slice(0, 1)`,
   },
   {
-    name: 'given up with others',
+    name: 'queued changes discarded',
     effect: 'When a commit fails on a full disk, all but the first queued change are discarded.',
     file: 'storage/wal-storage.ts',
     right: KEEP_FAILED_REMOVALS,
     wrong: `this.waiting = this.waiting.slice(0, 1);\n${KEEP_FAILED_REMOVALS}`,
   },
   {
-    name: 'refusals untold',
+    name: 'failed commit unreported',
     effect:
       'When a group commit fails on a full disk, only its first three changes get a response.',
     file: 'storage/wal-storage.ts',
@@ -104,7 +108,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       '      for (const { token, record } of changes.slice(0, 3)) {\n        if (record !== undefined) this.listener.done(token, false);',
   },
   {
-    name: 'one of two that wait',
+    name: 'waiter replaced',
     effect: 'If two requests wait for a write to the same key, one of them is lost.',
     file: 'store/replica/replica.ts',
     right: 'this.waiting.set(request, coordinators);\n      coming.then.push((stored)',
@@ -118,21 +122,21 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'const continuation of then.slice(0, 3))',
   },
   {
-    name: 'time zero',
+    name: 'zero timestamp',
     effect: 'A client version with timestamp 0 is treated as absent, so each retry is a new write.',
     file: 'store/coordinator/coordinator.ts',
     right: 'compareVersions(options.version, NO_VERSION) > 0',
     wrong: 'options.version.timestamp > 0',
   },
   {
-    name: 'asked again while storing',
+    name: 'early ack of repeat tombstone',
     effect: 'A replica acknowledges a repeated tombstone that it has not finished storing.',
     file: 'store/replica/tombstone-gc.ts',
     right: 'this.replica.get(key);\n      // Acknowledge',
     wrong: "this.replica['latest'](key);\n      // Acknowledge",
   },
   {
-    name: 'bytes not counted',
+    name: 'WAL size undercounted',
     effect:
       'Retried removals are not added to the WAL size, so a later truncation cuts off committed entries.',
     file: 'storage/wal-storage.ts',
@@ -140,7 +144,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'if (changes.length > this.failedRemovals.length) this.logBytes += bytes;',
   },
   {
-    name: 'numbers used twice',
+    name: 'sequence number reused',
     effect:
       'A commit of only retried removals does not advance the WAL sequence number, so numbers repeat.',
     file: 'storage/wal-storage.ts',
@@ -149,7 +153,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       'if (changes.length > this.failedRemovals.length) this.lastSequenceNumber += entries.length;',
   },
   {
-    name: 'newer write forgotten',
+    name: 'in-flight entry cleared',
     effect:
       'A failed write clears the in-flight entry of a newer write, so an older version can follow it in the WAL.',
     file: 'store/replica/replica.ts',
@@ -157,7 +161,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     wrong: 'if (!stored || this.accepted.get(key) === write)',
   },
   {
-    name: 'no hints left',
+    name: 'hint rollback crash',
     effect: 'Rolling back a hint on a full disk crashes the node if its replica has no hints left.',
     file: 'store/repair/hinted-handoff.ts',
     right: 'const records = this.hints.get(home)?.records;',

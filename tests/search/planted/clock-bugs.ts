@@ -9,7 +9,7 @@ const scenario = 'testcases/production.yaml';
 
 export const CLOCK_BUGS: readonly PlantedBug[] = [
   {
-    name: 'stamps from the future',
+    name: 'future timestamps',
     effect: 'A node stores writes stamped by its fast clock, which no other replica accepts.',
     scenario,
     file: 'node.ts',

@@ -18,7 +18,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     } else if (this.offers.size > 0) {`,
   },
   {
-    name: 'old copy serves',
+    name: 'old backup served',
     effect: 'A node starts from an old backup and serves it.',
     scenario,
     file: 'cluster/admission.ts',

@@ -9,9 +9,8 @@ import {
   type FailureSignature,
   failureSignature,
 } from '../../../src/search/failure-signature';
-import { generateScenario } from '../../../src/search/generate/generate-scenario';
-import { runUntilQuiescent } from '../../../src/search/quiescence';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
+import { runGenerated } from '../run-generated';
 
 const SEARCHES = 10;
 const SEEDS_MAX = 1_000;
@@ -37,10 +36,7 @@ const { scenarioFor } = readYaml(file, readFileSync(file));
 
 function failureWith(seed: string): FailureSignature | undefined {
   try {
-    const scenario = scenarioFor(seed);
-    return failureSignature(
-      runUntilQuiescent(generateScenario(scenario, seed), seed, scenario.durationTicks),
-    );
+    return failureSignature(runGenerated(scenarioFor(seed), seed));
   } catch (error) {
     return crashSignature(error);
   }

@@ -1,6 +1,6 @@
 /**
  * `make search-planted`: plants each bug in the node code in turn and measures how quickly a search
- * finds it. Set `BUG='deleted again'` to run only one bug.
+ * finds it. Set `BUG='stale purge schedule'` to run only one bug.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -46,7 +46,7 @@ async function searchesFor(bug: PlantedBug): Promise<SearchResult> {
 }
 
 function printRow(name: string, seeds: string, cpu: string, checks: readonly string[]): void {
-  const figures = `${name.padEnd(28)}${seeds.padStart(6)}${cpu.padStart(8)}  `;
+  const figures = `${name.padEnd(30)}${seeds.padStart(6)}${cpu.padStart(8)}  `;
   console.log(figures + checks.join(`\n${' '.repeat(figures.length)}`));
 }
 

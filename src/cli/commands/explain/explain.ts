@@ -37,13 +37,15 @@ import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
+import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
+import { withGeneratedFaults } from '../../workers/with-generated-faults';
 
 export const explain = command({
   name: 'explain',
   words: '[run]',
   describe: 'Explain the cause of an event or a failed check',
   flags: (flags: Argv) =>
-    withPluginFlags(flags)
+    withFaultFlags(withPluginFlags(flags))
       .positional('run', {
         type: 'string',
         describe: 'Directory written by "run --save", or a scenario file',
@@ -80,8 +82,9 @@ export const explain = command({
     const [file, ...more] = requirePositionals(given, 'run', example);
     if (more.length > 0) throw new InputError(PROGRAM, 'the explain command accepts only one run');
     const plugins = await loadPlugins(paths);
+    const faults = parseFaultMode(paths, [file!]);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
-    const again = `${formatCommand('explain', file!)}${flags}${formatPluginFlags(paths)}`;
+    const again = `${formatCommand('explain', file!)}${flags}${formatFaultFlag(faults)}${formatPluginFlags(paths)}`;
     const kept = isSavedRunPath(file!) ? readSavedRunFile(file!, plugins) : undefined;
     if (kept !== undefined && seed !== undefined) {
       throw new InputError(
@@ -100,7 +103,9 @@ export const explain = command({
       return 0;
     }
     const seeded =
-      kept === undefined ? loadScenarioFile(file!, seed, plugins) : toSeededScenario(kept);
+      kept === undefined
+        ? await withGeneratedFaults(loadScenarioFile(file!, seed, plugins), faults)
+        : toSeededScenario(kept);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     const request = { seeded, file: file!, again, picture };
@@ -186,12 +191,23 @@ function parseEventId(text: string): number {
 
 async function printEvent(request: ExplainRequest, id: number): Promise<void> {
   const { seeded, file, again } = request;
-  const found = await runPasses(seeded, explainEvent(seeded.scenario, id));
+  // The events before a crash can still be explained.
+  let crash: Error | undefined;
+  const found = await runPasses(
+    seeded,
+    explainEvent(seeded.scenario, id),
+    (error) => (crash = error),
+  );
   if (!('lines' in found)) {
-    throw new InputError('--event', `there is no event ${id}: the run has ${found.events} events`);
+    throw (
+      crash ??
+      new InputError('--event', `there is no event ${id}: the run has ${found.events} events`)
+    );
   }
   printTitle(`event ${id}`, file, seeded);
   printAll(['', ...found.lines, '']);
+  if (crash !== undefined)
+    printProse(escapeControlCharacters(`The run crashed: ${crash.message.split('\n')[0]!}`));
   writeDiagram(request, found, `event ${id}`);
   printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
 }

@@ -56,6 +56,9 @@ import {
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
+import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
+import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import type { FaultMode } from '../../../search/saved-search';
 
 export const run = command({
   name: 'run',
@@ -71,6 +74,7 @@ export const run = command({
       out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
       quiet: flags.quiet,
       json: flags.json,
+      faults: parseFaultMode(flags, requireScenarioFiles(flags, 'run')),
       paths: pluginPathsIn(flags),
       plugins: await loadPlugins(flags),
       saveOptions: parseSaveOptions(flags),
@@ -87,7 +91,7 @@ export const SAVE_NOTHING: SaveOptions = {
 };
 
 function runFlags(flags: Argv) {
-  return withPluginFlags(withScenarioFlags(flags))
+  return withFaultFlags(withPluginFlags(withScenarioFlags(flags)))
     .option('seed', {
       type: 'string',
       requiresArg: true,
@@ -97,6 +101,7 @@ function runFlags(flags: Argv) {
     .option('seeds', {
       type: 'string',
       requiresArg: true,
+      conflicts: ['faults', 'beyond'],
       describe: 'Run every seed in a range, such as 1..200, and print totals; no logs are written',
     } as const)
     .option('out', {
@@ -176,6 +181,8 @@ export interface RunFlags {
   readonly out: string | undefined;
   readonly quiet: boolean;
   readonly json: boolean;
+  /** Which generated faults to add; none by default. */
+  readonly faults?: FaultMode;
   readonly paths: PluginPaths;
   readonly plugins: Plugins;
   readonly saveOptions: SaveOptions;
@@ -254,9 +261,12 @@ async function runOne(
   directory: RunDirectory | undefined,
   flags: RunFlags,
 ): Promise<RunOutput> {
-  const scenario = named.scenarioFor(flags.seed);
   const isShown = !flags.quiet && !flags.json;
-  const { saveOptions, part, paths, seed } = flags;
+  const { saveOptions, part, paths, seed, faults = 'none' } = flags;
+  const { scenario } = await withGeneratedFaults(
+    { scenario: named.scenarioFor(seed), seed },
+    faults,
+  );
   const whyNoPage = whyNotShown(scenario);
   if (saveOptions.page !== undefined && whyNoPage !== undefined) {
     throw new InputError(named.file, whyNoPage);
@@ -268,7 +278,7 @@ async function runOne(
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
     const recorded = await record(scenario, seed, files, saver, isShown);
     const { file } = named;
-    const own = formatPluginFlags(paths);
+    const own = formatFaultFlag(faults) + formatPluginFlags(paths);
     const check = pickCheckToExplain(recorded.evaluation);
     const report = {
       file,
@@ -367,10 +377,10 @@ async function printReport(
   // failures.
   const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
   for (const { line } of told) printLine(line);
-  const { saveOptions, part, seed } = flags;
+  const { saveOptions, part, seed, faults = 'none' } = flags;
   const view = viewCommand(report.file, scenario, seed, part);
   if (result === 'short' && view !== undefined && saveOptions.page === undefined && !flags.quiet) {
-    printLine(`View: ${view}`);
+    printLine(`View: ${view}${formatFaultFlag(faults)}`);
   }
   if (report.explain !== undefined && !flags.quiet) printLine(`Explain: ${report.explain}`);
   const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;

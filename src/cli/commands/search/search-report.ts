@@ -11,16 +11,19 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { FailureGroup, Goal } from '../../../search/results';
 import {
   countOf,
+  hasOtherGenerator,
   type MergedSearch,
   type Search,
   type SeedRange,
 } from '../../../search/saved-search';
-import type { SeededScenario } from '../../workers/drive-run';
+import { formatFaultFlag } from '../../flags/fault-flags';
+import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { skippedChecks } from '../../../search/generate/checks';
+import { coverageLines } from './coverage-report';
 import { formatJson } from '../../terminal/json';
 import { NO_LOGS } from '../../files/run-directory';
 import {
   formatCommand,
-  explainCommand,
   formatFlag,
   replayCommand,
   viewCommand,
@@ -29,7 +32,7 @@ import {
 import { shrinkAndWrite, findFailure } from '../shrink/shrink';
 import { ShrinkDirectory } from '../shrink/shrink-directory';
 import { formatAllRuns } from '../run/sweep';
-import { loadColors, printLine } from '../../terminal/terminal';
+import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { pluginSourcesOf } from '../../../scenario/builder/plugins';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
@@ -46,7 +49,7 @@ export interface PrintableSearch extends MergedSearch {
 
 /** Shell commands for investigating the first seed that triggered a failure. */
 interface Commands {
-  readonly replay: string;
+  readonly replay?: string;
   readonly explain?: string | undefined;
   readonly view?: string | undefined;
   /**
@@ -66,7 +69,9 @@ export async function printSearch(
   next = formatRerunHint(report),
 ): Promise<number> {
   const { search, found, missing } = report;
-  const { runs, unknown, failures, goals } = found;
+  const { runs, unknown, failures, undecided, goals, coverage } = found;
+  const skipped =
+    search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
   const short = failures.reduce((sum, failure) => sum + failure.runs, 0);
   // A `sometimes` condition must occur in at least one run. Report it as missed only after all
   // seeds have run.
@@ -82,15 +87,21 @@ export async function printSearch(
       told.push({ ...failure, ...(await buildCommands(failure, report)) });
     }
     const passed = runs - short - unknown;
-    printLine(formatJson({ runs, passed, unknown, failures: told, goals, missing }));
+    const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
+    const groups = { failures: told, undecided: open };
+    printLine(formatJson({ runs, passed, unknown, ...groups, goals, missing, skipped, coverage }));
     return code;
   }
-  for (const failure of failures.slice(0, PRINTED_MAX)) {
-    for (const line of formatFailure(failure, await buildCommands(failure, report), runs))
-      printLine(line);
-  }
-  const more = failures.length - PRINTED_MAX;
+  for (const failure of failures.slice(0, PRINTED_MAX))
+    printGroup(failure.check, failure, await buildCommands(failure, report), runs);
+  for (const group of undecided.slice(0, PRINTED_MAX))
+    printGroup(`${group.check} undecided`, group, replayOnly(group, search), runs);
+  const more = [failures, undecided].reduce((sum, all) => sum + all.slice(PRINTED_MAX).length, 0);
   if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
+  if (hasOtherGenerator(search))
+    printProse('These seeds came from a different fault generator, so they cannot be replayed.');
+  if (skipped.length > 0) printProse(`Not checked under generated faults: ${skipped.join(', ')}`);
+  for (const line of coverageLines(coverage)) printProse(escapeControlCharacters(line));
   for (const goal of goals) printLine(escapeControlCharacters(goalLine(goal, runs)));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   const verdict = [
@@ -127,9 +138,8 @@ export function formatSearchCommand(
   { file, faults, ...paths }: Search,
   { first, last }: SeedRange,
 ): string {
-  const drawn = { none: '', survivable: ' --faults', beyond: ' --beyond' }[faults];
   const range = formatFlag('seeds', `${first}..${last}`);
-  return `${formatCommand('search', file)} ${range}${drawn}${formatPluginFlags(paths)}`;
+  return `${formatCommand('search', file)} ${range}${formatFaultFlag(faults)}${formatPluginFlags(paths)}`;
 }
 
 /** Formats a range such as `10 seeds, 1 to 10`. */
@@ -138,44 +148,59 @@ export function formatSeedRange(range: SeedRange): string {
   return `${count} seed${count === 1 ? '' : 's'}, ${range.first} to ${range.last}`;
 }
 
-function formatFailure(failure: FailureGroup, commands: Commands, all: number): string[] {
-  const { check, reason, runs, seed } = failure;
+function printGroup(title: string, group: FailureGroup, commands: Commands, all: number): void {
+  const { reason, example = reason, runs, seed } = group;
   const where = `in ${formatShare(runs, all)} (first seed: ${seed})`;
+  printLine(escapeControlCharacters(`${title}, ${where}: ${example}`));
   const { replay, explain, view, shrink } = commands;
-  return [
-    escapeControlCharacters(`${check}, ${where}: ${reason}`),
-    `  Replay: ${replay}`,
-    ...(explain === undefined ? [] : [`  Explain: ${explain}`]),
-    ...(view === undefined ? [] : [`  View: ${view}`]),
-    ...(shrink === undefined ? [] : [`  Shrink: ${shrink}`]),
-  ];
+  const labeled = { Replay: replay, Explain: explain, View: view, Shrink: shrink };
+  for (const [label, command] of Object.entries(labeled))
+    if (command !== undefined) printLine(`  ${label}: ${command}`);
+}
+
+/** Formats the flags that make a command run the same code and faults as the search. */
+function formatRunFlags(search: Search): string {
+  return formatFaultFlag(search.faults) + formatPluginFlags(search);
+}
+
+function replayOnly({ seed }: FailureGroup, search: Search): Commands {
+  if (hasOtherGenerator(search)) return {};
+  return {
+    replay: replayCommand(search.file, String(seed), undefined) + formatRunFlags(search) + NO_LOGS,
+  };
 }
 
 async function buildCommands(failure: FailureGroup, report: PrintableSearch): Promise<Commands> {
-  const { check, seed: number } = failure;
   const { search, scenarioFor } = report;
+  if (hasOtherGenerator(search)) return {};
   const { file, faults } = search;
-  const seed = String(number);
+  const seed = String(failure.seed);
   const scenario = scenarioFor(seed);
-  const shrunk = await shrinkFailure(failure, { scenario, seed }, report);
-  const hasGeneratedFaults = faults !== 'none';
-  const replay = hasGeneratedFaults
-    ? formatSearchCommand(search, { first: number, last: number })
-    : replayCommand(file, seed, undefined) + formatPluginFlags(search) + NO_LOGS;
-  const toShrink = hasGeneratedFaults
-    ? `${replay} ${formatFlag('out', `seed-${seed}`)}`
-    : `${formatCommand('shrink', file)} ${formatFlag('seed', seed)}${formatPluginFlags(search)}`;
-  const shrink = shrunk ?? toShrink;
-  if (hasGeneratedFaults) return { replay, shrink };
-  // Suggest `explain` only for a check that should have passed. It cannot explain a crash, or a
-  // check that passed unexpectedly.
-  const isExplained = scenario.expect.some((expectation) => expectation.check === check);
+  const commandFor = (name: string) =>
+    `${formatCommand(name, file)} ${formatFlag('seed', seed)}${formatRunFlags(search)}`;
+  const subject = formatExplainFlag(failure, scenario, search);
+  const isHang = failure.crash?.isHang === true;
+  // The viewer would hang too. With generated faults, `view` ends the run before the handler.
+  const view =
+    isHang && faults === 'none' ? undefined : viewCommand(file, scenario, seed, undefined);
   return {
-    replay,
-    explain: isExplained ? explainCommand(file, seed, check, formatPluginFlags(search)) : undefined,
-    view: viewCommand(file, scenario, seed, undefined),
-    shrink,
+    ...replayOnly(failure, search),
+    explain: subject && `${commandFor('explain')} ${subject}`,
+    view: view && view + formatFaultFlag(faults),
+    shrink: isHang ? undefined : ((await shrinkFailure(failure, report)) ?? commandFor('shrink')),
   };
+}
+
+/** Returns the flag that selects what `explain` should explain, or undefined if it cannot help. */
+function formatExplainFlag(
+  { check, crash }: FailureGroup,
+  scenario: Scenario,
+  search: Search,
+): string | undefined {
+  if (crash !== undefined) return crash.event === 0 ? undefined : `--event ${crash.event}`;
+  // A check that passed unexpectedly has no cause to explain.
+  const mustPass = search.faults !== 'none' || scenario.expect.some((each) => each.check === check);
+  return mustPass ? formatFlag('check', check) : undefined;
 }
 
 /**
@@ -184,10 +209,11 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
  */
 async function shrinkFailure(
   { check, reason, seed: number }: FailureGroup,
-  seeded: SeededScenario,
-  { found, shrunk }: PrintableSearch,
+  { search, scenarioFor, found, shrunk }: PrintableSearch,
 ): Promise<string | undefined> {
   if (shrunk === undefined || shrunk.signal.aborted) return undefined;
+  const written = { scenario: scenarioFor(String(number)), seed: String(number) };
+  const seeded = await withGeneratedFaults(written, search.faults);
   // Rerun the seed if it runs plug-ins. The search added the current event to the
   // failure message, but the shrinker needs the original message to recognize the same failure.
   const failure =

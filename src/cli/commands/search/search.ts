@@ -11,11 +11,14 @@ import {
 import { ResultAccumulator, type SearchResults, NO_RESULTS } from '../../../search/results';
 import {
   countOf,
+  hasOtherGenerator,
   mergeShards,
   type SavedSearch,
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
+import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
+import { parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
@@ -141,13 +144,14 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
   const seeds = { first: Number(all[0]), last: Number(all.at(-1)) };
   const part = flags.shard === undefined ? seeds : selectShard(seeds, flags.shard);
   const digest = digestOfFile(file, readYamlBytes(file));
-  const faults = flags.beyond === true ? 'beyond' : flags.faults === true ? 'survivable' : 'none';
+  const faults = parseFaultMode(flags, [file]);
   const search = {
     ringsim: VERSION,
     file,
     digest,
     ...pluginPathsIn(flags),
     faults,
+    generator: faults === 'none' ? undefined : GENERATOR_VERSION,
     seeds,
   } as const;
   return { search, part, found: NO_RESULTS };
@@ -199,7 +203,13 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
       'this argument cannot be combined with --resume, which uses the scenario of the saved search',
     );
   const saved = readSearchFile(path);
-  // Also accept searches saved by version 0.2.0, which generates the same faults as this version.
+  if (hasOtherGenerator(saved.search)) {
+    throw new InputError(
+      path,
+      `cannot resume this search, because its seeds came from a different fault generator; start a new search, or print its results with ${formatCommand('search')} --merge`,
+    );
+  }
+  // Without generated faults, a seed means the same in version 0.2.0 as in this version.
   if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
   throw new InputError(
@@ -250,8 +260,9 @@ async function searchSeeds(
   const signal = interceptNextSignal();
   const found = await collectFindings(searched, begun.found, left, threads, signal);
   kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
-  const isCutShort = signal.aborted && found.runs < countOf(part);
-  const next = isCutShort ? formatResumeHint(begun, found, kept) : undefined;
+  const cause = signal.aborted ? 'Interrupted' : 'Stopped after an infinite loop,';
+  const next =
+    found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrunk = directory === undefined ? undefined : { directory, signal };
   const report = { search, found, missing: [], scenarioFor, shrunk };
   const code = await printSearch(report, isJson, next);
@@ -272,6 +283,8 @@ async function collectFindings(
     for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       finding.add(searched.firstSeed + done++, answer);
+      // Every further seed that hangs would take the full time limit.
+      if (answer.failure?.crash?.isHang === true) break;
       await progress.update(done);
     }
   } finally {
@@ -290,5 +303,5 @@ function formatResumeHint(
     kept === undefined
       ? formatSearchCommand(search, { first, last: part.last })
       : `${formatCommand('search')} ${formatFlag('resume', kept.path)}`;
-  return `Interrupted with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
+  return `with ${countOf(part) - found.runs} seeds left. To resume: ${next}`;
 }

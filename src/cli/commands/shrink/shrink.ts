@@ -24,6 +24,8 @@ import { flushSignals, TimeLimitError, withTimeLimit } from '../../workers/time-
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
+import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
+import { withGeneratedFaults } from '../../workers/with-generated-faults';
 
 const DEFAULT_OUT = 'shrunk';
 /** A shrunk scenario with more lines than this is not printed. */
@@ -38,7 +40,7 @@ export const shrink = command({
   words: '[run]',
   describe: 'Reduce a failing run to a minimal scenario',
   flags: (flags: Argv) =>
-    withPluginFlags(flags)
+    withFaultFlags(withPluginFlags(flags))
       .positional('run', {
         type: 'string',
         describe: 'Directory written by "run --save", or a YAML scenario file',
@@ -65,10 +67,11 @@ export const shrink = command({
     const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
     if (more.length > 0) throw new InputError(PROGRAM, 'the shrink command accepts only one run');
     const plugins = await loadPlugins(paths);
+    const faults = parseFaultMode(paths, [file!]);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
     const { seeded, inputs } = given(file!, seed, plugins);
     const directory = new ShrinkDirectory(out, inputs);
-    return shrinkAndReport(seeded, file!, directory);
+    return shrinkAndReport(await withGeneratedFaults(seeded, faults), file!, directory);
   },
 });
 

@@ -117,11 +117,11 @@ export const CHECKS = {
     },
   ),
   oneRingPerEpoch: check(
-    'sums',
+    'store',
     'Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring.',
   ),
   ringChangesFinish: check(
-    'sums',
+    'store',
     'Under `ring: operator`, every requested ring change has completed or been rejected by the end of the run, and all live nodes have the newest ring.',
     {},
     deadlineKeys,

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli, runCliCommand } from '../../../support/run-cli';
@@ -56,6 +57,28 @@ describe('with worker threads', () => {
     expect((resumed.json() as Found).runs).toBe(60);
   });
 });
+
+test('an infinite loop in a built-in handler stops the search and names the handler', () => {
+  const bundle = readFileSync(join(ROOT, 'dist/ringsim.js'), 'utf8');
+  a.here.write('looping.js', bundle.replace(/function handlePing\(.*?\)\{/, '$&for(;;);'));
+  a.here.write('swim.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: swim }\n');
+  const run = (...args: string[]) =>
+    spawnSync(process.execPath, ['looping.js', ...args], {
+      cwd: a.here.path,
+      encoding: 'utf8',
+      env: { ...process.env, NODE_PATH: join(ROOT, 'node_modules') },
+      timeout: 120_000,
+      killSignal: 'SIGKILL',
+    });
+  const { status, stdout } = run('search', 'swim.yaml', '--seeds', '7..9', '--jobs', '1');
+  expect(status).toBe(1);
+  const [, where = ''] =
+    /^crash, .*\(first seed: 7\): .*timed out after 5 s, in (event \d+: n\d received ping from .+)$/m.exec(
+      stdout,
+    )!;
+  expect(stdout).toContain('Stopped after an infinite loop, with 2 seeds left.');
+  expect(run('run', 'swim.yaml', '--seed', '7', '--no-logs').stderr).toContain(where);
+}, 240_000);
 
 test('the search example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');

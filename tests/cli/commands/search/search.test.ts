@@ -28,7 +28,7 @@ test('groups identical failures and prints commands for the first seed of each',
   const [line = '', ...more] = lines.filter((each) => each.startsWith('noFalseRemovals'));
   expect(more).toEqual([]);
   const [, runs, seed = ''] =
-    /^noFalseRemovals, in (\d+) of 12 runs \(.+%\) \(first seed: (\d+)\): … removed the live node … at …$/.exec(
+    /^noFalseRemovals, in (\d+) of 12 runs \(.+%\) \(first seed: (\d+)\): n\d removed the live node n\d at .+$/.exec(
       line,
     ) ?? [];
   expect(lastLine).toMatch(`${runs} of 12 runs failed.`);
@@ -146,8 +146,10 @@ test('an exception in a node is reported as a failure', async () => {
   here.write('mine.yaml', 'duration: 5s\ncluster: { nodes: 3, membership: beats }\n');
   const { code, stdout } = await search('mine.yaml', '--seeds', '3', '--protocol', './mine.js');
   expect(code).toBe(1);
-  expect(stdout).toMatch(/^crash, in 3 of 3 runs \(100%\) \(first seed: 1\): Error: seen … times/m);
-  expect(stdout).not.toContain('Explain');
+  expect(stdout).toMatch(/^crash, in 3 of 3 runs \(100%\) \(first seed: 1\): Error: seen 4 times/m);
+  const explained = await runCliCommand(here, /Explain: (.+ --event \d+)$/m.exec(stdout)![1]!);
+  expect(explained).toMatchObject({ code: 0, stderr: '' });
+  expect(explained.stdout).toMatch(/^The run crashed: .*seen 4 times/m);
 });
 
 test.each([

@@ -1,68 +1,22 @@
-/** Defines the kinds of fault that a search can inject, and generates the steps for each. */
+/** Generated network, process, clock and disk faults. */
 
 import type { Address } from '../../node/address';
 import { storeMessages } from '../../node/store/messages';
-import type { Action, EventPattern, FaultStep, Target } from '../../scenario/model/fault-plan';
+import type { Action, EventPattern, FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import { DISK_ERRORS } from '../../simulation/disk';
 import type { Stream } from '../../simulation/random';
 import { clockJump } from './clock-jump';
+import {
+  type FaultKinds,
+  isolating,
+  links,
+  missedWrites,
+  oneNode,
+  someNodes,
+  type Span,
+} from './fault-kind';
 import { logUniform, oneOf, someOf } from './random-choice';
-import type { FaultClass } from '../fault-tolerance';
-
-/** The parts of a scenario that faults can target. */
-export interface FaultTargets {
-  readonly nodes: readonly Address[];
-  readonly clients: readonly Address[];
-  /** The nodes whose disks a generated fault may wipe. */
-  readonly wipeable: readonly Address[];
-  /** A sample of the workload's keys. */
-  readonly keys: readonly string[];
-  readonly hasLog: boolean;
-  readonly survivesClockJumps: boolean;
-  /**
-   * Whether this run injects backup restores or address changes (production preset only). A run
-   * never has both, because a node restored at a new address stops and waits for an operator.
-   */
-  readonly incidents?: 'restores' | 'addresses' | undefined;
-  /** Whether a node can be removed from the ring while every key keeps N replicas. */
-  readonly hasSpareOwners: boolean;
-  /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
-  readonly shortTicks: number;
-}
-
-/** The start tick and duration of one fault. */
-export interface Span {
-  readonly id: string;
-  readonly at: number;
-  readonly ticks: number;
-}
-
-/**
- * The test areas that a run's generated faults can concentrate on: disk failures, token range moves
- * and message reordering.
- */
-export const FOCUSES = ['disks', 'ranges', 'order'] as const;
-export type Focus = (typeof FOCUSES)[number];
-
-export interface FaultKind {
-  /**
-   * The test areas that this fault belongs to. In a run that concentrates on one of them, the fault
-   * is more likely and is active almost continuously.
-   */
-  readonly focuses?: readonly Focus[];
-  /**
-   * The class of this fault. The fault is generated only if the cluster's settings tolerate that
-   * class.
-   */
-  readonly faultClass?: FaultClass;
-  /**
-   * Whether this kind of fault can be injected into the given cluster. If omitted, it always can.
-   */
-  readonly appliesTo?: (targets: FaultTargets) => boolean;
-  /** Generates the steps of one fault. They must undo the fault by the end of `span`. */
-  readonly steps: (draw: Stream, span: Span, targets: FaultTargets) => readonly FaultStep[];
-}
 
 /** Maximum number of on/off cycles of an intermittent fault. */
 const CYCLES_MAX = 16;
@@ -84,30 +38,30 @@ const TRIGGER_EVENTS = [
   'ringChanged',
 ] as const;
 
-export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
+export const BASIC_KINDS: FaultKinds = {
   crash: {
-    faultClass: 'apart',
+    faultClass: 'outages',
     steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
   },
-  'crash in the middle': {
-    faultClass: 'apart',
+  'crash after an event': {
+    faultClass: 'outages',
     steps: (draw, span, { nodes }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
       return [triggeredStep(draw, span, node, action)];
     },
   },
-  'cut off in the middle': {
-    faultClass: 'apart',
+  'partition after an event': {
+    faultClass: 'outages',
     steps: (draw, span, { nodes }) => {
       const node = oneOf(draw, nodes);
-      const partition = [{ nodes: [node] }, { nodes: nodes.filter((other) => other !== node) }];
+      const partition = isolating(node, nodes);
       return [triggeredStep(draw, span, node, { partition, for: span.ticks })];
     },
     appliesTo: ({ nodes }) => nodes.length > 1,
   },
   partition: {
-    faultClass: 'apart',
+    faultClass: 'outages',
     appliesTo: ({ nodes }) => nodes.length > 1,
     steps: (draw, { id, at, ticks }, { nodes, clients }) => {
       const hosts = draw.below(2) === 0 ? nodes : [...nodes, ...clients];
@@ -117,8 +71,8 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [{ id, at, partition, oneWay: draw.below(3) === 0, for: ticks }];
     },
   },
-  'replicas cut off': {
-    faultClass: 'apart',
+  'replica partition': {
+    faultClass: 'outages',
     appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, keys }) => {
       const side = { replicas: draw.integer(1, 2), of: oneOf(draw, keys) };
@@ -126,7 +80,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   loss: {
-    faultClass: 'apart',
+    faultClass: 'outages',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { loss: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
@@ -145,7 +99,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   delay: {
     focuses: ['order'],
-    faultClass: 'late',
+    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const maxTicks = logUniform(draw, 1, Math.min(ticks, shortTicks));
       const delay = { distribution: 'uniform', minTicks: 1, maxTicks } as const;
@@ -154,34 +108,31 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   hold: {
     focuses: ['order'],
-    faultClass: 'late',
+    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
   },
   // Delays only some message types. Other traffic continues, so the delayed messages are stale by
   // the time they arrive.
-  'some messages held': {
+  'selective hold': {
     focuses: ['order'],
-    faultClass: 'late',
+    faultClass: 'delays',
     appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const messages = someOf(draw, STORE_MESSAGES, draw.integer(1, 4));
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
-  // Makes one replica miss writes by dropping only the store requests and re-replicated records
-  // sent to it. Membership traffic continues, so the node is never marked down and never gets the
-  // repair that follows a rejoin.
   'missed writes': {
     focuses: ['ranges'],
-    faultClass: 'apart',
+    faultClass: 'outages',
     appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, span, { nodes }) => [missedWrites(span, oneNode(draw, nodes))],
   },
   pause: {
     focuses: ['order'],
-    faultClass: 'late',
+    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, pause: someNodes(draw, nodes), for: ticks },
     ],
@@ -214,7 +165,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     },
   },
   'slow disk': {
-    focuses: FOCUSES,
+    focuses: ['disks', 'ranges', 'order'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = someNodes(draw, nodes);
       return [
@@ -235,21 +186,21 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   },
   // Fills the disk just after the node starts a snapshot, stores a hint or removes a key. The disk
   // is also slowed, so that more writes are queued when the first one fails.
-  'full disk in the middle': {
+  'full disk after an event': {
     focuses: ['disks'],
     appliesTo: ({ hasLog }) => hasLog,
-    steps: (draw, { id, ticks }, { nodes, shortTicks }) => {
+    steps: (draw, { id, since, at, ticks }, { nodes, shortTicks }) => {
       const node = oneOf(draw, nodes);
       const disk = { nodes: [node] };
       const when: EventPattern = {
         kind: oneOf(draw, ['snapshotBegun', 'hinted', 'removing']),
         node,
       };
-      const times = draw.integer(1, 3);
+      const trigger = { when, first: since, last: at, times: draw.integer(1, 3) };
       const slowTicks = logUniform(draw, 1, shortTicks);
       return [
-        { id, when, after: 1, times, disk, full: true, slowTicks },
-        { id: `${id} ends`, when, after: ticks, times, disk, full: false, slowTicks: 0 },
+        { id, ...trigger, after: 1, disk, full: true, slowTicks },
+        { id: `${id} ends`, ...trigger, after: ticks, disk, full: false, slowTicks: 0 },
       ];
     },
   },
@@ -266,7 +217,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       return [
         { id, every, first: at, last, disk, full: true, slowTicks },
         {
-          id: `${id} has room`,
+          id: `${id} frees space`,
           every,
           first: at + fullTicks,
           last: last + fullTicks,
@@ -280,14 +231,14 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
   // Crashes a node repeatedly. If WAL recovery damages the files, only another restart reveals the
   // damage, and it must come before the next snapshot replaces them.
   'crash loop': {
-    faultClass: 'apart',
+    faultClass: 'outages',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const crash = oneNode(draw, nodes);
       const every = logUniform(draw, Math.ceil(ticks / CYCLES_MAX) + 1, ticks);
       const slowTicks = logUniform(draw, 1, Math.min(Math.ceil(every / 16), shortTicks));
       return [
-        { id: `${id} is slow`, at, disk: crash, slowTicks },
+        { id: `${id} slow disk`, at, disk: crash, slowTicks },
         { id, every, first: at, last: at + ticks - 1, crash, restartAfter: 1 },
         { id: `${id} ends`, at: at + ticks, disk: crash, slowTicks: 0 },
       ];
@@ -326,7 +277,7 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
       const unsynced = oneOf(draw, ['lost', 'torn'] as const);
       return [
         { id, at, disk: node, full: true },
-        { id: `${id} fails`, at: at + before, crash: node, unsynced, restartAfter },
+        { id: `${id} power off`, at: at + before, crash: node, unsynced, restartAfter },
         { id: `${id} ends`, at: at + draw.integer(1, ticks), disk: node, full: false },
       ];
     },
@@ -336,74 +287,17 @@ export const FAULT_KINDS: Readonly<Record<string, FaultKind>> = {
     steps: (draw, span, { wipeable }) =>
       crashes(draw, span, { crash: oneNode(draw, wipeable) }, { wipe: true }),
   },
-  'rotten snapshot': {
+  'corrupt snapshot': {
     appliesTo: ({ wipeable, hasLog }) => hasLog && wipeable.length > 0,
     steps: (draw, { id, at, ticks }, { wipeable }) => {
       const node = oneNode(draw, wipeable);
       return [
         { id, at, disk: node, rot: 'snapshot' },
-        { id: `${id} is read`, at, crash: node, restartAfter: ticks },
-      ];
-    },
-  },
-  'owner away': {
-    faultClass: 'moves',
-    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const owner = oneOf(draw, nodes);
-      const [first, second] = [oneOf(draw, nodes), oneOf(draw, nodes)];
-      return [
-        { id, at, removeOwner: owner, by: first },
-        { id: `${id} ends`, at: at + ticks, addOwner: owner, by: second },
-      ];
-    },
-  },
-  // Removes a crashed node from the ring. Its token ranges are streamed from several replicas, one
-  // of which has missed writes.
-  'dead owner removed': {
-    focuses: ['ranges'],
-    faultClass: 'moves',
-    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const [owner, by] = someOf(draw, nodes, 2) as [Address, Address];
-      const before = Math.ceil(ticks / 2);
-      const then = at + before;
-      return [
-        missedWrites({ id: `${id} misses`, at, ticks: before }, { nodes: [by] }),
-        { id: `${id} dies`, at: then, crash: { nodes: [owner] }, restartAfter: ticks - before },
-        { id, at: then, removeOwner: owner, by },
-        { id: `${id} ends`, at: at + ticks, addOwner: owner, by },
-      ];
-    },
-  },
-  'owners replaced': {
-    faultClass: 'moves',
-    appliesTo: ({ hasSpareOwners }) => hasSpareOwners,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const [owner, other] = someOf(draw, nodes, 2) as [Address, Address];
-      const by = oneOf(draw, nodes);
-      const then = at + Math.ceil(ticks / 3);
-      const crash = { crash: { nodes: [other] }, restartAfter: Math.floor(ticks / 2) };
-      const isDead = draw.below(2) === 0;
-      return [
-        { id, at, removeOwner: owner, by },
-        ...(isDead ? [{ id: `${id} dies`, at: then, ...crash }] : []),
-        { id: `${id} by it`, at: then, addOwner: owner, replaces: other, by },
-        { id: `${id} ends`, at: at + ticks, addOwner: other, by },
+        { id: `${id} reload`, at, crash: node, restartAfter: ticks },
       ];
     },
   },
 };
-
-function oneNode(draw: Stream, nodes: readonly Address[]): Target {
-  return { nodes: [oneOf(draw, nodes)] };
-}
-
-/** Selects a single random node half of the time, and otherwise a random subset of the nodes. */
-export function someNodes(draw: Stream, nodes: readonly Address[]): Target {
-  const count = draw.below(2) === 0 ? 1 : draw.integer(1, nodes.length);
-  return { nodes: someOf(draw, nodes, count) };
-}
 
 /** Crashes nodes, and half of the time crashes them again soon after they restart. */
 function crashes(
@@ -421,18 +315,14 @@ function crashes(
   ];
 }
 
-function missedWrites({ id, at, ticks }: Span, to: Target): FaultStep {
-  return { id, at, link: { loss: 1 }, to, messages: ['replicaRequest', 'copy'], for: ticks };
-}
-
-/** Selects all links, or the inbound or outbound links of one node. */
-function links(draw: Stream, nodes: readonly Address[]): { from?: Target; to?: Target } {
-  const node = oneNode(draw, nodes);
-  return oneOf(draw, [{}, { from: node }, { to: node }]);
-}
-
 /** Creates a fault step that fires shortly after the node emits an event in `TRIGGER_EVENTS`. */
-function triggeredStep(draw: Stream, { id }: Span, node: Address, action: Action): FaultStep {
+function triggeredStep(
+  draw: Stream,
+  { id, since, at }: Span,
+  node: Address,
+  action: Action,
+): FaultStep {
   const when: EventPattern = { kind: oneOf(draw, TRIGGER_EVENTS), node };
-  return { id, when, after: logUniform(draw, 1, 20), times: draw.integer(1, 3), ...action };
+  const [after, times] = [logUniform(draw, 1, 20), draw.integer(1, 3)];
+  return { id, when, first: since, last: at, after, times, ...action };
 }

@@ -1,0 +1,49 @@
+/** Records which generated faults took effect in a run, and which protocol events occurred. */
+
+import { clockEvents } from '../node/cluster/clock-messages';
+import { clusterEvents } from '../node/cluster/cluster-events';
+import type { EventSink, EventView } from '../node/events';
+import { membershipEvents } from '../node/membership/membership-events';
+import { ringEvents } from '../node/ring/ring-events';
+import { storageEvents } from '../node/storage/storage-events';
+import { storeEvents } from '../node/store/events';
+import type { Scenario } from '../scenario/model/scenario';
+
+/** A kind of fault or event, and the number of runs in which it occurred. */
+export interface KindCount {
+  readonly kind: string;
+  readonly runs: number;
+}
+
+/** Lists every kind that applies to the scenario, including those that never occurred. */
+export interface Coverage {
+  readonly faults: readonly KindCount[];
+  readonly events: readonly KindCount[];
+}
+
+export class EventCoverage implements EventSink {
+  readonly kinds: readonly string[];
+  private readonly seen = new Set<string>();
+
+  /** Watches the events of the components that the scenario's cluster runs. */
+  constructor({ cluster: { store, storage, ring, preset, start } }: Scenario) {
+    const catalogs = [
+      membershipEvents,
+      ...(store === undefined ? [] : [storeEvents]),
+      ...(store !== undefined && ring.policy === 'operator' ? [ringEvents] : []),
+      ...(storage?.kind === 'log' ? [storageEvents] : []),
+      ...(store?.clockGuard === true ? [clockEvents] : []),
+      ...(preset === undefined ? [] : [clusterEvents]),
+    ];
+    const kinds = catalogs.flatMap((catalog) => catalog.kinds().map(({ name }) => name));
+    this.kinds = kinds.filter((kind) => kind !== 'knewAll' || start === 'converged');
+  }
+
+  on({ kind }: EventView): void {
+    this.seen.add(kind);
+  }
+
+  counts(): KindCount[] {
+    return this.kinds.map((kind) => ({ kind, runs: Number(this.seen.has(kind)) }));
+  }
+}

@@ -1,0 +1,56 @@
+/** Selects the checks of a run with generated faults. */
+
+import { settleTicksOf } from '../../analysis/checks/settle-time';
+import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
+import type { Scenario } from '../../scenario/model/scenario';
+import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
+import { guaranteedChecks } from '../guaranteed-checks';
+import { lastingFaultsOf } from '../lasting-faults';
+
+/**
+ * Returns the scenario's checks that must hold under faults, plus the checks that its settings
+ * guarantee.
+ */
+export function checksOf(scenario: Scenario): Expectation[] {
+  const goals = scenario.expect.filter(({ check }) => check === 'sometimes');
+  const own = scenario.expect.filter((each) => each.check !== 'sometimes');
+  const store = isSafe(scenario) ? guaranteedChecks(scenario) : [];
+  const names = [...own, ...clusterChecks(scenario), ...store]
+    .filter((each) => isGuarantee(each, scenario))
+    .map(({ check }) => check);
+  return [...goals, ...[...new Set(names)].map((check) => withDeadline(check, scenario))];
+}
+
+/** Returns the names of the scenario's checks that a search with generated faults does not evaluate. */
+export function skippedChecks(scenario: Scenario): string[] {
+  const { expect, expectFailure } = scenario;
+  const checked = checksOf(scenario).map(({ check }) => check);
+  const names = new Set([...expect, ...expectFailure].map(({ check }) => check));
+  return [...names].filter((check) => !checked.includes(check));
+}
+
+/** Returns the membership and ring checks that the scenario's own faults do not rule out. */
+function clusterChecks(scenario: Scenario): Expectation[] {
+  const { cluster, faults } = scenario;
+  const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
+  const checks: Expectation[] = [];
+  if (cluster.nodes < PAIRS_NODES_MAX && !separatesNodes)
+    checks.push({ check: 'viewsAgree' }, { check: 'failedRemoved' });
+  const keepsVotes = !losesData(scenario) && !faults.some((step) => 'forceRemove' in step);
+  if (cluster.store === undefined || cluster.ring.policy !== 'operator' || !keepsVotes)
+    return checks;
+  checks.push({ check: 'oneRingPerEpoch' });
+  // Ring states spread only among the members of each other's views.
+  if (!stopsNodes && !separatesNodes && isGuarantee({ check: 'viewsAgree' }, scenario))
+    checks.push({ check: 'ringChangesFinish' });
+  return checks;
+}
+
+/**
+ * Builds a check with its default parameters. The deadline of `failedRemoved` counts from each
+ * failure, so it is extended by the time during which other faults can delay the detection.
+ */
+function withDeadline(check: Expectation['check'], scenario: Scenario): Expectation {
+  if (check !== 'failedRemoved') return { check } as Expectation;
+  return { check, withinTicks: scenario.durationTicks + settleTicksOf(scenario) };
+}

@@ -1,0 +1,112 @@
+/** The definition of a kind of generated fault, and helpers that several kinds share. */
+
+import type { Address } from '../../node/address';
+import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import type { Stream } from '../../simulation/random';
+import type { FaultClass } from '../fault-tolerance';
+import { oneOf, someOf } from './random-choice';
+
+/** The parts of a scenario that faults can target. */
+export interface FaultTargets {
+  readonly nodes: readonly Address[];
+  readonly clients: readonly Address[];
+  /** The nodes whose disks a generated fault may wipe. */
+  readonly wipeable: readonly Address[];
+  /** The nodes that a generated fault may stop permanently. */
+  readonly expendable: readonly Address[];
+  /** The node that repeated faults concentrate on. */
+  readonly victim: Address;
+  /** The address of a node that may be added to the cluster; undefined if none may be. */
+  readonly newcomer: Address | undefined;
+  /** A sample of the workload's keys. */
+  readonly keys: readonly string[];
+  /** The message kinds of the membership protocol. */
+  readonly membershipMessages: readonly string[];
+  readonly hasLog: boolean;
+  readonly isProduction: boolean;
+  readonly hasOperatorRing: boolean;
+  readonly survivesClockJumps: boolean;
+  /** How many owners may be removed from the ring while every key keeps N replicas. */
+  readonly spareOwners: number;
+  /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
+  readonly shortTicks: number;
+}
+
+/** The start tick and duration of one fault. */
+export interface Span {
+  readonly id: string;
+  readonly at: number;
+  readonly ticks: number;
+  /**
+   * The start tick of the previous fault of the same kind. An event-triggered fault matches events
+   * from this tick through `at`, so it ends about as early as a scheduled one.
+   */
+  readonly since: number;
+}
+
+/**
+ * The test areas that a run's generated faults can concentrate on: disk failures, token range
+ * moves, message reordering and ring consensus.
+ */
+export const FOCUSES = ['disks', 'ranges', 'order', 'consensus'] as const;
+export type Focus = (typeof FOCUSES)[number];
+
+export interface FaultKind {
+  /**
+   * The test areas that this fault belongs to. In a run that concentrates on one of them, the fault
+   * is more likely and is active almost continuously.
+   */
+  readonly focuses?: readonly Focus[];
+  /**
+   * The class of this fault. The fault is generated only if the cluster's settings tolerate that
+   * class.
+   */
+  readonly faultClass?: FaultClass;
+  /** Whether a run has one fault of this kind, or a back-to-back series. By default, it has several. */
+  readonly timing?: 'once' | 'consecutive';
+  /** Whether the fault's duration is based on the failure detection time, not on store timeouts. */
+  readonly testsDetection?: true;
+  /** Kinds that prevent this one if the run has them. They must be defined before this kind. */
+  readonly conflicts?: (targets: FaultTargets) => readonly string[];
+  /**
+   * Whether this kind of fault can be injected into the given cluster. If omitted, it always can.
+   */
+  readonly appliesTo?: (targets: FaultTargets) => boolean;
+  /**
+   * Generates the steps of one fault. The main step has the ID `span.id`. The steps must undo a
+   * temporary fault by the end of `span`.
+   */
+  readonly steps: (draw: Stream, span: Span, targets: FaultTargets) => readonly FaultStep[];
+}
+
+export type FaultKinds = Readonly<Record<string, FaultKind>>;
+
+export function oneNode(draw: Stream, nodes: readonly Address[]): Target {
+  return { nodes: [oneOf(draw, nodes)] };
+}
+
+/** Selects a single random node half of the time, and otherwise a random subset of the nodes. */
+export function someNodes(draw: Stream, nodes: readonly Address[]): Target {
+  const count = draw.below(2) === 0 ? 1 : draw.integer(1, nodes.length);
+  return { nodes: someOf(draw, nodes, count) };
+}
+
+/** Selects all links, or the inbound or outbound links of one node. */
+export function links(draw: Stream, nodes: readonly Address[]): { from?: Target; to?: Target } {
+  const node = oneNode(draw, nodes);
+  return oneOf(draw, [{}, { from: node }, { to: node }]);
+}
+
+/** Returns the sides of a partition that separates one node from the others. */
+export function isolating(node: Address, nodes: readonly Address[]): Target[] {
+  return [{ nodes: [node] }, { nodes: nodes.filter((other) => other !== node) }];
+}
+
+/**
+ * Makes replicas miss writes by dropping only the store requests and re-replicated records sent to
+ * them. Membership traffic continues, so they are never marked down and never get the repair that
+ * follows a rejoin.
+ */
+export function missedWrites({ id, at, ticks }: Omit<Span, 'since'>, to: Target): FaultStep {
+  return { id, at, link: { loss: 1 }, to, messages: ['replicaRequest', 'copy'], for: ticks };
+}

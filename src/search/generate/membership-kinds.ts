@@ -1,0 +1,94 @@
+/** Generated faults that change which nodes belong to the cluster, or disturb failure detection. */
+
+import type { Address } from '../../node/address';
+import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import {
+  type FaultKind,
+  type FaultKinds,
+  isolating,
+  links,
+  someNodes,
+  type Span,
+} from './fault-kind';
+import { oneOf, someOf } from './random-choice';
+
+/** The kinds that change the ring. A ring change cannot finish while an owner that gains keys is dead. */
+const RING_CHANGES = [
+  'ring member removal',
+  'dead ring member removal',
+  'ring member replacement',
+  'competing ring changes',
+  'late join',
+];
+
+const DETECTION = { faultClass: 'outages', testsDetection: true } as const;
+
+export const MEMBERSHIP_KINDS: FaultKinds = {
+  'leave and rejoin': {
+    ...DETECTION,
+    steps: (draw, span, { nodes }) => leaveAndRejoin(span, someNodes(draw, nodes)),
+  },
+  // A node that fails again while its peers still gossip about the previous failure tests that
+  // stale updates never override newer ones.
+  'repeated faults on one node': {
+    ...DETECTION,
+    timing: 'consecutive',
+    appliesTo: ({ nodes }) => nodes.length > 1,
+    steps: (draw, span, { nodes, victim }) => {
+      const { id, at, ticks } = span;
+      const node = { nodes: [victim] };
+      return oneOf<readonly FaultStep[]>(draw, [
+        [{ id, at, crash: node, restartAfter: ticks }],
+        [{ id, at, partition: isolating(victim, nodes), for: ticks }],
+        leaveAndRejoin(span, node),
+      ]);
+    },
+  },
+  'membership message loss': {
+    ...DETECTION,
+    appliesTo: ({ membershipMessages }) => membershipMessages.length > 0,
+    steps: (draw, { id, at, ticks }, { nodes, membershipMessages }) => {
+      const messages = someOf(draw, membershipMessages, draw.integer(1, 3));
+      return [{ id, at, link: { loss: 1 }, ...links(draw, nodes), messages, for: ticks }];
+    },
+  },
+  'late join': {
+    ...DETECTION,
+    timing: 'once',
+    appliesTo: ({ newcomer }) => newcomer !== undefined,
+    steps: (_, { id, at, ticks }, { newcomer, hasOperatorRing, isProduction }) => {
+      const start = { id, at, start: { nodes: [newcomer!] } };
+      // A production node asks to become an owner by itself.
+      if (!hasOperatorRing || isProduction) return [start];
+      return [start, { id: `${id} add`, at: at + ticks, addOwner: newcomer! }];
+    },
+  },
+  'permanent crash': permanent((nodes) => ({ crash: { nodes } })),
+  'permanent leave': permanent((nodes) => ({ leave: { nodes } }), 'permanent crash'),
+};
+
+function leaveAndRejoin({ id, at, ticks }: Span, nodes: Target): FaultStep[] {
+  return [
+    { id, at, leave: nodes },
+    { id: `${id} ends`, at: at + ticks, start: nodes },
+  ];
+}
+
+/** Stops nodes for good. Under the operator ring policy, sometimes removes one of them from the ring. */
+function permanent(
+  stop: (nodes: readonly Address[]) => { crash: Target } | { leave: Target },
+  ...conflicts: readonly string[]
+): FaultKind {
+  return {
+    ...DETECTION,
+    timing: 'once',
+    conflicts: ({ hasOperatorRing }) => [...(hasOperatorRing ? RING_CHANGES : []), ...conflicts],
+    appliesTo: ({ expendable }) => expendable.length > 0,
+    steps: (draw, { id, at, ticks }, { expendable, spareOwners }) => {
+      const nodes = someOf(draw, expendable, draw.integer(1, expendable.length));
+      const removal = { id: `${id} remove`, at: at + ticks, removeOwner: nodes[0]! };
+      const isRemoved = spareOwners > 0 && nodes.length === 1 && draw.below(2) === 0;
+      return [{ id, at, ...stop(nodes) }, ...(isRemoved ? [removal] : [])];
+    },
+  };
+}

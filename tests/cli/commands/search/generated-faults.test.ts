@@ -1,0 +1,124 @@
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { withPeriodStatement } from '../../../support/custom-protocol';
+import { runCli, runCliCommand } from '../../../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+const SMALL =
+  'duration: 20s\nnetwork: { latency: 50ms }\ncluster: { nodes: 4, membership: swim }\n';
+
+test('a protocol that detects no failures fails, and the printed commands work', async () => {
+  const { here } = a;
+  // Without its timeouts, the example protocol never suspects or removes a node.
+  here.write('never.js', withPeriodStatement('this.checkTimeouts = () => undefined;'));
+  here.write('never.yaml', SMALL.replace('swim', 'beats'));
+  const { code, stdout } = await runCli(
+    here,
+    ...'search never.yaml --protocol ./never.js --faults --seeds 4'.split(' '),
+  );
+  expect(code).toBe(1);
+  const [, reason = ''] = /^viewsAgree, in .*\d\): (n\d's view still includes n\d.*)$/m.exec(
+    stdout,
+  )!;
+  const follow = (label: string, more = '') =>
+    runCliCommand(here, new RegExp(`^ {2}${label}: (.+)$`, 'm').exec(stdout)![1]! + more);
+
+  const replayed = await follow('Replay');
+  expect(replayed.code).toBe(1);
+  expect(replayed.stdout).toContain(`viewsAgree: failed: ${reason}`);
+  expect(replayed.lastLine).toContain(' --faults ');
+  expect((await follow('Explain')).stdout).toContain('generated permanent');
+  expect(await follow('View', ' --no-open')).toMatchObject({ code: 0, stderr: '' });
+  expect(here.read('never.run.html')).toContain('generated permanent');
+  expect((await follow('Shrink')).stdout).toMatch(/Done: reduced .* to 1 step,/);
+});
+
+test('the report names undecided checks, skipped checks and what was never reached', async () => {
+  a.here.write(
+    'two.yaml',
+    `${SMALL.replace('nodes: 4', 'nodes: 1')}expect: [failedRemoved, noFalseRemovals]`,
+  );
+  const args = ['search', 'two.yaml', '--faults', '--seeds', '1..12'];
+  const { code, stdout } = await runCli(a.here, ...args);
+  expect(code).toBe(3);
+  const [, replay = ''] =
+    /^failedRemoved undecided, in \d+ of 12 runs .*\(first seed: \d+\): no failures to check\n {2}Replay: (.+)$/m.exec(
+      stdout,
+    )!;
+  expect((await runCliCommand(a.here, replay)).code).toBe(3);
+  expect(stdout).toContain('Not checked under generated faults: noFalseRemovals\n');
+  expect(stdout).toMatch(/^Faults that the scenario ruled out in every run: [^:]*clone/m);
+  const few = await runCli(a.here, ...args.slice(0, -1), '1');
+  expect(few.stdout).toMatch(/^Faults that never took effect: [^:]*duplicates/m);
+  expect(few.stdout).toMatch(/^Events that never occurred: .*suspected/m);
+  expect(few.stdout).not.toMatch(/groupStarted/);
+});
+
+describe('a result file of format version 1', () => {
+  /** Writes the file that version 0.2 would have saved after two of four seeds. */
+  async function saveOld(...flags: string[]): Promise<void> {
+    a.here.write('small.yaml', SMALL);
+    await runCli(
+      a.here,
+      'search',
+      'small.yaml',
+      '--seeds',
+      '4',
+      '--shard',
+      '2/2',
+      '--out',
+      'new.json',
+      ...flags,
+    );
+    const { format, search } = JSON.parse(a.here.read('new.json')) as {
+      format: string;
+      search: object;
+    };
+    const failures = [{ check: 'viewsAgree', reason: "…'s view lack …", runs: 1, seed: 1 }];
+    const old = {
+      format,
+      version: 1,
+      search: { ...search, ringsim: '0.2.0', generator: undefined },
+      part: { first: 1, last: 2 },
+      found: { runs: 1, unknown: 0, failures, goals: [] },
+    };
+    a.here.write('old.json', JSON.stringify(old));
+    a.here.write(
+      'same-release.json',
+      JSON.stringify({ ...old, search: { ...search, generator: undefined } }),
+    );
+  }
+
+  test('resumes if it has no generated faults', async () => {
+    await saveOld();
+    const resumed = await runCli(a.here, 'search', '--resume', 'old.json', '--json');
+    expect(resumed.json()).toMatchObject({ runs: 2, passed: 1 });
+  });
+
+  test('opens, but never mixes with the seeds of the current generator', async () => {
+    await saveOld('--faults');
+    const { stdout } = await runCli(a.here, 'search', '--merge', 'old.json');
+    expect(stdout).toContain('viewsAgree, in 1 of 1 runs');
+    expect(stdout).toContain('cannot be replayed');
+    expect(stdout).not.toContain('Replay:');
+    const resumed = await runCli(a.here, 'search', '--resume', 'old.json');
+    expect([resumed.code, resumed.stderr]).toEqual([
+      2,
+      expect.stringContaining('different fault generator'),
+    ]);
+    const merged = await runCli(a.here, 'search', '--merge', 'same-release.json', 'new.json');
+    expect([merged.code, merged.stderr]).toEqual([2, expect.stringContaining('different search')]);
+  });
+});
+
+test.each([
+  [
+    'run testcases/read.conf --faults',
+    '--faults: this flag can be used only with a .yaml scenario',
+  ],
+  ['view --beyond', '--beyond: this flag can be used only with a .yaml scenario'],
+  ['run testcases/loss.yaml --faults --seeds 1..2', '--seeds and --faults'],
+])('%s is rejected', async (command, why) => {
+  const { code, stderr } = await runCli(a.here, ...command.split(' '));
+  expect([code, stderr]).toEqual([2, expect.stringContaining(why)]);
+});

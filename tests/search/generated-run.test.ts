@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs';
+import { Application } from '../../src/experiment/application';
+import { RunEvaluator } from '../../src/experiment/run-evaluator';
+import { validateScenario } from '../../src/scenario/builder/cluster';
+import type { Script } from '../../src/scenario/parts/workload';
+import { trialSeeds } from '../support/trials';
+import { scenarioOf } from '../support/yaml-files';
+import { runGenerated } from './run-generated';
+
+const STORE = readFileSync(`${__dirname}/planted/store.yaml`, 'utf8').replace(
+  'duration: 4s',
+  'duration: 1s',
+);
+/** Settings in which read and write quorums need not intersect. */
+const UNSAFE = `${STORE.replace('strict', 'sloppy').replace('r: 2', 'r: 1').replace('w: 2', 'w: 1').replace('20/s', '100/s')}
+expect: [acknowledgedWritesSurvive]`;
+
+test('the resulting scenario reproduces the run and its verdicts', () => {
+  const results = trialSeeds(16).map((seed, i) => {
+    const written = scenarioOf(i % 2 === 0 ? STORE : UNSAFE, seed);
+    const { scenario, expected, application } = runGenerated(written, seed, { beyond: true });
+    validateScenario(scenario);
+    const evaluator = new RunEvaluator(scenario);
+    const replay = new Application(scenario, seed, evaluator.sinks);
+    replay.advance();
+    expect(replay.run().counts).toEqual(application.run().counts);
+    const evaluation = evaluator.finish(replay.run());
+    expect(evaluation.expected).toEqual(expected);
+    return evaluation.result;
+  });
+  expect(results).toEqual(expect.arrayContaining(['good', 'short']));
+});
+
+test('final reads check the writes of a workload that never reads', () => {
+  const text = STORE.replace(/mix: .*/, 'mix: { put: 100% }');
+  const written = scenarioOf(`${text}expect: [acknowledgedWritesSurvive]`);
+  const { unmet, scenario } = runGenerated(written, '1');
+  expect(unmet).toEqual([]);
+  const { operations } = scenario.workload as Script;
+  expect(operations.length).toBeGreaterThan(0);
+  expect(operations.filter(({ at }) => at <= written.durationTicks)).toEqual([]);
+});
+
+test('a cluster that never converges runs to the end and fails', () => {
+  const written = scenarioOf(`duration: 5s
+cluster: { nodes: 3, membership: swim }
+faults: [{ at: 1s, partition: { groups: [[n1], [n2, n3]] } }]
+expect: [viewsAgree]`);
+  expect(runGenerated(written, '1').unmet).toMatchObject([
+    { name: 'viewsAgree', isUndecided: false },
+  ]);
+});
+
+test.each([
+  ['does not heal partitions', 'membership: { protocol: lifeguard, preset: memberlist } }'],
+  ['forgets incarnations', 'membership: { incarnations: forgotten } }'],
+  ['loses its introducer', 'membership: swim }\nfaults: [{ at: 12s, crash: n1 }]'],
+  ['lists failedRemoved', 'membership: swim }\nexpect: [viewsAgree, failedRemoved]'],
+])('a cluster that %s has no failed or undecided runs', (_, rest) => {
+  const written = scenarioOf(
+    `duration: 20s\nnetwork: { latency: 20ms }\ncluster: { nodes: 5, ${rest}`,
+  );
+  for (const seed of trialSeeds(10))
+    expect([seed, runGenerated(written, seed).unmet]).toEqual([seed, []]);
+});
