@@ -12,3 +12,6 @@ const runs = JSON.parse(byId('run').textContent) as ViewerRun[];
 document.title = runs.map(({ scenario, seed }) => `${scenario.name}, seed ${seed}`).join(' | ');
 if (runs.length === 1) mountRun(byId('runs'), runs[0]!);
 else mountComparison(byId('runs'), runs);
+
+// Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.
+export {};

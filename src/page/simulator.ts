@@ -208,3 +208,6 @@ function explainFromHistory(index: number): RenderedExplanation | undefined {
   }
   return 'lines' in pass.value ? pass.value : undefined;
 }
+
+// Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.
+export {};

@@ -111,3 +111,6 @@ byId('writing').addEventListener('keydown', (event) => {
   event.stopPropagation();
 });
 void openLink();
+
+// Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.
+export {};
