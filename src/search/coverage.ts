@@ -26,10 +26,10 @@ export class EventCoverage implements EventSink {
   private readonly seen = new Set<string>();
 
   /** Watches the events of the components that the scenario's cluster runs. */
-  constructor({ cluster: { store, storage, ring, preset, start } }: Scenario) {
+  constructor({ cluster: { store, customStore, storage, ring, preset, start } }: Scenario) {
     const catalogs = [
       membershipEvents,
-      ...(store === undefined ? [] : [storeEvents]),
+      ...(store === undefined || customStore !== undefined ? [] : [storeEvents]),
       ...(store !== undefined && ring.policy === 'operator' ? [ringEvents] : []),
       ...(storage?.kind === 'log' ? [storageEvents] : []),
       ...(store?.clockGuard === true ? [clockEvents] : []),
