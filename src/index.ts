@@ -181,6 +181,7 @@ export type {
   RecoveredEvent,
   RemovingEvent,
   RepairingEvent,
+  PreparedEvent,
   ReplyForgottenEvent,
   ClockSkewedEvent,
   ClockRecoveredEvent,

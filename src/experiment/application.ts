@@ -11,6 +11,7 @@ import { Catalog } from '../node/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/placement/initial-ring';
+import { hasHybridTime } from '../node/store/hybrid-clock';
 import type { RingOptions } from '../node/ring/ring-policy';
 import {
   allNodes,
@@ -130,7 +131,7 @@ export class Application {
     const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.simulation, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
-      sendsSeenTime: cluster.store?.clock === 'hybrid',
+      sendsSeenTime: hasHybridTime(cluster.store ?? {}),
     });
     const { clients } = this.timeline;
     if (clients !== undefined) new ClientRunner(this.simulation, clients);

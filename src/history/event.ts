@@ -204,6 +204,8 @@ export interface AnsweredEvent extends Omit<InvokedEvent, 'kind'> {
   readonly outcome: Outcome;
   /** Why the operation failed, if a response gave a reason. Empty on success. */
   readonly reason: Reason;
+  /** For a read under vector clocks, all values that it returned, newest first. */
+  readonly siblings?: readonly string[] | undefined;
 }
 
 /**
@@ -215,6 +217,8 @@ export interface OutcomeEvent extends Omit<InvokedEvent, 'kind'> {
   readonly outcome: Outcome;
   /** Why the operation failed. Empty on success. */
   readonly reason: Reason;
+  /** For a read under vector clocks, all values that it returned, newest first. */
+  readonly siblings?: readonly string[] | undefined;
   /**
    * For `served`, the version that the replica now stores. For `completed`, the version read or
    * written; every replica that acknowledged a write has this version or a newer one. All zeros if
@@ -272,6 +276,17 @@ export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
   readonly client: number;
   readonly request: number;
+}
+
+/**
+ * With vector clocks, one replica has stored a write, and its coordinator starts to replicate the
+ * resulting record.
+ */
+export interface PreparedEvent extends NodeEvent {
+  readonly kind: 'prepared';
+  readonly client: number;
+  readonly request: number;
+  readonly key: string;
 }
 
 /** `node` stored a hint for a replica that did not acknowledge a write. */
@@ -464,6 +479,7 @@ export type SimulationEvent =
   | CopiedEvent
   | HandedOffEvent
   | ReplyForgottenEvent
+  | PreparedEvent
   | ClockSkewedEvent
   | ClockRecoveredEvent
   | MemoryFullEvent

@@ -46,6 +46,7 @@ const OUTCOMES = [
   'copied',
   'handedOff',
   'replyForgotten',
+  'prepared',
   'clockSkewed',
   'clockRecovered',
   'memoryFull',

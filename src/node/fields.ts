@@ -307,6 +307,22 @@ export const address: Field<number> = {
   plain: nodeName,
 };
 
+/** A boolean, encoded in one byte. */
+export const flag: Field<boolean> = {
+  size: () => 1,
+  digest: (value, digest) => {
+    digest.add(value ? 1 : 0);
+  },
+  write: (value, writer) => {
+    writer.u8(value ? 1 : 0);
+  },
+  read: (reader) => {
+    const value = reader.u8();
+    if (value > 1) reader.refuse();
+    return value === 1;
+  },
+};
+
 /** One of a fixed list of strings, encoded in one byte. */
 export function oneOf<T extends string>(...words: readonly T[]): Field<T> {
   // For short lists, a loop is faster than calling Array.prototype.indexOf.

@@ -1,6 +1,8 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
 import { parameterOf } from '../node/membership/parameters';
+import { hasHybridTime } from '../node/store/hybrid-clock';
+import { stampsWrites } from '../scenario/parts/clients';
 import { type Expectation, needsStore } from '../scenario/model/expectation';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
@@ -142,7 +144,7 @@ const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> =
   delays: (scenario) => TOLERATES.outages(scenario) && isStampedOnce(scenario),
   clocks: (scenario) => {
     const { store } = scenario.cluster;
-    return store === undefined || (store.clock === 'hybrid' && isStampedOnce(scenario));
+    return store === undefined || (hasHybridTime(store) && isStampedOnce(scenario));
   },
   disks: ({ cluster: { storage } }) => {
     if (storage?.kind !== 'log') return true;
@@ -157,9 +159,9 @@ export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
  * Whether every attempt of a write has the same version, so that a retry cannot overwrite a later
  * write.
  */
-function isStampedOnce({ workload }: Scenario): boolean {
+function isStampedOnce({ cluster, workload }: Scenario): boolean {
   const clients = 'clients' in workload ? workload.clients : undefined;
-  return clients === undefined || clients.stamp === 'client' || clients.retries === 0;
+  return clients === undefined || stampsWrites(clients, cluster.store!) || clients.retries === 0;
 }
 
 /**

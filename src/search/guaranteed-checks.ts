@@ -3,7 +3,7 @@
  * acknowledged writes survive.
  */
 
-import type { Expectation } from '../scenario/model/expectation';
+import { assumesSingleValue, type Expectation } from '../scenario/model/expectation';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 
 export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[] {
@@ -36,5 +36,7 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   if (isMonotonic && hasFullQuorums && !hasTtls) checks.push('linearizable');
   if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
     checks.push('oneVersionPerRequest');
-  return checks.map((check) => ({ check }) as Expectation);
+  return checks
+    .filter((check) => store.clock !== 'vector' || !assumesSingleValue(check))
+    .map((check) => ({ check }) as Expectation);
 }

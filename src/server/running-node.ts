@@ -4,11 +4,7 @@
  */
 
 import type { StoredIdentity } from '../node/cluster/identity';
-import {
-  describeMismatch,
-  permanentSettings,
-  sharedSettings,
-} from '../node/cluster/shared-settings';
+import { describePermanentChange, sharedSettings } from '../node/cluster/shared-settings';
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../common/input-error';
 import { lockDirectory } from './host/directory-lock';
@@ -135,12 +131,7 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
   // Assume the default settings if `node.json` has none. Early releases supported only the defaults
   // and did not record them.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
-  const difference = describeMismatch(
-    permanentSettings(sharedSettings(settings)),
-    recorded,
-    'the data directory',
-    id,
-  );
+  const difference = describePermanentChange(sharedSettings(settings), recorded, id);
   if (difference === undefined) return stored;
   throw new InputError(
     directory,

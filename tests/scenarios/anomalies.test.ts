@@ -20,6 +20,7 @@ test('the catalog is complete', () => {
     'S03',
     'S04',
     'S05',
+    'S06',
     'S08',
     'S10',
     'S11',

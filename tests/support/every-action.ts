@@ -85,6 +85,7 @@ export const EVERY_ACTION: Scenario = cluster({
     { check: 'detectionTime', of: 'suspicion', firstTicks: 1e6, allTicks: 2e6 },
     { check: 'disseminationTime', atMostTicks: 1e6 },
     { check: 'falseSuspicions', atMost: 1e6 },
+    { check: 'noLostUpdates' },
     { check: 'readsWereWritten' },
     { check: 'writesReachQuorum' },
     { check: 'replicasAgree', withinTicks: 60 },

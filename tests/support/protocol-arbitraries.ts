@@ -7,7 +7,7 @@ import type {
   HeartbeatMessage,
   Rows,
 } from '../../src/node/membership/heartbeat/heartbeat-messages';
-import type { StoredRecord, Version } from '../../src/node/store/record';
+import { siblingRecord, type StoredRecord, type Version } from '../../src/node/store/record';
 import {
   type KeyVersion,
   type OperationOptions,
@@ -108,6 +108,19 @@ function withOptional<T extends object, O extends object>(
     return { ...all, ...more } as T & Partial<O>;
   });
 }
+const preparation = { ...requestId, key: anyText, ring: word };
+const dot = { actor: counter, counter };
+const receipt = { stamp: anyVersion, isRetry: fc.boolean() };
+const withSiblings = fc
+  .tuple(
+    anyVersion,
+    fc.array(fc.record({ ...dot, usedAt: counter, hasSibling: fc.boolean() }), { maxLength: 3 }),
+    fc.array(fc.record({ ...dot, ...receipt, value: anyText }), { maxLength: 3 }),
+    fc.array(fc.record(receipt), { maxLength: 3 }),
+  )
+  .map(([stamp, vector, siblings, receipts]) =>
+    siblingRecord({ ...stamp, vector }, siblings, receipts),
+  );
 const arc = { first: word, last: word };
 const rangeDigest = fc.record({ count: word, low: word, high: word });
 
@@ -142,6 +155,24 @@ export const storeMessage: {
   replicaReply: withOptional(
     { kind: fc.constant('replicaReply'), ...requestId, ok: fc.boolean(), reason, found },
     { replaced: found },
+  ),
+  siblingsRequest: fc.record({ kind: fc.constant('siblingsRequest'), ...preparation }),
+  siblingsReply: withOptional(
+    { kind: fc.constant('siblingsReply'), ...requestId, reason },
+    { record: withSiblings },
+  ),
+  dotRequest: fc.record({
+    kind: fc.constant('dotRequest'),
+    ...preparation,
+    found: fc.array(withSiblings, { maxLength: 1 }),
+    write: withOptional(
+      { operation, value: anyText, ...receipt, expiresAt: counter, isBlind: fc.boolean() },
+      { context: withSiblings },
+    ),
+  }),
+  dotReply: withOptional(
+    { kind: fc.constant('dotReply'), ...requestId, reason },
+    { record: withSiblings },
   ),
   offer: fc.record({ kind: fc.constant('offer'), entries: keyVersions }),
   want: fc.record({ kind: fc.constant('want'), keys: fc.array(anyText) }),

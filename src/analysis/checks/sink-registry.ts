@@ -8,6 +8,7 @@ import type { EventSink } from '../../node/events';
 import { ReplicaTracker } from './trackers/replica-tracker';
 import { earlyExpiryTicks } from './store/early-expiry';
 import { PurgeTracker } from './trackers/purge-tracker';
+import { SiblingTracker } from './trackers/sibling-tracker';
 import { StaleReadDetector } from './trackers/stale-read-detector';
 import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
 import { WritesReachQuorum } from './store/writes-reach-quorum';
@@ -45,6 +46,10 @@ export class SinkRegistry {
       StaleReadDetector,
       () => new StaleReadDetector(earlyExpiryTicks(scenario)),
     );
+  }
+
+  siblingTracker(scenario: Scenario): SiblingTracker {
+    return this.getOrCreate(SiblingTracker, () => new SiblingTracker(earlyExpiryTicks(scenario)));
   }
 
   purgeTracker(): PurgeTracker {

@@ -7,6 +7,7 @@ import type { RunRecord } from '../../history/run';
 import { earlyExpiryTicks } from '../checks/store/early-expiry';
 import { SinkRegistry } from '../checks/sink-registry';
 import { type ReadResult, ReadsAreMonotone } from '../checks/store/reads-are-monotone';
+import { SiblingTracker } from '../checks/trackers/sibling-tracker';
 import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -19,6 +20,7 @@ import type { Explainer, RenderedExplanation } from './types';
 import { Explanation } from './explanation';
 import { HintTracker } from './hints/hint-tracker';
 import { explainerFor, roundsToKeep } from './select-explainer';
+import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 import { CustomStoreExplainer } from './operations/custom-store';
 
@@ -48,17 +50,26 @@ export function* explainEvent(
   const reads = new ReadsAreMonotone(purges, (read, earlier) => {
     if (read === id) earlierReads.set(read, earlier);
   });
-  const ancestry = yield* firstPass(scenario, id, [ledger, purges, reads]);
+  const siblings = new SiblingTracker(earlyExpiryTicks(scenario));
+  const ancestry = yield* firstPass(scenario, id, [ledger, purges, reads, siblings]);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
   const stale = ledger.staleReads.find((read) => read.event === id);
   if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed'))
     return yield* explainWith(scenario, event, ancestry, new CustomStoreExplainer(event, stale));
   const earlier = earlierReads.get(id);
+  const wrong = siblings.wrongReads.find((read) => read.event === id);
+  const hasSiblings = scenario.cluster.store?.clock === 'vector';
   // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
-  let newer = stale?.supersededBy ?? 0;
+  let newer = (hasSiblings ? wrong?.write : stale?.supersededBy) ?? 0;
   if (newer === 0 && earlier !== undefined)
     newer = yield* findWrite((event as OperationEndEvent).key, earlier.version);
+  if (newer === 0 && wrong?.winner !== undefined) {
+    const lost = yield* findOperationEnd(scenario, wrong.write);
+    const winner = yield* findOperationEnd(scenario, wrong.winner);
+    const update = new LostUpdateExplainer(event as OperationEndEvent, lost, winner);
+    return yield* explainWith(scenario, event, ancestry, update);
+  }
   const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
   let explainer =
     newer === 0

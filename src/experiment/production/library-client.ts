@@ -87,15 +87,20 @@ function asLibraryOperation(of: Operation): Operation {
 }
 
 function callOf({ operation, key, value, options }: Operation): ClientCall {
-  if (operation === 'read' || operation === 'delete') return { kind: operation, key };
-  return { kind: 'put', key, value, ttlTicks: options?.ttlTicks ?? 0, expiresAt: 0 };
+  const { ttlTicks = 0, context } = options ?? {};
+  if (operation === 'read') return { kind: operation, key };
+  if (operation === 'delete') return { kind: operation, key, context };
+  return { kind: 'put', key, value, ttlTicks, expiresAt: 0, context };
 }
 
-function endOf(asked: Operation, { outcome, reason, value: found }: CallResult): OperationEnd {
+function endOf(
+  asked: Operation,
+  { outcome, reason, value: found, siblings }: CallResult,
+): OperationEnd {
   const isRead = asked.operation === 'read';
   const value = isRead ? found : asked.value;
-  if (outcome === 'missing') return { outcome: 'fail', reason: 'no such key', value };
-  if (outcome !== 'failed') return { outcome, reason, value };
+  if (outcome === 'missing') return { outcome: 'fail', reason: 'no such key', value, siblings };
+  if (outcome !== 'failed') return { outcome, reason, value, siblings };
   // In a history, a read fails only if its key does not exist.
   return { outcome: isRead ? 'unknown' : 'fail', reason, value };
 }

@@ -99,10 +99,10 @@ export class ServerProgram implements Program {
     if (known?.answer !== undefined) host.send(from, known.answer);
     if (known !== undefined || active?.node.status().store?.isRecovered !== true) return;
     this.submitted.add(id);
-    const { ttlTicks = 0, version = NO_VERSION } = options ?? {};
+    const { ttlTicks = 0, version = NO_VERSION, context } = options ?? {};
     const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
     const stamped = compareVersions(version, NO_VERSION) > 0 ? options : undefined;
-    const routed = { id, operation, key, value, expiresAt, stamped };
+    const routed = { id, operation, key, value, expiresAt, stamped, context };
     this.main.requests.execute('route', routed, (result) => {
       id.answer = {
         kind: 'answer',
@@ -113,6 +113,7 @@ export class ServerProgram implements Program {
         value: operation === 'read' ? result.value : value,
         version: result.version,
         expiresAt: result.expiresAt,
+        siblings: result.siblings,
       };
       host.send(from, id.answer);
     });

@@ -10,10 +10,12 @@ import {
 } from '../../node/client/standalone-coordinator';
 import { StoreClient } from '../../node/client/store-client';
 import type { Host, Program } from '../../node/host';
+import { hasHybridTime } from '../../node/store/hybrid-clock';
 import {
   type ClientsOptions,
   COORDINATOR,
   type CoordinatorRole,
+  stampsWrites,
 } from '../../scenario/parts/clients';
 import type { Deployment } from '../production/deployment';
 import { LibraryClient } from '../production/library-client';
@@ -42,7 +44,7 @@ export function clientProgram(
     client: [host.self],
     server: [COORDINATOR],
   };
-  const { timeoutTicks, retries, backoffTicks, stamp } = clients;
+  const { timeoutTicks, retries, backoffTicks } = clients;
   return new StoreClient(host, {
     contacts: contacts[coordinator],
     // Spread the clients over the nodes round-robin: client 1 starts with the first node, and so
@@ -51,8 +53,9 @@ export function clientProgram(
     timeoutTicks,
     retries,
     backoffTicks,
-    stamps: stamp === 'client',
-    sendsSeenTime: lone.store.clock === 'hybrid',
+    stamps: stampsWrites(clients, lone.store),
+    sendsSeenTime: hasHybridTime(lone.store),
+    marksRetries: lone.store.clock === 'vector',
     coordinator: coordinator === 'client' ? lone : undefined,
   });
 }

@@ -6,7 +6,8 @@
 
 import { type Address, clientAddress, clientNumber } from '../../node/address';
 import { firstRequestOf } from '../../node/client/request-numbers';
-import { operationOptions } from '../../node/store/operation-options';
+import { operationOptions, withContext } from '../../node/store/operation-options';
+import type { StoredRecord } from '../../node/store/record';
 import type { StoreAnsweredEvent } from '../../node/store/events';
 import type { Operation, OperationName } from '../../node/store/messages';
 import { delayOf } from '../../simulation/network/delay';
@@ -19,6 +20,8 @@ const RANDOM_RANGE = 0x1_0000_0000;
 class Client {
   /** Keys whose update failed. The client creates them again before any other operation. */
   readonly toCreate: string[] = [];
+  /** With vector clocks, the context of the client's last read of each key. */
+  readonly contexts = new Map<string, StoredRecord>();
   /** The next request number. */
   request = 1;
   /**
@@ -98,6 +101,8 @@ export class ClientRunner {
     const { operation, key } = this.choose(client, request);
     const isWrite = operation === 'create' || operation === 'update' || operation === 'put';
     const { ttlTicks } = this.options;
+    const context =
+      operation === 'put' || operation === 'delete' ? client.contexts.get(key) : undefined;
     return {
       kind: 'operation',
       client: client.number,
@@ -106,7 +111,7 @@ export class ClientRunner {
       key,
       // Values are unique, so a read identifies the write that it saw.
       value: isWrite ? `v${client.number}.${request}` : '',
-      options: operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }),
+      options: withContext(operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }), context),
     };
   }
 
@@ -143,8 +148,10 @@ export class ClientRunner {
     operation,
     key,
     outcome,
+    context,
   }: StoreAnsweredEvent): void {
     const client = this.clients[number - 1]!;
+    if (context !== undefined) client.contexts.set(key, context);
     if (operation === 'update' && outcome === 'fail') client.toCreate.push(key);
     if (this.options.loop === 'closed') this.next(client, request);
   }

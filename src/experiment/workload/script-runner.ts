@@ -1,8 +1,14 @@
 /** Runs scripted operations: those that a scenario lists explicitly, with their times. */
 
 import type { Address } from '../../node/address';
-import { operationOptions } from '../../node/store/operation-options';
-import { compareTimes, NO_VERSION, type HybridTime } from '../../node/store/record';
+import { operationOptions, withContext } from '../../node/store/operation-options';
+import {
+  compareTimes,
+  NO_VERSION,
+  type HybridTime,
+  type StoredRecord,
+  tombstone,
+} from '../../node/store/record';
 import type { StoreCompletedEvent } from '../../node/store/events';
 import type { Operation } from '../../node/store/messages';
 import type { Kernel } from '../../simulation/kernel';
@@ -31,6 +37,8 @@ export class ScriptRunner {
   readonly resolved: ResolvedOperation[] = [];
   /** The newest timestamp in any completed operation. */
   private seen: HybridTime = NO_VERSION;
+  /** The context of each completed read, by the id of its step. */
+  private readonly contexts = new Map<string, StoredRecord>();
 
   constructor(
     private readonly simulation: Kernel,
@@ -42,7 +50,7 @@ export class ScriptRunner {
         for (const line of lines) simulation.note(0, line);
       });
     }
-    if (options.sendsSeenTime) {
+    if (options.sendsSeenTime || operations.some(({ basedOn }) => basedOn !== undefined)) {
       simulation.subscribe({
         kinds: ['completed'],
         on: ({ data }) => {
@@ -68,8 +76,11 @@ export class ScriptRunner {
     this.resolved.push({ ...step, coordinator, ...asked, request });
     for (const line of step.announce ?? []) simulation.note(0, line);
     if (coordinator === undefined) return;
-    const { operation, key, value } = step;
-    const options = operationOptions({ ...step, seen: this.seen });
+    const { operation, key, value, basedOn } = step;
+    // A write that is based on an unfinished read has seen nothing.
+    const context =
+      basedOn === undefined ? undefined : (this.contexts.get(basedOn) ?? tombstone(NO_VERSION));
+    const options = withContext(operationOptions({ ...step, seen: this.seen }), context);
     const command: Operation = {
       kind: 'operation',
       client: CLIENT,
@@ -82,8 +93,19 @@ export class ScriptRunner {
     simulation.command(coordinator, command);
   }
 
-  private see({ client, version }: StoreCompletedEvent): void {
-    if (client === CLIENT && compareTimes(version, this.seen) > 0) this.seen = version;
+  private see({
+    client,
+    request,
+    operation,
+    outcome,
+    version,
+    context,
+  }: StoreCompletedEvent): void {
+    if (client !== CLIENT) return;
+    if (this.options.sendsSeenTime && compareTimes(version, this.seen) > 0) this.seen = version;
+    // Last-write-wins ignores contexts, but the history still shows what each write had seen.
+    if (operation === 'read' && outcome !== 'unknown')
+      this.contexts.set(this.resolved[request - 1]!.id, context ?? tombstone(version));
   }
 
   private coordinatorOf(step: OperationStep): Address | undefined {

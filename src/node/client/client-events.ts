@@ -1,9 +1,9 @@
 /** Builds the history events that mark the start and the end of an operation at its client. */
 
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../store/events';
-import type { Operation } from '../store/messages';
+import { siblingFieldsOf, type StoreAnsweredEvent, type StoreAskedEvent } from '../store/events';
+import type { Operation, OperationResponse } from '../store/messages';
 
-export type OperationEnd = Pick<StoreAnsweredEvent, 'outcome' | 'value' | 'reason'>;
+export type OperationEnd = Pick<OperationResponse, 'outcome' | 'value' | 'reason' | 'siblings'>;
 
 export function askedEvent(asked: Operation): StoreAskedEvent {
   const { client, request, operation, key, value, options } = asked;
@@ -13,5 +13,16 @@ export function askedEvent(asked: Operation): StoreAskedEvent {
 export function answeredEvent(asked: Operation, end: OperationEnd): StoreAnsweredEvent {
   const { client, request, operation, key, options } = asked;
   const { outcome, value, reason } = end;
-  return { kind: 'answered', client, request, operation, key, value, options, outcome, reason };
+  return {
+    kind: 'answered',
+    client,
+    request,
+    operation,
+    key,
+    value,
+    options,
+    outcome,
+    reason,
+    ...siblingFieldsOf(end.siblings),
+  };
 }

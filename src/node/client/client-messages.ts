@@ -4,11 +4,25 @@
  */
 
 import { CLIENTS_MAX } from '../address';
-import { counter, listOf, oneOf, struct, text, unsigned } from '../fields';
+import { counter, flag, listOf, oneOf, optional, struct, text, unsigned } from '../fields';
 import { Catalog } from '../message';
 import { type RingSettings, TOKENS_MAX } from '../ring/ring-settings';
-import { type Reason, reasonField, type RequestId } from '../store/messages';
-import { keyField, NO_VERSION, valueField, type Version, versionField } from '../store/record';
+import {
+  type Reason,
+  reasonField,
+  type RequestId,
+  type SiblingSet,
+  siblingSetField,
+} from '../store/messages';
+import {
+  keyField,
+  NO_VERSION,
+  recordField,
+  type StoredRecord,
+  valueField,
+  type Version,
+  versionField,
+} from '../store/record';
 
 interface RequestHeader extends RequestId {
   /**
@@ -35,6 +49,8 @@ export interface ClientPrepare extends RequestHeader {
    * the two agree within the maximum clock offset.
    */
   readonly expiresAt: number;
+  /** With vector clocks, the context of the read that the write is based on. */
+  readonly context?: StoredRecord | undefined;
 }
 
 /** The second step of a write: stores it with the version and expiry time from the first step. */
@@ -45,6 +61,9 @@ export interface ClientCommit extends RequestHeader {
   readonly value: string;
   readonly version: Version;
   readonly expiresAt: number;
+  /** Whether this step has been sent before. Present exactly if the cluster uses vector clocks. */
+  readonly isRetry?: boolean | undefined;
+  readonly context?: StoredRecord | undefined;
 }
 
 export interface ClientScan extends RequestHeader {
@@ -71,6 +90,10 @@ export interface StepResult {
   readonly keys: readonly string[];
   /** The cursor of a scan's next page, or the number of keys if the scan asked for that. */
   readonly number: number;
+  /**
+   * What a read or prepare found, if the cluster uses vector clocks. A prepare omits the values.
+   */
+  readonly siblings?: SiblingSet | undefined;
 }
 
 export interface ClientReply extends StepResult {
@@ -107,16 +130,27 @@ const word = unsigned(0xffff_ffff);
 const short = unsigned(0xffff);
 /** Client ids are limited, because nodes keep a little state for each id that they have seen. */
 const header = { cluster: word, client: unsigned(CLIENTS_MAX), request: counter };
+const context = optional(recordField);
 const write = { ...header, operation: oneOf('put', 'delete'), key: keyField };
 
 export const clientRequestMessages = Catalog.of<ClientRequestMessage>({
   clientRingRequest: { number: 246, fields: {} },
   clientRead: { number: 247, fields: { ...header, key: keyField } },
-  clientPrepare: { number: 248, fields: { ...write, ttlTicks: counter, expiresAt: counter } },
+  clientPrepare: {
+    number: 248,
+    fields: { ...write, ttlTicks: counter, expiresAt: counter, context },
+  },
   clientCommit: {
     number: 249,
     isDivisible: true,
-    fields: { ...write, value: valueField, version: versionField, expiresAt: counter },
+    fields: {
+      ...write,
+      value: valueField,
+      version: versionField,
+      expiresAt: counter,
+      isRetry: optional(flag),
+      context,
+    },
   },
   clientScan: { number: 250, fields: { ...header, from: word, count: short } },
 });
@@ -136,6 +170,7 @@ export const nodeReplyMessages = Catalog.of<NodeReplyMessage>({
       expiresAt: counter,
       keys: listOf(keyField, 0xffff),
       number: counter,
+      siblings: optional(siblingSetField),
     },
   },
   clientRing: {
@@ -166,7 +201,8 @@ export function stepResult(
     expiresAt = 0,
     keys = [],
     number = 0,
+    siblings,
   }: Partial<StepResult> = {},
 ): StepResult {
-  return { outcome, reason, value, version, expiresAt, keys, number };
+  return { outcome, reason, value, version, expiresAt, keys, number, siblings };
 }

@@ -10,6 +10,7 @@ import type { ClusterScan } from '../router/cluster-scan';
 import type { ClientRequest, RequestRouter, RoutedResult } from '../router/request-router';
 import type { RequestId } from '../store/messages';
 import { blindWriteOptions, operationOptions } from '../store/operation-options';
+import { laterVersion } from '../store/record';
 import { RequestMap } from '../store/request-map';
 import type { StoreOptions } from '../store/store';
 import {
@@ -102,7 +103,7 @@ export class ClientService {
    * so it finds every version for which a replica would reject an ordinary write as stale.
    */
   private prepare(step: ClientPrepare, done: Done): void {
-    const { key, operation } = step;
+    const { key, operation, context } = step;
     const { node, router } = this.view;
     const { readQuorum, writeQuorum } = this.options.store;
     const quorum = operation === 'put' ? writeQuorum : Math.max(readQuorum, writeQuorum);
@@ -117,8 +118,13 @@ export class ClientService {
       else if (isMissing && operation === 'delete') done(stepResult('missing'));
       else if (!node.canStamp()) done(stepResult('failed', 'clock skew'));
       else {
-        const { version } = node.writeOptions(key, undefined, found.version);
-        done(stepResult('ok', '', { version, expiresAt: this.expiryOf(step) }));
+        const { version } = node.writeOptions(
+          key,
+          undefined,
+          laterVersion(found.version, context?.version),
+        );
+        const siblings = found.siblings && { ...found.siblings, values: [] };
+        done(stepResult('ok', '', { version, expiresAt: this.expiryOf(step), siblings }));
       }
     });
   }
@@ -131,9 +137,9 @@ export class ClientService {
   }
 
   private commit(step: ClientCommit, done: Done): void {
-    const { operation, key, value, version, expiresAt } = step;
+    const { operation, key, value, version, expiresAt, context, isRetry } = step;
     const stamped = blindWriteOptions(version, expiresAt);
-    this.submitOnce(step, { id: step, operation, key, value, stamped }, done);
+    this.submitOnce(step, { id: step, operation, key, value, stamped, context, isRetry }, done);
   }
 
   private submitOnce(id: RequestId, request: ClientRequest, done: Done): void {
@@ -196,9 +202,10 @@ export class ClientService {
 }
 
 function resultOf({ operation }: ClientRequest, routed: RoutedResult): StepResult {
-  const { outcome, reason, value, expiresAt = 0 } = routed;
+  const { outcome, reason, value, expiresAt = 0, siblings } = routed;
   if (outcome === 'ok')
-    return stepResult('ok', '', operation === 'read' ? { value, expiresAt } : {});
-  if (reason === 'no such key' && operation === 'read') return stepResult('missing');
+    return stepResult('ok', '', operation === 'read' ? { value, expiresAt, siblings } : {});
+  if (reason === 'no such key' && operation === 'read')
+    return stepResult('missing', '', { siblings });
   return stepResult(outcome === 'fail' || operation === 'read' ? 'failed' : 'unknown', reason);
 }

@@ -12,6 +12,7 @@
 
 import type { Host, TimerId, TimerKind } from '../host';
 import type { Reason } from '../store/messages';
+import type { StoredRecord } from '../store/record';
 import {
   type ClientReply,
   type ClientRequestMessage,
@@ -36,7 +37,8 @@ export interface ClientHost extends Pick<Host, 'monotonicNow' | 'setTimer' | 'ca
 }
 
 export type ClientCall =
-  | { readonly kind: 'read' | 'delete'; readonly key: string }
+  | { readonly kind: 'read'; readonly key: string }
+  | { readonly kind: 'delete'; readonly key: string; readonly context?: StoredRecord | undefined }
   | {
       readonly kind: 'put';
       readonly key: string;
@@ -44,6 +46,7 @@ export type ClientCall =
       /** See `ClientPrepare`. */
       readonly ttlTicks: number;
       readonly expiresAt: number;
+      readonly context?: StoredRecord | undefined;
     }
   /** See `ClientScan`. */
   | { readonly kind: 'scan'; readonly from: number; readonly count: number };
@@ -120,8 +123,9 @@ export class ClusterClient {
       contactsOf: ({ step }) => this.contactsOf(step!),
       timeoutOf: (attempt) => Math.min(attempt * ATTEMPT_TICKS, ATTEMPT_TICKS_MAX),
       send: (call, node) => {
-        if (call.step!.kind === 'clientCommit') call.commits++;
-        host.send(node, call.step!);
+        const step = call.step!;
+        const isRetry = step.kind === 'clientCommit' && ++call.commits > 1 && 'isRetry' in step;
+        host.send(node, isRetry ? { ...step, isRetry } : step);
       },
       onFailure: ({ call, contact, number }, reason) => {
         if (reason === '') this.silent.add(contact);
@@ -200,10 +204,20 @@ export class ClusterClient {
     } else if (call.kind === 'read') {
       this.begin(state, { kind: 'clientRead', cluster, client, request, key: call.key });
     } else {
-      const { kind: operation, key } = call;
+      const { kind: operation, key, context } = call;
       const { ttlTicks, expiresAt } = call.kind === 'put' ? call : { ttlTicks: 0, expiresAt: 0 };
       const kind = 'clientPrepare';
-      this.begin(state, { kind, cluster, client, request, operation, key, ttlTicks, expiresAt });
+      this.begin(state, {
+        kind,
+        cluster,
+        client,
+        request,
+        operation,
+        key,
+        ttlTicks,
+        expiresAt,
+        context,
+      });
     }
   }
 
@@ -224,7 +238,7 @@ export class ClusterClient {
     const step = call?.step;
     if (call === undefined || step?.kind !== reply.step) return;
     if (outcome === 'ok' && step.kind === 'clientPrepare') {
-      const { cluster, client, operation, key } = step;
+      const { cluster, client, operation, key, context } = step;
       const value = valueOf(call.call);
       const kind = 'clientCommit';
       this.begin(call, {
@@ -237,9 +251,10 @@ export class ClusterClient {
         value,
         version,
         expiresAt,
+        ...(reply.siblings && { isRetry: false, context }),
       });
     } else if (outcome === 'ok' || outcome === 'missing') this.end(call, reply);
-    else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
+    else if (!isPermanent(reason, step)) this.retries.onRejected(request, from, reason);
     // A rejected retry has an unknown outcome, because an earlier attempt may have been applied.
     else this.end(call, call.commits > 1 ? stepResult('unknown', reason) : reply);
   }
@@ -308,6 +323,8 @@ function valueOf(call: ClientCall): string {
 }
 
 /** Whether the replicas rejected a write for a reason that a retry would meet again. */
-function isPermanent(reason: Reason): boolean {
-  return reason === 'out of memory' || reason === 'full';
+function isPermanent(reason: Reason, step: ClientStep): boolean {
+  // With vector clocks, a retry is stale once the key no longer remembers writes of its age.
+  if (reason === 'stale') return 'isRetry' in step;
+  return reason === 'out of memory' || reason === 'full' || reason === 'too many siblings';
 }

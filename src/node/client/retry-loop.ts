@@ -13,7 +13,7 @@ export interface RetryPolicy<Call, Contact> {
   contactsOf(call: Call): readonly Contact[];
   /** The timeout of an attempt; at least 1. Attempts are numbered from 1. */
   timeoutOf(attempt: number): number;
-  send(call: Call, contact: Contact): void;
+  send(call: Call, contact: Contact, attempt: number): void;
   /**
    * Called when an attempt has failed. Returns the delay before the next attempt, or undefined if
    * the policy has ended the call.
@@ -97,7 +97,7 @@ export class RetryLoop<Call, Contact> {
     const number = (last?.number ?? 0) + 1;
     const timer = host.setTimer(policy.timeoutOf(number), TIMEOUT, request);
     this.pending.set(request, { call, number, contact, isWaiting: true, timer });
-    policy.send(call, contact);
+    policy.send(call, contact, number);
   }
 
   /** @param last the contact of the previous attempt, which is avoided if possible */

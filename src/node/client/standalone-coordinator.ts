@@ -72,6 +72,8 @@ export class StandaloneCoordinator implements Program {
   onMessage(from: Address, received: Message): boolean {
     const message = received as StoreMessage;
     if (message.kind === 'replicaReply') this.coordinator.onReply(from, message);
+    else if (message.kind === 'siblingsReply' || message.kind === 'dotReply')
+      this.coordinator.onPreparationReply(from, message);
     else if (message.kind === 'operation') this.onOperation(message, from);
     else if (message.kind === 'held') this.coordinator.onHeld(from, message.entries);
     else return this.ring.onMessage(from, received);

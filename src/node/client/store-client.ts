@@ -7,7 +7,7 @@
 import type { Address } from '../address';
 import type { Host, Program, TimerKind } from '../host';
 import type { Message } from '../message';
-import { operationOptions } from '../store/operation-options';
+import { asRetry, operationOptions, withContext } from '../store/operation-options';
 import {
   compareTimes,
   NO_VERSION,
@@ -45,6 +45,8 @@ export interface ClientOptions {
    * hybrid logical clock assigns a later one.
    */
   readonly sendsSeenTime: boolean;
+  /** Whether retried writes are marked as such, which a store with vector clocks needs. */
+  readonly marksRetries?: boolean;
   /**
    * Settings of the embedded coordinator. Set only for a smart client, which contacts replicas
    * directly.
@@ -76,7 +78,8 @@ export class StoreClient implements Program {
       skipTicks: SKIP_FOR_TIMEOUTS * timeoutTicks,
       contactsOf: () => ordered,
       timeoutOf: () => timeoutTicks,
-      send: (operation, node) => {
+      send: (call, node, attempt) => {
+        const operation = attempt > 1 && options.marksRetries === true ? asRetry(call) : call;
         if (node === host.self) this.coordinator?.onOperation(operation, node);
         else host.send(node, operation);
       },
@@ -133,7 +136,7 @@ export class StoreClient implements Program {
   }
 
   private onResponse(from: Address, answer: OperationResponse): void {
-    const { version, outcome, value, reason } = answer;
+    const { version, outcome, value, reason, siblings } = answer;
     if (compareTimes(version, this.seen) > 0) this.seen = version;
     const attempt = this.retries.get(answer.request);
     if (attempt === undefined) return;
@@ -145,7 +148,7 @@ export class StoreClient implements Program {
     // been applied.
     const { call, number } = attempt;
     const isCertain = outcome === 'ok' || call.operation === 'read' || number === 1;
-    this.end(call, { outcome: isCertain ? outcome : 'unknown', value, reason });
+    this.end(call, { outcome: isCertain ? outcome : 'unknown', value, reason, siblings });
   }
 
   private end(operation: Operation, end: OperationEnd): void {
@@ -162,8 +165,11 @@ export class StoreClient implements Program {
     const { stamps, sendsSeenTime } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = sendsSeenTime ? this.seen : NO_VERSION;
-    const { quorum, ttlTicks } = options ?? {};
-    const clientOptions = operationOptions({ quorum, ttlTicks, seen, version });
+    const { quorum, ttlTicks, context } = options ?? {};
+    const clientOptions = withContext(
+      operationOptions({ quorum, ttlTicks, seen, version }),
+      context,
+    );
     return { kind, client, request, operation, key, value, options: clientOptions };
   }
 

@@ -25,9 +25,25 @@ const PERMANENT = [
   'ring.tokens',
 ];
 
+const CLOCK = 'replication.clock';
+
 /** Returns the settings that cannot change after the cluster's first start. */
 export function permanentSettings(shared: SharedSettings): SharedSettings {
-  return Object.fromEntries(PERMANENT.map((name) => [name, shared[name]!]));
+  // The two clocks of last-write-wins store the same records, so only `vector` is permanent.
+  const names = shared[CLOCK] === 'vector' ? [...PERMANENT, CLOCK] : PERMANENT;
+  return Object.fromEntries(names.map((name) => [name, shared[name]!]));
+}
+
+/** Describes the first permanent setting in which node `id` differs from its data directory. */
+export function describePermanentChange(
+  shared: SharedSettings,
+  recorded: SharedSettings,
+  id: string,
+): string | undefined {
+  const own = { ...permanentSettings(shared), [CLOCK]: shared[CLOCK]! };
+  const lastWriteWins = own[CLOCK] === 'vector' ? 'wall or hybrid' : own[CLOCK];
+  const clock = recorded[CLOCK] === 'vector' ? 'vector' : lastWriteWins;
+  return describeMismatch(own, { ...recorded, [CLOCK]: clock }, 'the data directory', id);
 }
 
 export function sharedSettings({ membership, store, ring }: NodeSettings): SharedSettings {

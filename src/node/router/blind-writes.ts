@@ -7,7 +7,14 @@ import { Digest } from '../fields';
 import type { Host } from '../host';
 import type { Node } from '../node';
 import { blindWriteOptions } from '../store/operation-options';
-import { type HybridTime, NO_VERSION, versionAt } from '../store/record';
+import {
+  compareVersions,
+  type HybridTime,
+  laterVersion,
+  NO_VERSION,
+  type StoredRecord,
+  versionAt,
+} from '../store/record';
 import { isPastGrace, type TombstoneGraceOptions } from '../store/replica/expiry';
 import type { Deduplicator } from './dedupe/deduplicator';
 import type { WritePlan } from './dedupe/messages';
@@ -18,6 +25,8 @@ interface Write {
   readonly key: string;
   /** The value to write; empty for a delete. */
   readonly value: string;
+  /** With vector clocks, the context of the read that the write is based on. */
+  readonly context?: StoredRecord | undefined;
 }
 
 export interface ClientWrite extends Write {
@@ -63,11 +72,11 @@ export class BlindWrites {
    */
   submit(write: ClientWrite, done: Done): void {
     const { id, key, operation, ttlTicks } = write;
-    const execute = (plan: WritePlan | undefined) => {
+    const execute = (plan: WritePlan | undefined, isRetry = false) => {
       if (plan === undefined) done({ outcome: 'fail', reason: 'no quorum' });
       else if (operation === 'delete' && plan.previous.length === 0)
         done({ outcome: 'ok', reason: '' });
-      else this.execute(write, plan, done);
+      else this.execute(write, plan, done, isRetry);
     };
     this.router.submit({ operation: 'read', key, value: '' }, (found) => {
       if (found.outcome !== 'ok' && found.reason !== 'no such key')
@@ -77,7 +86,10 @@ export class BlindWrites {
       else {
         // The ID covers the contents, so that two different values never share a version.
         const fullId = [id, hashOf(write, ttlTicks)].join('/');
-        this.deduplicator.choose(fullId, key, this.planFor(write, found), execute);
+        const own = this.planFor(write, found);
+        this.deduplicator.choose(fullId, key, own, (plan) => {
+          execute(plan, compareVersions(plan?.version ?? own.version, own.version) !== 0);
+        });
       }
     });
   }
@@ -105,19 +117,31 @@ export class BlindWrites {
    * Plans a write with a version above the one that a quorum read found. Any newer version therefore
    * belongs to a concurrent or later write, which may overwrite this one.
    */
-  private planFor({ operation, key, ttlTicks }: ClientWrite, found: RoutedResult): WritePlan {
+  private planFor(
+    { operation, key, ttlTicks, context }: ClientWrite,
+    found: RoutedResult,
+  ): WritePlan {
     return {
-      version: this.node.writeOptions(key, undefined, found.version).version,
+      version: this.node.writeOptions(key, undefined, laterVersion(found.version, context?.version))
+        .version,
       expiresAt: ttlTicks === 0 ? 0 : this.host.wallNow() + ttlTicks,
       previous: found.outcome === 'ok' ? [operation === 'put' ? found.value : ''] : [],
     };
   }
 
-  private execute({ operation, key, value }: Write, plan: WritePlan, done: Done): void {
+  private execute(
+    { operation, key, value, context }: Write,
+    plan: WritePlan,
+    done: Done,
+    isRetry = false,
+  ): void {
     const stamped = blindWriteOptions(plan.version, plan.expiresAt);
-    this.router.submit({ operation, key, value, stamped }, ({ outcome, reason }) => {
-      done({ outcome, reason, previous: plan.previous[0] });
-    });
+    this.router.submit(
+      { operation, key, value, stamped, context, isRetry },
+      ({ outcome, reason }) => {
+        done({ outcome, reason, previous: plan.previous[0] });
+      },
+    );
   }
 }
 

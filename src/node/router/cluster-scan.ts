@@ -16,7 +16,7 @@ import { Catalog } from '../message';
 import type { Node } from '../node';
 import type { TokenRing } from '../ring/placement/token-ring';
 import type { RingVersion } from '../ring/ring-version';
-import { compareVersions, KEY_BYTES_MAX, versionField } from '../store/record';
+import { covers, KEY_BYTES_MAX, versionField } from '../store/record';
 import type { ScannedKey, LocalKeyPage, StoreStatus } from '../store/store';
 
 interface ScanRequest {
@@ -265,13 +265,19 @@ export class ClusterScan {
 
 function pageOf(responses: readonly ScanResponse[]): KeyPage {
   const end = Math.min(...responses.map(({ next }) => next).filter((next) => next > 0));
-  const newest = new Map<string, ScannedKey>();
+  const copies = new Map<string, ScannedKey[]>();
   for (const stored of responses.flatMap(({ keys }) => keys)) {
-    if (stored.point >= end) continue;
-    const known = newest.get(stored.key);
-    if (known === undefined || compareVersions(stored.version, known.version) > 0)
-      newest.set(stored.key, stored);
+    if (stored.point < end) copies.set(stored.key, [...(copies.get(stored.key) ?? []), stored]);
   }
-  const keys = [...newest.values()].filter(({ holds }) => holds === 'value').map(({ key }) => key);
+  const keys = [...copies].filter(([, all]) => hasCurrentValue(all)).map(([key]) => key);
   return { keys, next: end === Infinity ? 0 : end };
+}
+
+/** Whether some replica has a value that no other replica's version supersedes. */
+function hasCurrentValue(copies: readonly ScannedKey[]): boolean {
+  return copies.some(
+    ({ holds, version }) =>
+      holds === 'value' &&
+      copies.every((other) => covers(version, other.version) || !covers(other.version, version)),
+  );
 }

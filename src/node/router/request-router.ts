@@ -5,7 +5,9 @@ import { firstRequestOf } from '../client/request-numbers';
 import type { Host, TimerKind } from '../host';
 import type { Node } from '../node';
 import { RequestMap } from '../store/request-map';
-import { NO_VERSION, type Version } from '../store/record';
+import type { ClockOptions } from '../store/hybrid-clock';
+import { asRetry, withContext } from '../store/operation-options';
+import { NO_VERSION, type StoredRecord, type Version } from '../store/record';
 import type {
   OperationResponse,
   Operation,
@@ -28,11 +30,15 @@ export interface ClientRequest {
    * unchanged, including on retries.
    */
   readonly stamped?: OperationOptions | undefined;
+  /** With vector clocks, the context of the read that the write is based on. */
+  readonly context?: StoredRecord | undefined;
+  /** Whether the client has sent this write before, with the same version. */
+  readonly isRetry?: boolean | undefined;
 }
 
 export interface RoutedResult extends Pick<
   OperationResponse,
-  'outcome' | 'value' | 'version' | 'expiresAt'
+  'outcome' | 'value' | 'version' | 'expiresAt' | 'siblings'
 > {
   readonly reason: Reason | 'clock skew';
 }
@@ -77,7 +83,7 @@ export class RequestRouter {
 
   constructor(
     private readonly host: Host,
-    private readonly options: { readonly operationTimeoutTicks: number },
+    private readonly options: ClockOptions & { readonly operationTimeoutTicks: number },
     private readonly node: Pick<
       Node,
       'writerOf' | 'writeOptions' | 'canStamp' | 'isCheckingClock' | 'onMessage'
@@ -164,13 +170,18 @@ export class RequestRouter {
    * write gets a higher one
    */
   private begin(request: ClientRequest, done: Done, retries: number, above?: Version): void {
-    const { operation, key, value, id } = request;
+    const { operation, key, value, id, context } = request;
     if (isWrite(request) && !this.node.canStamp()) {
       this.after(0, () => {
         done({ outcome: 'fail', reason: 'clock skew', value, version: NO_VERSION });
       });
       return;
     }
+    const options =
+      request.stamped ??
+      (isWrite(request)
+        ? this.node.writeOptions(key, request.expiresAt, above ?? context?.version)
+        : undefined);
     const message: Operation = {
       kind: 'operation',
       client: id?.client ?? FIRST_ROUTER_ID + this.host.self,
@@ -178,9 +189,7 @@ export class RequestRouter {
       operation,
       key,
       value,
-      options:
-        request.stamped ??
-        (isWrite(request) ? this.node.writeOptions(key, request.expiresAt, above) : undefined),
+      options: withContext(options, context),
     };
     const coordinator = this.coordinatorFor(request);
     this.send({ request, done, message, coordinator, sentAt: 0, retries, mayBeApplied: false });
@@ -211,7 +220,9 @@ export class RequestRouter {
   }
 
   private send(pending: Pending): void {
-    const { coordinator, message } = pending;
+    const { coordinator, request, mayBeApplied } = pending;
+    const isRetry = this.options.clock === 'vector' && (mayBeApplied || request.isRetry === true);
+    const message = isRetry ? asRetry(pending.message) : pending.message;
     pending.sentAt = this.host.monotonicNow();
     this.inFlight.set(message, pending);
     if (coordinator === this.host.self) this.node.onMessage(coordinator, message);

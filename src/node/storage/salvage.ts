@@ -5,13 +5,14 @@
 
 import { HashTrie } from '../hash-trie';
 import type { FileOperation } from '../host';
+import { mergeRecords } from '../store/conflicts/make-resolution';
 import {
   IDENTITY_KEY,
   isDataComplete,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
 } from '../store/identity-record';
-import { INTERNAL_KEY_PREFIX, newest, NO_VERSION, type StoredRecord } from '../store/record';
+import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION } from './file-header';
@@ -58,7 +59,8 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
     // its data. A node creates such files when it starts empty after detecting damage.
     if (!isDataComplete(reader.records.get(IDENTITY_KEY)) && countKeys(reader.records) === 0)
       continue;
-    for (const [key, record] of reader.records) records.set(key, newest(records.get(key), record)!);
+    for (const [key, record] of reader.records)
+      records.set(key, mergeRecords(records.get(key), record));
     // Read older files only if the node was still rebuilding when it wrote these ones. Otherwise
     // the older files are obsolete, and merging them could resurrect deleted keys.
     if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;

@@ -2,7 +2,14 @@
 
 import { address, counter, listOf, optional, unsigned } from '../fields';
 import { Catalog } from '../message';
-import { keyField, valueField, type Version, versionField } from './record';
+import {
+  keyField,
+  recordField,
+  type StoredRecord,
+  valueField,
+  type Version,
+  versionField,
+} from './record';
 import {
   clientField,
   operationField,
@@ -12,6 +19,7 @@ import {
   type OperationName,
   type OperationOptions,
   type Reason,
+  type SiblingSet,
   reasonField,
   type RequestId,
 } from './messages';
@@ -31,7 +39,7 @@ export interface StoreAskedEvent extends OperationFields {
 }
 
 /** An operation ended at the client. `value` is the value written or read. */
-export interface StoreAnsweredEvent extends OperationFields {
+export interface StoreAnsweredEvent extends OperationFields, SiblingFields {
   readonly kind: 'answered';
   readonly options?: OperationOptions | undefined;
   readonly outcome: Outcome;
@@ -61,7 +69,7 @@ export interface StoreServedEvent extends OperationFields {
 }
 
 /** A coordinator completed an operation. `value` is the value written or read. */
-export interface StoreCompletedEvent extends OperationFields {
+export interface StoreCompletedEvent extends OperationFields, SiblingFields {
   readonly kind: 'completed';
   readonly outcome: Outcome;
   readonly reason: Reason;
@@ -75,6 +83,14 @@ export interface StoreCompletedEvent extends OperationFields {
    * had no value. Undefined if too few replicas reported it, which can happen after a retry.
    */
   readonly replaced?: readonly string[] | undefined;
+}
+
+/** The result of a read under vector clocks. */
+export interface SiblingFields {
+  /** All values that the read returned, newest first. */
+  readonly siblings?: readonly string[] | undefined;
+  /** The context with which a write replaces exactly those values. */
+  readonly context?: StoredRecord | undefined;
 }
 
 interface HintFields {
@@ -100,6 +116,7 @@ export type StoreEvent =
   | { readonly kind: 'handedOff'; readonly key: string }
   /** A reply was evicted from the reply cache, so a duplicate request would be executed again. */
   | ({ readonly kind: 'replyForgotten' } & RequestId)
+  | ({ readonly kind: 'prepared'; readonly key: string } & RequestId)
   /** The node stored a hint for a replica that missed a write. */
   | (HintFields & { readonly kind: 'hinted'; readonly version: Version })
   /** The replica acknowledged the hinted version or a newer one. */
@@ -134,12 +151,20 @@ const operationFields = {
   key: keyField,
   value: valueField,
 };
+const siblingFields = {
+  siblings: optional(listOf(valueField, 0xffff)),
+  context: optional(recordField),
+};
 const hintFields = { key: keyField, home: address };
 const outcomeFields = {
   outcome: outcomeField,
   reason: reasonField,
   version: versionField,
 };
+
+export function siblingFieldsOf(found: SiblingSet | undefined): SiblingFields | undefined {
+  return found && { siblings: found.values.map(({ value }) => value), context: found.context };
+}
 
 export const storeEvents = Catalog.of<StoreEvent>({
   asked: { number: 80, fields: { ...operationFields, options: operationOptionsField } },
@@ -150,17 +175,24 @@ export const storeEvents = Catalog.of<StoreEvent>({
       options: operationOptionsField,
       outcome: outcomeField,
       reason: reasonField,
+      ...siblingFields,
     },
   },
   invoked: { number: 64, fields: { ...operationFields, options: operationOptionsField } },
   served: { number: 65, fields: { ...operationFields, ...outcomeFields } },
   completed: {
     number: 66,
-    fields: { ...operationFields, ...outcomeFields, replaced: optional(listOf(valueField, 1)) },
+    fields: {
+      ...operationFields,
+      ...outcomeFields,
+      replaced: optional(listOf(valueField, 1)),
+      ...siblingFields,
+    },
   },
   copied: { number: 67, fields: { key: keyField, from: address, version: versionField } },
   handedOff: { number: 68, fields: { key: keyField } },
   replyForgotten: { number: 69, fields: { client: clientField, request: counter } },
+  prepared: { number: 120, fields: { client: clientField, request: counter, key: keyField } },
   hinted: { number: 70, fields: { ...hintFields, version: versionField } },
   hintDelivered: { number: 71, fields: hintFields },
   hintExpired: { number: 72, fields: hintFields },

@@ -14,8 +14,9 @@ import { type StoreClock, unguardedClock } from './wall-clock';
 export interface ClockOptions {
   /**
    * The source of version timestamps: the `wall` clock (the default) or a `hybrid` logical clock.
+   * `vector` also uses a hybrid clock, but keeps concurrent writes as siblings.
    */
-  readonly clock?: 'wall' | 'hybrid';
+  readonly clock?: 'wall' | 'hybrid' | 'vector';
   /** The maximum tolerated offset between nodes' wall clocks, in ticks; unlimited by default. */
   readonly maxClockOffsetTicks?: number;
   /** Whether nodes check their clocks against each other. Requires `maxClockOffsetTicks`. */
@@ -58,12 +59,17 @@ export class VersionClock {
     // If the latest timestamp is too far in the future, the wall clock has been set back. Reset the
     // hybrid clock to the wall clock.
     if (isTooFarAhead(this.latest, this.options, wall)) this.latest = wallTime(wall);
-    const time = this.options.clock !== 'hybrid' ? wallTime(wall) : timeAfter(this.latest, wall);
+    const time = hasHybridTime(this.options) ? timeAfter(this.latest, wall) : wallTime(wall);
     this.latest = time;
     const stamped =
       above === NO_VERSION || compareTimes(time, above) > 0 ? time : timeAfter(above, wall);
     return versionAt(stamped, this.host.storageId, ++this.counter);
   }
+}
+
+/** Whether writes get their timestamps from a hybrid logical clock. */
+export function hasHybridTime({ clock = 'wall' }: ClockOptions): boolean {
+  return clock !== 'wall';
 }
 
 /**

@@ -1,8 +1,7 @@
 /** The store's client and peer messages, and their wire formats. */
 
 import type { Address } from '../address';
-import { address, counter, listOf, oneOf, optional, struct, unsigned } from '../fields';
-import type { Field } from '../fields';
+import { address, counter, flag, listOf, oneOf, optional, struct, unsigned } from '../fields';
 import { Catalog } from '../message';
 import type { TokenRange } from '../ring/placement/token-range';
 import type { RangeDigest } from './index/range-digests';
@@ -60,8 +59,8 @@ export interface OperationOptions {
   readonly version: Version;
   /**
    * The absolute expiry time. It overrides `ttlTicks` when the write's timestamp is too far in the
-   * future to compute the expiry from it. The wire format requires `seenLogical` to be present
-   * whenever this field is.
+   * future to compute the expiry from it. 0 means that it is not set. The wire format requires
+   * `seenLogical` to be present whenever this field is.
    */
   readonly expiresAt?: number | undefined;
   /**
@@ -70,6 +69,17 @@ export interface OperationOptions {
    * not exist. The wire format requires `expiresAt` to be present whenever this field is.
    */
   readonly isBlind?: boolean | undefined;
+  /**
+   * With vector clocks, whether an earlier attempt of the write may have been applied. The wire
+   * format requires `isBlind` to be present whenever this field is.
+   */
+  readonly isRetry?: boolean | undefined;
+  /**
+   * The context of the read that the write is based on. With vector clocks, the write replaces
+   * exactly the values of that read; without a context, it replaces all older values that it finds.
+   * The wire format requires `isRetry` to be present whenever this field is.
+   */
+  readonly context?: StoredRecord | undefined;
 }
 
 /** The newest timestamp that the client has seen. */
@@ -110,6 +120,57 @@ export interface RequestOptions {
   readonly ring: number;
   /** Whether this is a blind write; see `OperationOptions.isBlind`. */
   readonly isBlind?: boolean | undefined;
+  /**
+   * With vector clocks, the key's whole record after the write, which takes the place of the
+   * request's value. The wire format requires `isBlind` to be present whenever this field is.
+   */
+  readonly record?: StoredRecord | undefined;
+}
+
+/** A client's write under vector clocks. See `OperationOptions` and `RequestOptions`. */
+export interface DottedWrite {
+  readonly operation: OperationName;
+  readonly value: string;
+  /** The version that the write was assigned. It identifies the write across its attempts. */
+  readonly stamp: Version;
+  readonly expiresAt: number;
+  readonly isRetry: boolean;
+  readonly isBlind: boolean;
+  readonly context?: StoredRecord | undefined;
+}
+
+/** The first step of a write under vector clocks: asks a replica for its record. */
+export interface SiblingsRequest extends RequestId {
+  readonly kind: 'siblingsRequest';
+  readonly key: string;
+  /** See `RequestOptions.ring`. */
+  readonly ring: number;
+}
+
+/** The second step: asks one replica to give the write a dot and to store it. */
+export interface DotRequest extends Omit<SiblingsRequest, 'kind'> {
+  readonly kind: 'dotRequest';
+  /** The merged result of the first step, as a list of zero or one records. */
+  readonly found: readonly StoredRecord[];
+  readonly write: DottedWrite;
+}
+
+/** The response to either step: the replica's record, or the reason for a rejection. */
+interface PreparationResult extends RequestId {
+  readonly reason: Reason;
+  /** If the write is `stale`, a tombstone with the stamp that it must exceed. */
+  readonly record?: StoredRecord | undefined;
+}
+
+export type PreparationReply = PreparationResult &
+  ({ readonly kind: 'siblingsReply' } | { readonly kind: 'dotReply' });
+
+/** The result of a read under vector clocks. */
+export interface SiblingSet {
+  /** The key's concurrent values, newest first. An expiry time of 0 means that there is no TTL. */
+  readonly values: readonly { readonly value: string; readonly expiresAt: number }[];
+  /** The tombstone that replaces exactly these values when it is merged into the key's record. */
+  readonly context: StoredRecord;
 }
 
 /**
@@ -123,6 +184,7 @@ export interface RequestOptions {
  * - `clock ahead`: the write's timestamp is too far ahead of a replica's clock.
  * - `clock skew`: the node that handles the request does not trust its own clock.
  * - `out of memory`: replicas are at their memory limit.
+ * - `too many siblings`: the write would exceed the limit on the number or size of a key's siblings.
  */
 export type Reason =
   | ''
@@ -134,7 +196,8 @@ export type Reason =
   | 'stale'
   | 'clock ahead'
   | 'clock skew'
-  | 'out of memory';
+  | 'out of memory'
+  | 'too many siblings';
 
 /** Whether a retry of the same request may succeed. */
 export function isTransient(reason: Reason): boolean {
@@ -161,6 +224,11 @@ export interface OperationResponse extends RequestId {
   readonly version: Version;
   /** For a read, the value's expiry time on the wall clock; undefined if it has no TTL. */
   readonly expiresAt?: number | undefined;
+  /**
+   * For a read under vector clocks, all of the key's values; `value` is the newest. The wire format
+   * requires `expiresAt` to be present whenever this field is, so it is then 0 if there is no TTL.
+   */
+  readonly siblings?: SiblingSet | undefined;
 }
 
 /** Whether a response is definitive, so that the client does not need to retry. */
@@ -276,6 +344,9 @@ export type StoreMessage =
   | OperationResponse
   | ReplicaRequest
   | ReplicaReply
+  | SiblingsRequest
+  | DotRequest
+  | PreparationReply
   | StabilizationMessage
   | TombstoneMessage
   | AntiEntropyMessage
@@ -286,21 +357,6 @@ export type StoreMessage =
 export const SUBRANGES_MAX = 16;
 /** The maximum number of entries in a list. `maxMessageBytes` may allow fewer. */
 export const LIST_MAX = 4096;
-
-const boolean: Field<boolean> = {
-  size: () => 1,
-  digest: (value, digest) => {
-    digest.add(value ? 1 : 0);
-  },
-  write: (value, writer) => {
-    writer.u8(value ? 1 : 0);
-  },
-  read: (reader) => {
-    const value = reader.u8();
-    if (value > 1) reader.refuse();
-    return value === 1;
-  },
-};
 
 export const operationField = oneOf<OperationName>(...OPERATIONS);
 export const reasonField = oneOf<Reason>(
@@ -314,6 +370,7 @@ export const reasonField = oneOf<Reason>(
   'clock ahead',
   'clock skew',
   'out of memory',
+  'too many siblings',
 );
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);
@@ -326,7 +383,9 @@ export const operationOptionsField = optional(
     version: versionField,
     seenLogical: optional(unsigned(0xffff_ffff)),
     expiresAt: optional(counter),
-    isBlind: optional(boolean),
+    isBlind: optional(flag),
+    isRetry: optional(flag),
+    context: optional(recordField),
   }),
 );
 const requestOptionsField = optional(
@@ -334,7 +393,8 @@ const requestOptionsField = optional(
     expiresAt: counter,
     home: address,
     ring: unsigned(0xffff_ffff),
-    isBlind: optional(boolean),
+    isBlind: optional(flag),
+    record: optional(recordField),
   }),
 );
 
@@ -368,6 +428,23 @@ const streamList = struct<StreamList>({
   entries: keyVersions,
 });
 
+const dottedWrite = struct<DottedWrite>({
+  operation: operationField,
+  value: valueField,
+  stamp: versionField,
+  expiresAt: counter,
+  isRetry: flag,
+  isBlind: flag,
+  context: optional(recordField),
+});
+const preparation = { ...requestId, key: keyField, ring: word };
+const preparationResult = { ...requestId, reason: reasonField, record: optional(recordField) };
+
+export const siblingSetField = struct<SiblingSet>({
+  values: listOf(struct({ value: valueField, expiresAt: counter }), 0xffff),
+  context: recordField,
+});
+
 export const storeMessages = Catalog.of<StoreMessage>({
   operation: {
     number: 16,
@@ -390,6 +467,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
       value: valueField,
       version: versionField,
       expiresAt: optional(counter),
+      siblings: optional(siblingSetField),
     },
   },
   replicaRequest: {
@@ -410,12 +488,20 @@ export const storeMessages = Catalog.of<StoreMessage>({
     isDivisible: true,
     fields: {
       ...requestId,
-      ok: boolean,
+      ok: flag,
       reason: reasonField,
       found: listOf(recordField, 1),
       replaced: optional(listOf(recordField, 1)),
     },
   },
+  siblingsRequest: { number: 120, fields: preparation },
+  siblingsReply: { number: 121, isDivisible: true, fields: preparationResult },
+  dotRequest: {
+    number: 122,
+    isDivisible: true,
+    fields: { ...preparation, found: listOf(recordField, 1), write: dottedWrite },
+  },
+  dotReply: { number: 123, isDivisible: true, fields: preparationResult },
   offer: { number: 19, fields: { entries: keyVersions } },
   want: { number: 20, fields: { keys: listOf(keyField, LIST_MAX) } },
   copy: { number: 21, isDivisible: true, fields: { key: keyField, record: recordField } },
@@ -430,7 +516,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
     fields: {
       epoch: counter,
       stream: word,
-      partial: boolean,
+      partial: flag,
       arcs: listOf(struct<TokenRange>({ first: word, last: word }), LIST_MAX),
     },
   },
@@ -439,7 +525,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
     fields: {
       epoch: counter,
       stream: word,
-      whole: boolean,
+      whole: flag,
       lists: listOf(streamList, LIST_MAX),
     },
   },

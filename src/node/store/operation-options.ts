@@ -1,7 +1,7 @@
 /** Builds the per-operation options that a client sends to its coordinator. */
 
-import { NO_VERSION, type HybridTime, type Version } from './record';
-import type { OperationOptions } from './messages';
+import { NO_VERSION, type HybridTime, type StoredRecord, type Version } from './record';
+import type { Operation, OperationOptions } from './messages';
 
 interface OptionsInput {
   readonly quorum?: number | undefined;
@@ -16,6 +16,27 @@ export function operationOptions(input: OptionsInput): OperationOptions | undefi
   const { version = NO_VERSION } = input;
   if (quorum === 0 && ttlTicks === 0 && seen === 0 && version === NO_VERSION) return undefined;
   return { quorum, ttlTicks, seen, seenLogical: logical, version };
+}
+
+/** Adds the context of the read that a write is based on, if there is one. */
+export function withContext(
+  options: OperationOptions | undefined,
+  context: StoredRecord | undefined,
+): OperationOptions | undefined {
+  return context === undefined ? options : { ...withAllFields(options), context };
+}
+
+/** Marks a write of which an earlier attempt may have been applied. Returns a read unchanged. */
+export function asRetry(attempt: Operation): Operation {
+  if (attempt.operation === 'read') return attempt;
+  return { ...attempt, options: { ...withAllFields(attempt.options), isRetry: true } };
+}
+
+/** The wire format can omit only trailing fields, so this fills in all that precede `context`. */
+function withAllFields(options: OperationOptions | undefined): OperationOptions {
+  const { quorum = 0, ttlTicks = 0, seen = 0, version = NO_VERSION, context } = options ?? {};
+  const { seenLogical = 0, expiresAt = 0, isBlind = false, isRetry = false } = options ?? {};
+  return { quorum, ttlTicks, seen, version, seenLogical, expiresAt, isBlind, isRetry, context };
 }
 
 /**

@@ -39,17 +39,21 @@ import {
   type ReplicaOptions,
   type ReplicaRuntimeOptions,
 } from './replica/replica';
+import { DotIssuer } from './replica/dot-issuer';
+import type { SiblingOptions } from './conflicts/dotted-write';
 import { RingRecord } from './ring-record';
 import { SystemRecords } from './system-records';
 import { Stabilizer, type StabilizerOptions } from './repair/stabilizer';
 import type { StoreClock } from './wall-clock';
 import type {
+  DotRequest,
   KeyList,
   KeyVersion,
   Operation,
   OperationOptions,
   ReplicaReply,
   ReplicaRequest,
+  SiblingsRequest,
   StoreMessage,
 } from './messages';
 import { RangeStreamer } from './streaming/range-streamer';
@@ -58,7 +62,8 @@ import { TombstoneGc } from './replica/tombstone-gc';
 import { isTooFarAhead, VersionClock } from './hybrid-clock';
 
 /** Settings of the replicated key-value store. */
-export interface StoreOptions extends CoordinatorOptions, ReplicaOptions, StabilizerOptions {
+export interface StoreOptions
+  extends CoordinatorOptions, ReplicaOptions, StabilizerOptions, SiblingOptions {
   /** Hinted handoff settings; disabled by default. */
   readonly hints?: HintOptions;
   /** Anti-entropy settings; disabled by default. */
@@ -149,6 +154,7 @@ export class Store {
   private readonly identity: IdentityRecord;
   private readonly clock: VersionClock;
   private readonly replica: Replica;
+  private readonly dots: DotIssuer | undefined;
   private readonly coordinator: Coordinator;
   /** Indexes the replica's keys by token. Keys that are being removed are excluded. */
   private readonly index: KeyIndex;
@@ -191,6 +197,8 @@ export class Store {
     this.ringRecord = new RingRecord(this.systemRecords);
     this.identity = new IdentityRecord(host, options.offerRetryTicks, this.systemRecords);
     this.replica = this.makeReplica(options);
+    if (options.clock === 'vector')
+      this.dots = new DotIssuer(host, options, this.replica, this.clock.wall);
     this.index = new KeyIndex(dependencies.ring().current.space);
     const exchange = new RecordExchange(host, options, this.replica);
     const listed = { replica: this.replica, index: this.index, exchange };
@@ -298,6 +306,14 @@ export class Store {
         return true;
       case 'replicaReply':
         this.coordinator.onReply(from, message);
+        return true;
+      case 'siblingsRequest':
+      case 'dotRequest':
+        this.onPreparationRequest(from, message);
+        return true;
+      case 'siblingsReply':
+      case 'dotReply':
+        this.coordinator.onPreparationReply(from, message);
         return true;
       case 'offer':
         this.stabilizer.onOffer(from, this.filterOwnedBy(message.entries, from));
@@ -456,6 +472,12 @@ export class Store {
     else if (home === 0) {
       if (!this.isRebuildingKey(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.hints?.onRequest(from, request);
+  }
+
+  private onPreparationRequest(from: Address, request: SiblingsRequest | DotRequest): void {
+    if (!this.servesRing(request.ring)) this.dots?.reply(from, request, 'wrong epoch');
+    else if (!this.replica.recovering && !this.isRebuildingKey(request.key))
+      this.dots?.onRequest(from, request);
   }
 
   /**
@@ -661,6 +683,7 @@ export class Store {
       graceEnded: (key) => {
         this.tombstones.onGraceEnded(key);
       },
+      dropped: (record) => this.dots?.onDropped(record),
       changed: (key, record) => {
         this.onChanged(key, record);
       },

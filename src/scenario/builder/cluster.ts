@@ -10,7 +10,12 @@ import type { StoreOptions } from '../../node/store/store';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import { type Expectation, needsAllPairs, PAIRS_NODES_MAX } from '../model/expectation';
+import {
+  assumesSingleValue,
+  type Expectation,
+  needsAllPairs,
+  PAIRS_NODES_MAX,
+} from '../model/expectation';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { membershipOptions, requireMembership } from './membership';
@@ -233,6 +238,8 @@ export function validateScenario(scenario: Scenario): void {
   });
   requireCheckableSize('expect', scenario.expect, built.nodes);
   requireCheckableSize('expectFailure', scenario.expectFailure, built.nodes);
+  requireSingleValueChecks('expect', scenario.expect, built.store);
+  requireSingleValueChecks('expectFailure', scenario.expectFailure, built.store);
   if (scenario.expectFailure.some(({ check }) => check === 'sometimes')) {
     throw new InputError(
       'expectFailure',
@@ -255,6 +262,17 @@ function requireCheckableSize(
   const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
   const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
   throw new InputError(place, `${unsupported.check} ${why}`);
+}
+
+function requireSingleValueChecks(
+  place: ErrorLocation,
+  expected: readonly Expectation[],
+  store: Scenario['cluster']['store'],
+): void {
+  const unsupported = expected.find(({ check }) => assumesSingleValue(check));
+  if (unsupported === undefined || store?.clock !== 'vector') return;
+  const why = 'assumes one value per key, so it cannot be combined with `clock: vector`';
+  throw new InputError(place, `${unsupported.check} ${why}; use acknowledgedWritesSurvive instead`);
 }
 
 function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {

@@ -80,9 +80,15 @@ export interface ReplicationWords {
   };
   /**
    * Clock for version timestamps. With a hybrid logical clock, a write is newer than any version
-   * that its coordinator has seen. Default: wall.
+   * that its coordinator has seen. With `wall` and `hybrid`, the last write wins. With `vector`,
+   * concurrent writes are kept as siblings. Default: wall.
    */
-  readonly clock?: 'wall' | 'hybrid';
+  readonly clock?: 'wall' | 'hybrid' | 'vector';
+  /**
+   * With `clock: vector`, a write fails with `too many siblings` if it would leave its key with
+   * more siblings than this. Default: 32.
+   */
+  readonly maxSiblings?: Count;
   /**
    * Maximum amount by which the timestamp of a write may be ahead of the clock of a replica.
    * Replicas reject writes beyond this limit, so that a node with a fast clock cannot block
@@ -287,6 +293,11 @@ export interface OperationWords {
   readonly quorum?: Count;
   /** Time to live of the value. Default: no expiry. */
   readonly ttl?: Duration;
+  /**
+   * Id of the read that this write is based on. With vector clocks, the write replaces exactly
+   * the values that the read returned. Default: the write replaces all older values.
+   */
+  readonly basedOn?: string;
   /** Unique id of the operation. Default: derived from the other keys. */
   readonly id?: string;
   /** Lines to print when this step runs. */
@@ -324,8 +335,9 @@ export interface WorkloadWords {
     readonly distribution?: 'uniform' | 'zipf';
   };
   /**
-   * Percentage of each operation type. The percentages must add up to 100%. Default: { read:
-   * 50%, update: 50% }.
+   * Percentage of each operation type. The percentages must add up to 100%. With vector clocks,
+   * puts and deletes carry the context of the last read of the key by the same client. Default:
+   * { read: 50%, update: 50% }.
    */
   readonly mix?: {
     /** Share of reads. Default: 0%. */
@@ -341,7 +353,8 @@ export interface WorkloadWords {
   readonly ttl?: Duration;
   /**
    * Which side assigns the version of a write. With `coordinator`, each retry gets a new
-   * version. With `client`, all attempts use the same version. Default: coordinator.
+   * version. With `client`, all attempts use the same version. Default: `coordinator`, but
+   * `client` with vector clocks and retries.
    */
   readonly stamp?: 'coordinator' | 'client';
   /** Client timeout per attempt. Default: 1s. */
@@ -712,8 +725,17 @@ export interface CheckWords {
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
-  /** A read that starts after an acknowledged write returns that value or a newer one. */
+  /**
+   * A read that starts after an acknowledged write returns that value or a newer one. With
+   * vector clocks, it returns every acknowledged value that no write has replaced, and no value
+   * that an acknowledged write has replaced.
+   */
   readonly acknowledgedWritesSurvive: NoWords;
+  /**
+   * An acknowledged value disappears only if it expires or if a later write saw it. A write
+   * without a context counts as having seen every value.
+   */
+  readonly noLostUpdates: NoWords;
   /**
    * A read that starts after an acknowledged delete never returns a value written before the
    * delete.

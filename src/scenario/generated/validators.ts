@@ -55,7 +55,8 @@ export const store: FieldsOf<StoreOptions> = {
     kind: oneOf('full', 'merkle'),
     everyTicks: whole(1),
   })),
-  clock: optional(oneOf('wall', 'hybrid')),
+  clock: optional(oneOf('wall', 'hybrid', 'vector')),
+  maxSiblings: optional(whole(1, 256)),
   maxClockOffsetTicks: optional(whole(1)),
   clockGuard: optional(flag),
   ties: optional(oneOf('actor', 'arrival')),
@@ -116,6 +117,7 @@ export const operation: FieldsOf<OperationStep> = {
   coordinator: optional(address),
   quorum: optional(whole(1, 255)),
   ttlTicks: optional(whole(1)),
+  basedOn: optional(text),
   id: text,
   announce: optional(list(text)),
 };
@@ -501,8 +503,17 @@ export interface CheckOptions {
     /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
   };
-  /** A read that starts after an acknowledged write returns that value or a newer one. */
+  /**
+   * A read that starts after an acknowledged write returns that value or a newer one. With
+   * vector clocks, it returns every acknowledged value that no write has replaced, and no value
+   * that an acknowledged write has replaced.
+   */
   readonly acknowledgedWritesSurvive: object;
+  /**
+   * An acknowledged value disappears only if it expires or if a later write saw it. A write
+   * without a context counts as having seen every value.
+   */
+  readonly noLostUpdates: object;
   /**
    * A read that starts after an acknowledged delete never returns a value written before the
    * delete.
@@ -639,6 +650,7 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     withinTicks: optional(natural),
   },
   acknowledgedWritesSurvive: {},
+  noLostUpdates: {},
   deletesStayDeleted: {},
   readsWereWritten: {},
   writesReachQuorum: {},
@@ -696,6 +708,7 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   ringChangesFinish: 'store',
   replicated: 'store',
   acknowledgedWritesSurvive: 'store',
+  noLostUpdates: 'store',
   deletesStayDeleted: 'store',
   readsWereWritten: 'store',
   writesReachQuorum: 'store',

@@ -22,3 +22,8 @@ export function needsAllPairs(check: Expectation['check']): boolean {
 export function needsStore(check: Expectation['check']): boolean {
   return LOOKS_AT[check] === 'store';
 }
+
+/** True if a check does not apply to a store that keeps concurrent writes as siblings. */
+export function assumesSingleValue(check: Expectation['check']): boolean {
+  return check === 'linearizable' || check === 'oneVersionPerRequest';
+}

@@ -1,6 +1,7 @@
 /** Options for the simulated clients that generate load. */
 
 import { type Address, clientAddress } from '../../node/address';
+import type { ClockOptions } from '../../node/store/hybrid-clock';
 
 /**
  * Where operations are coordinated: on the node that a client contacts, in each client, or on one
@@ -53,6 +54,14 @@ export interface ClientsOptions {
   /** The first tick at which clients may start an operation. `lastTick` is the last such tick. */
   readonly firstTick: number;
   readonly lastTick: number;
+}
+
+/**
+ * Whether the clients assign the versions of their writes. With vector clocks, clients that retry do
+ * so by default, because each attempt with a new version would add a sibling.
+ */
+export function stampsWrites({ stamp, retries }: ClientsOptions, { clock }: ClockOptions): boolean {
+  return stamp === undefined ? clock === 'vector' && retries > 0 : stamp === 'client';
 }
 
 /**

@@ -26,6 +26,8 @@ export interface OperationStep {
   readonly quorum?: number;
   /** Time to live of the value, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
+  /** The id of the read whose context this write carries. */
+  readonly basedOn?: string;
   /** Lines to print before the operation. */
   readonly announce?: readonly string[];
 }

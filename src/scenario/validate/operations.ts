@@ -34,9 +34,22 @@ export function requireOperations(operations: readonly OperationStep[], scenario
   }
   requireIds(OPERATIONS, operations, durationTicks);
   for (const [index, step] of operations.entries()) {
-    requireOperation(itemAt(OPERATIONS, truncateInput(step.id), index), step, built);
+    const place = itemAt(OPERATIONS, truncateInput(step.id), index);
+    requireOperation(place, step, built);
+    if (step.basedOn !== undefined) requireBasis(withDetail(place, 'basedOn'), step, operations);
   }
   if (built.store !== undefined) requireQuorumIntersection(operations, built.store);
+}
+
+function requireBasis(
+  place: ErrorLocation,
+  write: OperationStep,
+  operations: readonly OperationStep[],
+): void {
+  if (write.operation === 'read') throw new InputError(place, 'applies only to writes');
+  const read = operations.find(({ id }) => id === write.basedOn);
+  if (read?.operation !== 'read' || read.key !== write.key)
+    throw new InputError(place, 'must be the id of a read of the same key');
 }
 
 /**

@@ -37,4 +37,18 @@ export function requireStore(store: StoreOptions): void {
     const why = 'applies only with `quorum: sloppy`';
     throw new InputError(fieldAt('store', 'hints', 'countTowardW'), why);
   }
+  if (store.clock === 'vector') requireVectorClockSupport(store);
+  else if (store.maxSiblings !== undefined)
+    throw new InputError(fieldAt('store', 'maxSiblings'), 'applies only with `clock: vector`');
+}
+
+function requireVectorClockSupport({ quorum, ties, dedupe }: StoreOptions): void {
+  const reject = (name: string, value: string, why: string) => {
+    const problem = `${value} cannot be combined with \`clock: vector\`, ${why}`;
+    throw new InputError(fieldAt('store', name), problem);
+  };
+  if (quorum === 'sloppy')
+    reject('quorum', 'sloppy', 'because each write must first read a quorum of its replicas');
+  if (ties === 'arrival') reject('ties', 'arrival', 'which keeps both of two concurrent writes');
+  if (dedupe === false) reject('dedupe', 'false', 'which always detects repeated writes');
 }

@@ -48,7 +48,11 @@ export function valueFields(stored: string): Partial<ValueFields> {
 }
 
 /** The fields that `GetResponse` and `KeyValue` have in common. */
-export function recordFields({ value, version, expiresAt = 0 }: Omit<StoredRecord, 'deleted'>) {
+export function recordFields({
+  value,
+  version,
+  expiresAt = 0,
+}: Pick<StoredRecord, 'value' | 'version' | 'expiresAt'>) {
   return {
     ...valueFields(value),
     timestamp: String(toNanoseconds(version)),

@@ -47,6 +47,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   replicated: [IDLE, 'key', WRITTEN],
   replicasAgree: [IDLE, 'key', WRITTEN],
   acknowledgedWritesSurvive: [WRITTEN, 'read', READ],
+  noLostUpdates: [WRITTEN, 'read', READ],
   deletesStayDeleted: [READ.replace('put: 20%, delete: 20%', 'put: 40%'), 'read', READ],
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],

@@ -16,6 +16,7 @@ import { ReadsAreMonotone } from './reads-are-monotone';
 import { ReadsWereWritten } from './reads-were-written';
 import { replicasAgree } from './replicas-agree';
 import { replicated } from './replicated';
+import { siblingReads } from './sibling-reads';
 import { StorageKeepsAcknowledged } from './storage-keeps-acknowledged';
 import type { RawVerdict } from '../../../history/verdict';
 import { VersionsNeverFall } from './versions-never-fall';
@@ -69,13 +70,18 @@ export function createStoreEvaluator(
       const copies = registry.replicaTracker(expectation.copies ?? cluster.store?.replicas ?? 0);
       return (_run, now) => replicated(copies, now, settleTicks, mergeTicks);
     }
-    case 'acknowledgedWritesSurvive': {
-      const ledger = registry.staleReadDetector(scenario);
-      return () => acknowledgedWritesSurvive(ledger);
-    }
+    case 'noLostUpdates':
+    case 'acknowledgedWritesSurvive':
     case 'deletesStayDeleted': {
+      const { check } = expectation;
+      if (check === 'noLostUpdates' || cluster.store?.clock === 'vector') {
+        const tracker = registry.siblingTracker(scenario);
+        return () => siblingReads(check, tracker);
+      }
       const ledger = registry.staleReadDetector(scenario);
-      return () => deletesStayDeleted(ledger);
+      const verdictOf =
+        check === 'deletesStayDeleted' ? deletesStayDeleted : acknowledgedWritesSurvive;
+      return () => verdictOf(ledger);
     }
     case 'replicasAgree': {
       const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);

@@ -29,8 +29,9 @@ export class ReadsWereWritten implements EventSink {
     this.violations.hasChecked = true;
     // A failed read returns no value to check.
     if (payload.outcome === 'fail') return;
-    if (this.written.has(key, value)) return;
-    const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(value)}`;
+    const invented = (payload.siblings ?? [value]).find((each) => !this.written.has(key, each));
+    if (invented === undefined) return;
+    const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(invented)}`;
     this.violations.add(`${what} at tick ${time}, which was never written`, id);
   }
 

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../../node/address';
-import { compareVersions, NO_VERSION } from '../../../node/store/record';
+import { compareVersions, isSameVersion, NO_VERSION } from '../../../node/store/record';
 import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
 import type { PurgeTracker } from '../trackers/purge-tracker';
 import { formatNodeList } from '../format-nodes';
@@ -65,7 +65,7 @@ function findDisagreements(
   const [first, ...others] = replicas.filter((node) => held.has(node));
   const versionOf = (node: Address | undefined) => held.get(node!) ?? NO_VERSION;
   const different = others.filter((node) => {
-    return compareVersions(versionOf(node), versionOf(first)) !== 0;
+    return !isSameVersion(versionOf(node), versionOf(first));
   });
   const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
   // Do not report replicas that lack the key if the others hold only a tombstone that is being

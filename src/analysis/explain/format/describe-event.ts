@@ -181,6 +181,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} reached its memory limit`;
     case 'replyForgotten':
       return `${actor} evicted its cached reply to request ${event.request} from client ${event.client}`;
+    case 'prepared':
+      return `${actor} started to replicate a write of ${quoteValue(event.key)} that one replica had stored`;
     case 'hinted':
       return `${actor} stored ${quoteValue(event.key)} as a hint for ${event.home}`;
     case 'hintDelivered':

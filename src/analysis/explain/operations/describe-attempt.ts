@@ -35,9 +35,13 @@ export function explainAttemptOutcome(
   const { exchanges, time } = attempt;
   const needed = requiredQuorumOf(attempt, operationTrace, context);
   const quorum = needed.count;
+  const isRead = operationTrace.of.operation === 'read';
+  if (exchanges.length === 0 && !isRead && scenario.cluster.store?.clock === 'vector') {
+    const steps = `read a quorum of ${quorum} and then be stored by one replica`;
+    return `With vector clocks, a write must first ${steps}. That step ended with "${attempt.end?.reason ?? 'no quorum'}".`;
+  }
   if (exchanges.length === 0)
     return `The coordinator's ring had too few replicas for a quorum of ${quorum}.`;
-  const isRead = operationTrace.of.operation === 'read';
   const served = (part: ReplicaExchange) => operationTrace.served.get(part.request.to);
   const answered = exchanges.filter((part) => hasAnswered(part, attempt));
   // A replica on a different ring epoch rejects the request without executing it, so infer that

@@ -76,7 +76,7 @@ export interface Attempt {
   /** The quorum size requested by the client, if it overrode the default. */
   readonly quorum: number | undefined;
   /** Id of the event that the coordinator was handling when it sent the replica requests. */
-  readonly cause: number;
+  cause: number;
   readonly exchanges: ReplicaExchange[];
   /**
    * The result of the attempt, from its `completed` event; undefined until the attempt completes.
@@ -152,6 +152,8 @@ export class OperationTrace {
     const { of, served, writes } = this;
     const replicaResult = served.get(node);
     if (replicaResult?.outcome !== 'ok' || of.operation === 'read') return undefined;
+    // With vector clocks, a replica merges the write with newer ones.
+    if (replicaResult.version.vector !== undefined) return undefined;
     const write = writes.of(replicaResult.version)?.result;
     const isOwn = write?.client === of.client && write.request === of.request;
     return isOwn ? undefined : write;
@@ -187,6 +189,7 @@ export class OperationTrace {
         return;
       }
       case 'asked':
+      case 'prepared':
       case 'invoked':
         if (this.isTracedOperation(event)) this.onOperationEvent(event);
     }
@@ -207,6 +210,9 @@ export class OperationTrace {
       const asked = quorum === 0 ? undefined : quorum;
       const attempt = { coordinator: node, id, time, quorum: asked, cause };
       this.attempts.push({ ...attempt, exchanges: [], end: undefined });
+    } else if (kind === 'prepared') {
+      const attempt = this.latestOf(node);
+      if (attempt !== undefined) attempt.cause = cause;
     } else if (kind === 'served') {
       const { outcome, value, reason, version } = data as StoreServedEvent;
       this.served.set(node, { id, time, outcome, value, reason, version });

@@ -3,8 +3,8 @@
  * combine records only through this interface. Repair compares versions with `covers`.
  */
 
-import type { ReplicaRequest } from '../messages';
-import type { StoredRecord } from '../record';
+import type { ReplicaRequest, SiblingSet } from '../messages';
+import type { StoredRecord, Version } from '../record';
 
 /**
  * What a replica does with a write. It must `store` the write, has already `applied` it, or rejects
@@ -27,10 +27,17 @@ export interface ConflictResolution {
   adds(incoming: StoredRecord, present: StoredRecord): boolean;
   /**
    * Combines two records of a key. The result must not depend on the order in which records are
-   * merged, or replicas would diverge. Returns `present` itself if `incoming` adds nothing.
+   * merged, or replicas would diverge. Returns `present` itself if `incoming` adds nothing, or
+   * if the result would exceed `RECORD_BYTES_MAX`.
    */
   merge(present: StoredRecord | undefined, incoming: StoredRecord): StoredRecord;
   decide(write: ReplicaRequest, state: KeyState): WriteDecision;
   /** Returns the tombstone that replaces an expired record. It has the same version. */
   expire(record: StoredRecord): StoredRecord;
+  /** Returns the record, if any, that a key continues from after its tombstone has been purged. */
+  afterPurge(purged: Version): StoredRecord | undefined;
+  /** Whether a replica that stores the version `held` lets the tombstone `deleted` be purged. */
+  allowsPurge(held: Version, deleted: Version): boolean;
+  /** Returns the concurrent values that a read finds; undefined if a key never has several. */
+  siblingsOf(record: StoredRecord | undefined, now: number): SiblingSet | undefined;
 }

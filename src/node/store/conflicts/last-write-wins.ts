@@ -1,7 +1,15 @@
 /** Conflict resolution that keeps only the write with the highest version. */
 
 import type { ReplicaRequest } from '../messages';
-import { compareRecords, compareVersions, isAlive, type StoredRecord, tombstone } from '../record';
+import {
+  compareRecords,
+  compareVersions,
+  covers,
+  isAlive,
+  type StoredRecord,
+  tombstone,
+  type Version,
+} from '../record';
 import type { ConflictResolution, KeyState, WriteDecision } from './conflict-resolution';
 
 export class LastWriteWins implements ConflictResolution {
@@ -34,6 +42,18 @@ export class LastWriteWins implements ConflictResolution {
 
   expire({ version }: StoredRecord): StoredRecord {
     return tombstone(version);
+  }
+
+  afterPurge(): undefined {
+    return undefined;
+  }
+
+  allowsPurge(held: Version, deleted: Version): boolean {
+    return covers(held, deleted);
+  }
+
+  siblingsOf(): undefined {
+    return undefined;
   }
 }
 

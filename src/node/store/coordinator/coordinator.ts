@@ -21,22 +21,25 @@ import {
   type QuorumTarget,
   targetsOf,
 } from './quorum';
+import { type PreparationFailure, WritePreparer } from './write-preparer';
 import { type ReceivedReply, mergeFound, findStaleNodes } from './read-repair';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
-import { compareVersions, covers, isAlive, newest, NO_VERSION } from '../record';
+import { compareVersions, covers, isAlive, newest, NO_VERSION, valuesLength } from '../record';
 import type { StoredRecord, Version } from '../record';
 import { recordOf } from '../replica/replica';
-import type { Outcome, StoreEvent } from '../events';
+import { type Outcome, siblingFieldsOf, type StoreEvent } from '../events';
 import { ReplyCache } from '../replica/reply-cache';
 import { isFinal, isTransient, seenTime } from '../messages';
 import type {
   OperationResponse,
   KeyVersion,
   Operation,
+  PreparationReply,
   Reason,
   ReplicaReply,
   ReplicaRequest,
+  SiblingSet,
   StabilizationMessage,
 } from '../messages';
 import type { ClockOptions, VersionClock } from '../hybrid-clock';
@@ -89,7 +92,8 @@ interface OperationInProgress {
   readonly operation: Operation;
   /** The recipient of the response; undefined if the operation was submitted on this node. */
   readonly requester: Address | undefined;
-  readonly request: ReplicaRequest;
+  /** With vector clocks, it is replaced once the write has been prepared. */
+  request: ReplicaRequest;
   readonly quorum: Quorum;
   /** The nodes that have been sent the request so far: a subset of `quorum.targets`. */
   contacted: readonly QuorumTarget[];
@@ -135,6 +139,7 @@ interface Completion {
   readonly expiresAt?: number | undefined;
   /** For a write rejected as stale, the newer version that a replica already has. */
   readonly conflict?: Version | undefined;
+  readonly siblings?: SiblingSet | undefined;
 }
 
 export class Coordinator {
@@ -151,6 +156,8 @@ export class Coordinator {
   private started = 0;
   private readonly readRules: QuorumRules;
   private readonly conflicts: ConflictResolution;
+  /** Builds the records of writes; undefined unless the store uses vector clocks. */
+  private readonly preparer: WritePreparer | undefined;
 
   constructor(
     private readonly host: Host,
@@ -162,8 +169,11 @@ export class Coordinator {
     // Always count fallback nodes toward a read quorum. Under a sloppy quorum, they hold the writes
     // that the unavailable replicas missed.
     this.readRules = { ...rules, countHints: true };
-    this.responses = new ReplyCache(({ value }) => value.length, allowance(options, 'replyCache'));
+    const cacheBytes = allowance(options, 'replyCache');
+    this.responses = new ReplyCache(responseLength, cacheBytes);
     this.conflicts = conflictResolutionOf(options);
+    if (options.clock === 'vector')
+      this.preparer = new WritePreparer(host, this.conflicts, cacheBytes);
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
   }
 
@@ -199,7 +209,8 @@ export class Coordinator {
     const number = ++this.started;
     const { operationTimeoutTicks } = this.options;
     const deadline = this.host.setTimer(operationTimeoutTicks, DEADLINE, number);
-    const first = this.initialTargets(operation, quorum);
+    const preparer = isRead(operation) ? undefined : this.preparer;
+    const first = preparer === undefined ? this.initialTargets(operation, quorum) : [];
     const speculativeRetry =
       first === quorum.targets || !isRead(operation)
         ? undefined
@@ -224,6 +235,15 @@ export class Coordinator {
     this.byNumber.set(number, progress);
     this.retain(progress, OPERATION_OVERHEAD_BYTES + recordBytes(key, operation));
     this.sendRequest(progress, first);
+    preparer?.begin(progress.request, options, quorum, (result) => {
+      this.onPrepared(progress, result);
+    });
+  }
+
+  onPreparationReply(from: Address, reply: PreparationReply): void {
+    if (reply.reason === 'wrong epoch') this.view.onRingMismatch(from);
+    if (reply.record !== undefined) this.clock.observe(reply.record.version);
+    this.preparer?.onReply(from, reply);
   }
 
   onReply(from: Address, reply: ReplicaReply): void {
@@ -231,13 +251,16 @@ export class Coordinator {
     if (progress === undefined || progress.replies.some((known) => known.from === from)) return;
     const { operation, quorum, acknowledged } = progress;
     if (!quorum.targets.some(({ address }) => address === from)) return;
+    if (isForEarlierAttempt(progress, reply)) return;
     // Ignore a reply that arrives after the deadline, which can happen if this process was paused.
     // The replica may have lost its disk since it sent the reply.
     if (this.host.monotonicNow() > progress.endsAt) return;
     progress.replies.push({ from, reply });
     invariant(progress.replies.length <= quorum.targets.length, 'each target counts at most once');
-    this.retain(progress, reply.found[0]?.value.length ?? 0);
-    for (const { version } of reply.found) this.clock.observe(version);
+    for (const record of reply.found) {
+      this.retain(progress, valuesLength(record));
+      this.clock.observe(record.version);
+    }
     const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
     if (counts) acknowledged.push(from);
     if (reply.reason === 'wrong epoch') this.view.onRingMismatch(from);
@@ -307,6 +330,30 @@ export class Coordinator {
     const rank = ({ address }: QuorumTarget) =>
       address === this.host.self ? 0 : this.view.isUp(address) ? 1 : 2;
     return [...targets].sort((a, b) => rank(a) - rank(b)).slice(0, required);
+  }
+
+  /** Replicates the record of a prepared write, or ends a write that could not be prepared. */
+  private onPrepared(
+    progress: OperationInProgress,
+    result: StoredRecord | PreparationFailure,
+  ): void {
+    if ('outcome' in result) {
+      const { operation, requester } = progress;
+      this.complete(operation, requester, {
+        ...result,
+        value: operation.value,
+        version: NO_VERSION,
+      });
+      this.release(progress);
+      return;
+    }
+    const { client, request, key } = progress.operation;
+    this.record({ kind: 'prepared', client, request, key });
+    const { ring = 0 } = progress.request.options ?? {};
+    const options = { expiresAt: 0, home: 0, ring, isBlind: false, record: result };
+    progress.request = { ...progress.request, value: '', options };
+    this.retain(progress, valuesLength(result));
+    this.sendToRemaining(progress);
   }
 
   private retain(progress: OperationInProgress, bytes: number): void {
@@ -415,7 +462,10 @@ export class Coordinator {
       : oldestWritten(replies);
     const isPut = outcome === 'ok' && operation.operation === 'put';
     // An expired value may still be stored, but must not be returned.
-    const read = outcome === 'fail' ? '' : (found?.value ?? '');
+    const siblings =
+      isRead(operation) && outcome !== 'unknown' ? this.siblingsOf(found) : undefined;
+    const shown = siblings === undefined ? found : siblings.values[0];
+    const read = outcome === 'fail' ? '' : (shown?.value ?? '');
     const hasConflict = reason === 'stale' && this.options.clockGuard === true;
     this.complete(operation, requester, {
       value: isRead(operation) ? read : operation.value,
@@ -423,7 +473,8 @@ export class Coordinator {
       reason,
       version: found?.version ?? NO_VERSION,
       replaced: isPut ? replacedBy(progress) : undefined,
-      expiresAt: isRead(operation) && outcome === 'ok' ? found?.expiresAt : undefined,
+      expiresAt: isRead(operation) && outcome === 'ok' ? shown?.expiresAt : undefined,
+      siblings,
       conflict: hasConflict ? mergeFound(this.conflicts, replies)?.version : undefined,
     });
     // If operations in progress exceed their memory budget, release this one without waiting for
@@ -432,6 +483,12 @@ export class Coordinator {
     const isOverBudget = this.bytes > allowance(this.options, 'operations');
     if (haveAllReplied(progress) || !this.isRepairEnabled(progress) || isOverBudget)
       this.release(progress);
+  }
+
+  private siblingsOf(record: StoredRecord | undefined): SiblingSet | undefined {
+    const { wall } = this.clock;
+    // An unchecked clock may be ahead, so it must not hide values that have a TTL.
+    return this.conflicts.siblingsOf(record, wall.isKnown() ? wall.now() : -Infinity);
   }
 
   /** Whether read repair (for a read) or hinted handoff (for a write) is enabled. */
@@ -445,6 +502,7 @@ export class Coordinator {
     const { operation, number, deadline, speculativeRetry, replies } = progress;
     if (!this.inProgress.delete(operation)) return;
     this.host.cancel(deadline);
+    this.preparer?.cancel(operation);
     if (speculativeRetry !== undefined) this.host.cancel(speculativeRetry);
     this.byNumber.delete(number);
     this.bytes -= progress.bytes;
@@ -486,7 +544,7 @@ export class Coordinator {
 
   private complete(of: Operation, requester: Address | undefined, end: Completion): void {
     const { client, request, operation, key } = of;
-    const { value, outcome, reason, version, replaced, expiresAt } = end;
+    const { value, outcome, reason, version, replaced, expiresAt, siblings } = end;
     this.record({
       kind: 'completed',
       client,
@@ -498,6 +556,7 @@ export class Coordinator {
       reason,
       version,
       replaced,
+      ...siblingFieldsOf(siblings),
     });
     if (requester === undefined) return;
     const answer: OperationResponse = {
@@ -508,7 +567,8 @@ export class Coordinator {
       reason,
       value,
       version: end.conflict ?? version,
-      expiresAt,
+      expiresAt: siblings === undefined ? expiresAt : (expiresAt ?? 0),
+      siblings,
     };
     if (isFinal(answer)) this.responses.add(answer);
     this.view.respond(requester, answer);
@@ -536,7 +596,8 @@ export class Coordinator {
       ? targets
       : targets.map((target) => target.home ?? target);
     const ttlTicks = stores ? (options?.ttlTicks ?? 0) : 0;
-    const expiresAt = ttlTicks === 0 ? 0 : (options?.expiresAt ?? version.timestamp + ttlTicks);
+    const expiresAt =
+      ttlTicks === 0 ? 0 : (options?.expiresAt ?? 0) || version.timestamp + ttlTicks;
     const ring = this.rules.epochCheck ? this.view.ring().requestTag : 0;
     const isBlind = options?.isBlind;
     const isPlain = expiresAt === 0 && ring === 0 && isBlind === undefined;
@@ -571,8 +632,29 @@ export class Coordinator {
  */
 function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
-  const { expiresAt = 0, ring = 0, isBlind } = request.options ?? {};
-  return { ...request, options: { expiresAt, ring, home: home.address, isBlind } };
+  const { expiresAt = 0, ring = 0, isBlind, record } = request.options ?? {};
+  return { ...request, options: { expiresAt, ring, home: home.address, isBlind, record } };
+}
+
+/**
+ * With vector clocks, whether a reply belongs to an earlier attempt of the write. That attempt may
+ * have replicated a different record.
+ */
+function isForEarlierAttempt(
+  { request, contacted }: OperationInProgress,
+  reply: ReplicaReply,
+): boolean {
+  const record = request.options?.record;
+  if (record === undefined) return contacted.length === 0;
+  return reply.ok && !covers(reply.found[0]!.version, record.version);
+}
+
+function responseLength({ value, siblings }: OperationResponse): number {
+  if (siblings === undefined) return value.length;
+  return siblings.values.reduce(
+    (sum, each) => sum + each.value.length,
+    recordBytes('', siblings.context),
+  );
 }
 
 /**
@@ -637,9 +719,10 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
 /**
  * Whether a write may have taken effect, or may do so later. This includes writes rejected with
  * `wrong epoch` or `clock ahead`, because a duplicate of the request can succeed once the replica's
- * ring or clock has caught up.
+ * ring or clock has caught up. A prepared write is already stored on one replica.
  */
-function mayBeApplied({ acknowledged, replies }: OperationInProgress): boolean {
+function mayBeApplied({ request, acknowledged, replies }: OperationInProgress): boolean {
+  if (request.options?.record !== undefined) return true;
   const mayBeAcceptedLater = (reason: Reason) =>
     reason === 'wrong epoch' || reason === 'clock ahead';
   return acknowledged.length > 0 || replies.some(({ reply }) => mayBeAcceptedLater(reply.reason));

@@ -16,11 +16,11 @@ import { invariant } from '../../invariant';
 import { BURST_BYTES } from './record-exchange';
 import { isPastGrace, type TombstoneGraceOptions } from '../replica/expiry';
 import { allowance, type MemoryLimitOptions, recordBytes } from '../replica/memory-budget';
-import { covers, isAlive, INTERNAL_KEY_PREFIX, type StoredRecord } from '../record';
+import { covers, isAlive, INTERNAL_KEY_PREFIX, type StoredRecord, valuesLength } from '../record';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import type { ClockOptions } from '../hybrid-clock';
-import { recordOf } from '../replica/replica';
+import { recordOf, withoutValue } from '../replica/replica';
 import type { SystemRecords, StoredCallback } from '../system-records';
 import { type StoreClock, unguardedClock } from '../wall-clock';
 import type { StoreEvent } from '../events';
@@ -128,7 +128,7 @@ export class HintedHandoff {
       return;
     }
     this.storeHint(home, key, record, (ok) => {
-      this.reply(from, request, ok ? '' : 'full', { ...record, value: '' });
+      this.reply(from, request, ok ? '' : 'full', withoutValue(record));
     });
   }
 
@@ -260,7 +260,7 @@ export class HintedHandoff {
       const copy: StabilizationMessage = { kind: 'copy', key, record };
       this.host.send(home, copy);
       replicaHints.inFlight++;
-      bytes += record.value.length;
+      bytes += valuesLength(record);
     }
   }
 

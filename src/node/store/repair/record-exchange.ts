@@ -7,7 +7,7 @@
 import type { Address } from '../../address';
 import type { Host } from '../../host';
 import { utf8Length } from '../../utf8';
-import { keyField, versionField } from '../record';
+import { keyField, valuesLength, versionField } from '../record';
 import type { Replica } from '../replica/replica';
 import {
   type KeyVersion,
@@ -76,7 +76,7 @@ export class RecordExchange {
       const record = this.replica.get(key);
       if (record === undefined) continue;
       this.send(to, { kind: 'copy', key, record });
-      bytes += record.value.length;
+      bytes += valuesLength(record);
       if (bytes >= BURST_BYTES) return;
     }
   }

@@ -5,7 +5,7 @@
 
 import type { Host } from '../../host';
 import { invariant } from '../../invariant';
-import type { StoredRecord } from '../record';
+import { type StoredRecord, valuesLength } from '../record';
 
 export interface MemoryLimitOptions {
   /** Estimated bytes of records above which client writes are rejected; unlimited by default. */
@@ -30,6 +30,8 @@ const RECORD_OVERHEAD_BYTES = 600;
  * strings, or with two bytes per character.
  */
 const BYTES_PER_KEY_CHARACTER = 3;
+/** The estimated memory cost of each sibling, receipt and vector entry under vector clocks. */
+const HISTORY_ITEM_BYTES = 160;
 
 /**
  * The memory that repairs, hints, reply caches and operations in progress may each use in addition
@@ -42,9 +44,15 @@ const SHARES = { repair: 0.1, hints: 0.1, replyCache: 0.05, operations: 0.1 };
  */
 const LOW_WATERMARK = 0.9;
 
-export function recordBytes(key: string, record: Pick<StoredRecord, 'value'> | undefined): number {
+export function recordBytes(
+  key: string,
+  record: (Pick<StoredRecord, 'value'> & Partial<StoredRecord>) | undefined,
+): number {
   if (record === undefined) return 0;
-  return RECORD_OVERHEAD_BYTES + BYTES_PER_KEY_CHARACTER * key.length + record.value.length;
+  const bytes = RECORD_OVERHEAD_BYTES + BYTES_PER_KEY_CHARACTER * key.length + valuesLength(record);
+  const { version, siblings, receipts } = record;
+  const items = (version?.vector?.length ?? 0) + (siblings?.length ?? 0) + (receipts?.length ?? 0);
+  return bytes + HISTORY_ITEM_BYTES * items;
 }
 
 /**

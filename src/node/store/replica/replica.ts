@@ -73,7 +73,7 @@ type WriteOrigin =
       readonly made: StoredRecord;
       readonly before: StoredRecord | undefined;
     }
-  | { readonly kind: 'copy'; readonly from: Address }
+  | { readonly kind: 'copy'; readonly from: Address; readonly done?: (stored: boolean) => void }
   | { readonly kind: 'expiry' };
 
 /** A cached reply, which is resent if a duplicate of the request arrives. */
@@ -121,13 +121,15 @@ export interface ReplicaListener {
   recovered(): void;
   /** The grace period of the key's tombstone or expired value has ended. */
   graceEnded(key: string): void;
+  /** A key that this node no longer owns is being dropped. */
+  dropped?(record: StoredRecord): void;
   /** The record that `get` returns for the key has changed; undefined if the key was removed. */
   changed(key: string, record: StoredRecord | undefined): void;
 }
 
 export class Replica {
   readonly memory: MemoryBudget;
-  private readonly conflicts: ConflictResolution;
+  readonly conflicts: ConflictResolution;
   /** The records that storage has acknowledged, by key. Modified only by `setRecord`. */
   private readonly records = new HashTrie<StoredRecord>();
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
@@ -208,6 +210,27 @@ export class Replica {
     return this.removing.has(key) ? undefined : this.records.get(key);
   }
 
+  /** The record that the key's next write is merged with, which may still be in flight. */
+  stateOf(key: string): StoredRecord | undefined {
+    const latest = this.latest(key);
+    const purged = latest === undefined ? this.purged.get(key) : undefined;
+    return purged === undefined ? latest : this.conflicts.afterPurge(purged);
+  }
+
+  /** Whether a write's timestamp is too far in the future for a key that has the given record. */
+  isTooFarAhead(version: Version, record: StoredRecord | undefined): boolean {
+    const now = this.clock.now();
+    // If the stored version is in the future, check the write's timestamp against that version
+    // instead of the local clock. Otherwise every write new enough to replace it would be rejected.
+    const floor = this.options.clockGuard === true ? (record?.version.timestamp ?? now) : now;
+    return isTooFarAhead(version, this.options, Math.max(now, floor));
+  }
+
+  /** Stores a record that this node has built, and reports whether that succeeded. */
+  commit(key: string, record: StoredRecord, done: (stored: boolean) => void): void {
+    this.write(key, record, { kind: 'copy', from: this.host.self, done });
+  }
+
   onRequest(from: Address, request: ReplicaRequest): void {
     if (this.isRecovering) return;
     if (request.operation === 'read') {
@@ -253,7 +276,10 @@ export class Replica {
    * Removes a stored key without leaving a tombstone. Returns false if a write to it is in flight.
    */
   drop(key: string): boolean {
-    return this.remove({ key, purged: undefined });
+    const record = this.get(key);
+    const isDropped = this.remove({ key, purged: undefined });
+    if (isDropped && record !== undefined) this.listener.dropped?.(record);
+    return isDropped;
   }
 
   /**
@@ -332,11 +358,7 @@ export class Replica {
     const latest = this.latest(key);
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
     const decision = this.conflicts.decide(request, { latest, now, isLate });
-    // If the stored version is in the future, check the write's timestamp against that version
-    // instead of the local clock. Otherwise every write new enough to replace it would be rejected.
-    const floor = this.options.clockGuard === true ? (latest?.version.timestamp ?? now) : now;
-    if (isTooFarAhead(version, this.options, Math.max(now, floor)))
-      this.reply(coordinators, request, 'clock ahead');
+    if (this.isTooFarAhead(version, latest)) this.reply(coordinators, request, 'clock ahead');
     else if (decision === 'exists' || decision === 'no such key') {
       this.rejectPrecondition(coordinators, request, decision);
     } else if (decision === 'stale') {
@@ -351,8 +373,11 @@ export class Replica {
   }
 
   private hasRoomFor(request: ReplicaRequest): boolean {
-    const { operation, key } = request;
-    return operation === 'delete' || this.memory.admitsWrite(this.growth(key, request));
+    const { operation, key, options } = request;
+    return (
+      operation === 'delete' ||
+      this.memory.admitsWrite(this.growth(key, options?.record ?? request))
+    );
   }
 
   private hasRoomForCopy(key: string, record: StoredRecord): boolean {
@@ -426,7 +451,13 @@ export class Replica {
       });
       return;
     }
-    const merged = this.conflicts.merge(this.latest(key), record);
+    const present = this.stateOf(key);
+    const merged = this.conflicts.merge(present, record);
+    // The records are too large to be merged.
+    if (merged === present && merged !== record && this.conflicts.adds(record, present)) {
+      this.endWrite(key, purpose, false);
+      return;
+    }
     const write = { key, record: merged, purpose, then: [] };
     this.memory.add(recordBytes(key, merged));
     this.accepted.set(key, write);
@@ -474,10 +505,13 @@ export class Replica {
       else this.reply(waiting, request, 'full');
       if (stored) this.listener.written(key, request.replicas);
     } else if (purpose.kind === 'expiry') this.expiriesInFlight--;
-    else if (stored) {
-      const { version } = this.records.get(key)!;
-      this.record({ kind: 'copied', key, from: purpose.from, version });
-      this.listener.copyStored(key, purpose.from);
+    else {
+      if (stored) {
+        const { version } = this.records.get(key)!;
+        this.record({ kind: 'copied', key, from: purpose.from, version });
+        this.listener.copyStored(key, purpose.from);
+      }
+      purpose.done?.(stored);
     }
   }
 
@@ -543,15 +577,17 @@ export class Replica {
       reason,
       version: this.get(key)?.version ?? NO_VERSION,
     });
+    // A request that carries a whole record is idempotent, and its retry may carry another record.
+    const isMerge = request.options?.record !== undefined;
     const reportsReplaced =
       operation === 'read'
         ? before !== undefined
-        : ok && operation === 'put' && this.options.reportsReplaced !== false;
+        : ok && operation === 'put' && !isMerge && this.options.reportsReplaced !== false;
     const replaced = !reportsReplaced ? undefined : before === undefined ? [] : [before];
     const carried = { client, request: number, operation, reason, record, replaced };
     // Do not cache read replies. A retried read may be part of a different quorum after a ring
     // change, and needs current data.
-    if (operation !== 'read') this.cacheReply(carried);
+    if (operation !== 'read' && !isMerge) this.cacheReply(carried);
     const reply = replyOf(carried);
     for (const coordinator of waiting) this.host.send(coordinator, reply);
   }
@@ -594,7 +630,7 @@ function replyOf({
  * Returns a record without its value. Replies to writes omit the value, because the coordinator
  * already has it.
  */
-function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
+export function withoutValue({ version, deleted, expiresAt }: StoredRecord): StoredRecord {
   return { version, deleted, value: '', expiresAt };
 }
 
@@ -604,6 +640,7 @@ function addOnce(addresses: Address[], address: Address): void {
 
 /** The record that a write request stores. */
 export function recordOf({ operation, version, value, options }: ReplicaRequest): StoredRecord {
+  if (options?.record !== undefined) return options.record;
   if (operation === 'delete') return tombstone(version);
   const expiresAt = options?.expiresAt ?? 0;
   return { version, deleted: false, value, expiresAt: expiresAt === 0 ? undefined : expiresAt };

@@ -143,7 +143,8 @@ export class TombstoneGc {
     for (const { key, version } of entries) {
       if (!this.steps.has(key)) continue;
       const { version: localVersion } = this.replica.get(key)!;
-      if (covers(version, localVersion)) this.onAcknowledged(from, key, 'tombstones');
+      if (this.replica.conflicts.allowsPurge(version, localVersion))
+        this.onAcknowledged(from, key, 'tombstones');
     }
   }
 

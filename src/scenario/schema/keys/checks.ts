@@ -141,7 +141,11 @@ export const CHECKS = {
   ),
   acknowledgedWritesSurvive: check(
     'store',
-    'A read that starts after an acknowledged write returns that value or a newer one.',
+    'A read that starts after an acknowledged write returns that value or a newer one. With vector clocks, it returns every acknowledged value that no write has replaced, and no value that an acknowledged write has replaced.',
+  ),
+  noLostUpdates: check(
+    'store',
+    'An acknowledged value disappears only if it expires or if a later write saw it. A write without a context counts as having seen every value.',
   ),
   deletesStayDeleted: check(
     'store',

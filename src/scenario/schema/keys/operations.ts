@@ -36,6 +36,10 @@ export const operation = map(
       implicitDefault: 'no expiry',
       field: 'ttlTicks',
     }),
+    basedOn: text(
+      'Id of the read that this write is based on. With vector clocks, the write replaces exactly the values that the read returned.',
+      { implicitDefault: 'the write replaces all older values' },
+    ),
     id: text('Unique id of the operation.', { builderDefault: 'derived from the other keys' }),
     announce: lines,
   },

@@ -100,9 +100,13 @@ const settings = map(
     hints,
     antiEntropy,
     clock: word(
-      'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen.',
-      ['wall', 'hybrid'],
+      'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen. With `wall` and `hybrid`, the last write wins. With `vector`, concurrent writes are kept as siblings.',
+      ['wall', 'hybrid', 'vector'],
       { implicitDefault: 'wall' },
+    ),
+    maxSiblings: count(
+      'With `clock: vector`, a write fails with `too many siblings` if it would leave its key with more siblings than this.',
+      { min: 1, max: 256, implicitDefault: 32 },
     ),
     maxClockOffset: duration(
       'Maximum amount by which the timestamp of a write may be ahead of the clock of a replica. Replicas reject writes beyond this limit, so that a node with a fast clock cannot block later writes.',

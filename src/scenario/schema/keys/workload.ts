@@ -40,7 +40,7 @@ const keys = withShorthand(
 );
 
 const shares = map(
-  'Percentage of each operation type. The percentages must add up to 100%.',
+  'Percentage of each operation type. The percentages must add up to 100%. With vector clocks, puts and deletes carry the context of the last read of the key by the same client.',
   {},
   {
     read: share('Share of reads.', { default: '0%' }),
@@ -92,7 +92,7 @@ const clientKeys = {
   stamp: word(
     'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version.',
     ['coordinator', 'client'],
-    { implicitDefault: 'coordinator' },
+    { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
   ),
   timeout: duration('Client timeout per attempt.', {
     default: '1s',

@@ -1,0 +1,38 @@
+/** The verdicts of the checks that compare reads with what each write had seen. */
+
+import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
+import type { SiblingTracker, WrongRead } from '../trackers/sibling-tracker';
+
+const CHECKS = {
+  noLostUpdates: {
+    kinds: ['lost'],
+    passed: 'no acknowledged value disappeared before a write had seen it',
+  },
+  acknowledgedWritesSurvive: {
+    kinds: ['lost', 'replaced'],
+    passed: 'every read returned the acknowledged values that had not been replaced',
+  },
+  deletesStayDeleted: { kinds: ['deleted'], passed: 'no read returned a deleted value' },
+} as const;
+
+export function siblingReads(check: keyof typeof CHECKS, tracker: SiblingTracker): RawVerdict {
+  const kinds: readonly WrongRead['kind'][] = CHECKS[check].kinds;
+  const wrong = tracker.wrongReads.filter(({ kind }) => kinds.includes(kind));
+  if (wrong.length > 0) {
+    const count = kinds.reduce((sum, kind) => sum + tracker.counts[kind], 0);
+    const evidence = wrong.flatMap(({ event, write }) => [event, write]);
+    return reportProblems(check, 'fail', wrong.map(describe), evidence, count);
+  }
+  const isAboutDeletes = check === 'deletesStayDeleted';
+  if (tracker.hasChecked[isAboutDeletes ? 'byDelete' : 'byWrite'])
+    return pass(check, CHECKS[check].passed);
+  const write = isAboutDeletes ? 'delete' : 'write';
+  return nothingToCheck(check, `reads to check: no read followed an acknowledged ${write}`);
+}
+
+function describe({ kind, key, value, time }: WrongRead): string {
+  const read = `a read of ${JSON.stringify(key)} at tick ${time}`;
+  return kind === 'lost'
+    ? `${read} lacked the acknowledged value ${JSON.stringify(value)}, which no write had seen`
+    : `${read} returned ${JSON.stringify(value)}, which had been ${kind}`;
+}
