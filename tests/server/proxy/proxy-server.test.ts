@@ -1,4 +1,5 @@
 import { Redis } from 'ioredis';
+import { KvSession } from '../../../src/cli/commands/kv/kv-session';
 import { connect } from '../../../src/client';
 import { ProxyServer } from '../../../src/server/proxy/proxy-server';
 import { CA, NODE_TLS } from '../../support/certificates';
@@ -46,4 +47,12 @@ test('requires the password, and sends library clients to a node', async () => {
   const address = `${LOOPBACK}:${port}`;
   await expect(connect(address, { tls })).rejects.toThrow('NOAUTH');
   await expect(connect(address, { tls, password })).rejects.toThrow('connect to a node');
+});
+
+test('the info command of kv lists the ring owners', async () => {
+  const session = await KvSession.connect({ host: LOOPBACK, port }, { password, ca: CA });
+  await session.execute('get a');
+  const result = await session.execute('info');
+  session.close();
+  expect(result?.text).toBe(`  ── Ring Owners (1) ──\n    ${LOOPBACK}:${nodes.ports[0]}`);
 });

@@ -94,6 +94,10 @@ function formatMembers(info: string): string {
   const namesOf = (field: string) =>
     new RegExp(`^${field}:(.*)\r$`, 'm').exec(info)?.[1]!.split(' ').filter(Boolean) ?? [];
   const members = namesOf('members');
+  const addresses = namesOf('owner_addresses');
+  // A proxy knows the ring, but not the membership.
+  if (members.length === 0 && addresses.length > 0)
+    return [`  ── Ring Owners (${addresses.length}) ──`, ...addresses].join('\n    ');
   const missing = namesOf('owners').filter((owner) => !members.includes(owner));
   return [
     `  ── Cluster Members (${members.length + missing.length}) ──`,
