@@ -29,7 +29,7 @@ test('the Dockerfile copies only files that exist, and runs serve', () => {
   const copied = [...text.matchAll(/^COPY (?!--from)(.+) \S+$/gm)].flatMap(([, names]) =>
     names!.split(' '),
   );
-  expect(copied).toContain('Application');
+  expect(copied).toEqual(expect.arrayContaining(['Application', 'proto']));
   expect(copied.filter((name) => !existsSync(join(ROOT, name)))).toEqual([]);
   expect(text).toContain('ENTRYPOINT ["./Application", "serve"]');
 });

@@ -1,10 +1,13 @@
 import '../../src/jest';
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
+import { freePorts } from '../support/free-port';
 import { InstalledPackage } from '../support/installed-package';
+import { until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 
 /** The executable that npx runs. */
@@ -152,6 +155,23 @@ test("the client library's example runs with import and require, without the sim
   expect(project.read('dist/client.js')).not.toMatch(
     /^\/\/ src\/(simulation|scenario|experiment)\//m,
   );
+});
+
+test('the installed program serves and calls the gRPC API', async () => {
+  const port = await freePorts(2);
+  const flags = ['--node-id=n1', '--data-dir=data', `--port=${port}`, `--grpc-port=${port + 1}`];
+  const node = spawn(process.execPath, [PROGRAM, 'serve', ...flags], { cwd: project.path });
+  const closed = once(node, 'close');
+  let output = '';
+  node.stdout.on('data', (chunk) => (output += String(chunk)));
+  try {
+    await until(() => output.includes('is ready for clients') || node.exitCode !== null);
+    const load = ['load', '--protocol=grpc', `--port=${port + 1}`, '--ops=20'];
+    expect(project.mustRun(process.execPath, PROGRAM, ...load).stdout).toMatch(/^read /m);
+  } finally {
+    node.kill();
+    await closed;
+  }
 });
 
 test('scenario files load, and an invalid one throws an InputError', () => {
