@@ -62,11 +62,14 @@ interface Saved {
   readonly own: PropertyDescriptor | undefined;
 }
 
+let isGuarding = false;
+
 /**
  * Calls a function with nondeterministic globals replaced by stubs that throw. The globals are
- * always restored afterward.
+ * always restored afterward. Replacing them is slow, so a nested call reuses the outer stubs.
  */
 export function withLeakGuard<T>(slice: () => T): T {
+  if (isGuarding) return slice();
   const saved: Saved[] = [];
   const forbidAll = (owner: object, ownerName: string, names: readonly string[]) => {
     for (const name of names) saved.push(forbid(owner, name, ownerName + name));
@@ -80,8 +83,10 @@ export function withLeakGuard<T>(slice: () => T): T {
     if ('process' in globalThis) forbidAll(process, 'process.', MACHINE);
     forbidAll(String.prototype, 'String.prototype.', LOCALE);
     forbidAll(Number.prototype, 'Number.prototype.', ['toLocaleString']);
+    isGuarding = true;
     return slice();
   } finally {
+    isGuarding = false;
     for (const { owner, name, own } of saved.reverse()) {
       if (own === undefined) Reflect.deleteProperty(owner, name);
       else Object.defineProperty(owner, name, own);

@@ -18,8 +18,11 @@ import { formatThrown, UserCodeError } from './user-code-error';
  */
 const WATCHED_EVENTS = 2000;
 
-/** Number of events per batch for built-in code, whose handlers are known to be fast. */
-const BUILT_IN_EVENTS = 30_000;
+/**
+ * Number of events per batch for built-in code. It is small, so that a scenario with slow events,
+ * such as one with large values, is never mistaken for an infinite loop.
+ */
+const BUILT_IN_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
 

@@ -55,15 +55,16 @@ export function runSlicesWithTimeLimit<T>(
   piece: () => T | undefined,
   limitMs = LIMIT_MS,
 ): T | undefined {
-  if (!CAN_BE_INTERRUPTED) return withWallClockLimit(piece, limitMs);
-  const endMs = cpuMs() + TURN_MS;
-  return withWatchdog((beginNext) => {
+  // A wall-clock limit cannot be restarted for each call, so a turn must use only a small part of it.
+  const endMs = cpuMs() + (CAN_BE_INTERRUPTED ? TURN_MS : Math.min(TURN_MS, limitMs / 10));
+  const turn = (beginNext?: () => void) => {
     for (;;) {
       const result = piece();
       if (result !== undefined || cpuMs() >= endMs) return result;
-      beginNext();
+      beginNext?.();
     }
-  }, limitMs);
+  };
+  return CAN_BE_INTERRUPTED ? withWatchdog(turn, limitMs) : withWallClockLimit(turn, limitMs);
 }
 
 /**

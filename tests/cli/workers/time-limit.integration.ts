@@ -3,17 +3,22 @@ import { resolve } from 'node:path';
 import { buildSync } from 'esbuild';
 
 /** Runs a script in a separate process, because CPU time and signals are per process. */
-function runScript(contents: string): { status: number | null; output: string } {
+function runScript(contents: string, thread = 'main'): { status: number | null; output: string } {
   const stdin = { contents, resolveDir: resolve('src/cli/workers') };
   const bundle = buildSync({ stdin, bundle: true, platform: 'node', write: false });
   const [file] = bundle.outputFiles;
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['-'], { input: file!.text });
+  const onWorker = `new (require('node:worker_threads').Worker)(${JSON.stringify(file!.text)}, { eval: true })`;
+  const input = thread === 'main' ? file!.text : onWorker;
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['-'], { input });
   return { status, output: `${stdout.toString()}${stderr.toString()}` };
 }
 
-test('the limit applies to each slice of work separately', () => {
-  // Low enough that the slices of one event loop turn exceed it together.
-  const limitMs = 60;
+// On the main thread, the slices of one event loop turn exceed the limit together. On a worker
+// thread, only all slices do, because its wall-clock limit needs a margin for a busy machine.
+test.each([
+  ['main', 60, 15],
+  ['worker', 1000, 30],
+])('on the %s thread, the limit applies to each slice separately', (thread, limitMs, sliceMs) => {
   const script = `
     import { runSlicesWithTimeLimit } from './time-limit';
     const spentMs = () => {
@@ -22,14 +27,14 @@ test('the limit applies to each slice of work separately', () => {
     };
     let done = 0;
     const piece = () => {
-      const endMs = spentMs() + ${limitMs / 4};
+      const endMs = spentMs() + ${sliceMs};
       while (spentMs() < endMs);
       return ++done === 40 ? 'done' : undefined;
     };
     let result;
     while (result === undefined) result = runSlicesWithTimeLimit(piece, ${limitMs});
     process.stdout.write(result);`;
-  expect(runScript(script)).toEqual({ status: 0, output: 'done' });
+  expect(runScript(script, thread)).toEqual({ status: 0, output: 'done' });
 });
 
 test('a pending signal is handled before work starts', () => {
