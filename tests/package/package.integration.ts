@@ -167,7 +167,8 @@ test('the installed program serves and calls the gRPC API', async () => {
   try {
     await until(() => output.includes('is ready for clients') || node.exitCode !== null);
     const load = ['load', '--protocol=grpc', `--port=${port + 1}`, '--ops=20'];
-    expect(project.mustRun(process.execPath, PROGRAM, ...load).stdout).toMatch(/^read /m);
+    const { stdout } = project.mustRun(process.execPath, PROGRAM, ...load);
+    expect(stdout).toContain('All operations succeeded');
   } finally {
     node.kill();
     await closed;
