@@ -57,6 +57,16 @@ export class HistoryBuilder<S extends EventSink> {
     return this;
   }
 
+  pauses(node: number): this {
+    this.emit('paused', node, undefined, this.boots.get(node) ?? 0);
+    return this;
+  }
+
+  resumes(node: number): this {
+    this.emit('resumed', node, undefined, this.boots.get(node) ?? 0);
+    return this;
+  }
+
   /** Destroys the storage of a node that is down. */
   wipes(node: number): this {
     this.storages.set(node, this.storageOf(node) + 1);

@@ -29,10 +29,13 @@ export function failedRemoved(views: ViewTracker, now: number, settleTicks: numb
     const observers = up.filter((observer) => views.boots.get(observer)!.view.has(node));
     if (observers.length === 0) continue;
     const who = `${observers.length} of ${up.length} live nodes, including ${nodeName(observers[0]!)},`;
+    const resumedAt = Math.min(
+      ...observers.map((observer) => views.boots.get(observer)!.resumedAt),
+    );
     problems.push({
       description: `${who} have not removed ${nodeName(node)}, which failed at tick ${failedAt}`,
       event: changedBy,
-      decidedAt: failedAt + settleTicks + 1,
+      decidedAt: Math.max(failedAt, Math.min(resumedAt, now)) + settleTicks + 1,
     });
   }
   for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {

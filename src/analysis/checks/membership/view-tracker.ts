@@ -9,6 +9,8 @@ export interface NodeBoot {
   readonly startedAt: number;
   /** The tick at which the node went down; undefined while it is up. */
   failedAt: number | undefined;
+  /** The tick at which the node last resumed: 0 if it has not been paused, Infinity while it is. */
+  resumedAt: number;
   /** ID of the node's latest start or failure event. */
   changedBy: number;
   /** Maps each member of the view to the tick at which it was added. */
@@ -31,7 +33,7 @@ export interface FalseRemovalTally {
 
 /** Describes the observer that took longest to remove a failed node from its view. */
 export interface SlowestRemoval {
-  /** ID of the removal event, or of the failed node's restart if that came before the removal. */
+  /** ID of the removal event, or of an earlier restart of the failed node or pause of the observer. */
   readonly event: number;
   readonly observer: number;
   readonly failedAt: number;
@@ -74,12 +76,19 @@ export class ViewTracker implements EventSink {
     const { kind, node, time, id } = event;
     if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
       this.lastChange = time;
+      if (kind !== 'changed') this.onPauseOrResume(event);
       return;
     }
     if (kind === 'started') {
       for (const observer of this.up()) this.recordRemovalTime(event, observer, node);
-      const boot = { startedAt: time, failedAt: undefined, changedBy: id, view: new Map() };
-      this.boots.set(node, boot);
+      const view = new Map<number, number>();
+      this.boots.set(node, {
+        startedAt: time,
+        failedAt: undefined,
+        resumedAt: 0,
+        changedBy: id,
+        view,
+      });
       this.lastChange = time;
       return;
     }
@@ -137,6 +146,14 @@ export class ViewTracker implements EventSink {
     };
   }
 
+  /** A paused node cannot detect failures, so its time to remove a member restarts on resume. */
+  private onPauseOrResume(event: EventView): void {
+    const boot = this.boots.get(event.node)!;
+    if (event.kind === 'paused')
+      for (const member of boot.view.keys()) this.recordRemovalTime(event, event.node, member);
+    boot.resumedAt = event.kind === 'paused' ? Infinity : event.time;
+  }
+
   private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
     for (const other of this.first.add(node)) {
       this.hasSeenPeer = true;
@@ -158,8 +175,9 @@ export class ViewTracker implements EventSink {
   /** Records how long the observer kept a failed member in its view. */
   private recordRemovalTime({ id, time }: EventView, observer: number, member: number): void {
     const failedAt = this.boots.get(member)?.failedAt;
-    if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
-    const ticks = time - failedAt;
+    const { view, resumedAt } = this.boots.get(observer)!;
+    if (failedAt === undefined || !view.has(member)) return;
+    const ticks = Math.max(0, time - Math.max(failedAt, resumedAt));
     const slowest = this.slowestRemovals.get(member);
     if (slowest !== undefined && slowest.ticks >= ticks) return;
     this.slowestRemovals.set(member, { event: id, observer, failedAt, ticks });

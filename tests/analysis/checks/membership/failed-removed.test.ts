@@ -135,3 +135,19 @@ test('accepts a false removal that precedes the failure', () => {
     .at(100);
   expect(verdictOf(story.crashes(2), 700).verdict).toBe('pass');
 });
+
+test('a paused observer has the settle time after it resumes', () => {
+  const pausedAt = (tick: number) =>
+    new HistoryBuilder(new ViewTracker())
+      .startsTogether(1, 2)
+      .at(100)
+      .crashes(2)
+      .at(tick)
+      .pauses(1);
+  const removedAt = (pause: number, tick: number) =>
+    verdictOf(pausedAt(pause).at(300).resumes(1).at(tick).removes(1, 2), 700).verdict;
+  expect(verdictOf(pausedAt(110), 700).verdict).toBe('unknown');
+  expect(removedAt(110, 300 + SETTLE)).toBe('pass');
+  expect(removedAt(110, 301 + SETTLE)).toBe('fail');
+  expect(removedAt(101 + SETTLE, 301)).toBe('fail');
+});
