@@ -23,7 +23,7 @@ const LISTED_ACTIONS = ['link', 'partition', 'clock'];
 const INTRODUCTION = `# Anomalies
 
 This catalog shows the classic failures of Dynamo-style stores and gossip membership. Each entry is a pair of
-scenarios that differ in one \`cluster\` setting. The \`.fault.yaml\` scenario fails its check with every seed,
+scenarios that differ in one setting. The \`.fault.yaml\` scenario fails its check with every seed,
 and the \`.cure.yaml\` scenario passes:
 
 \`\`\`sh
@@ -41,6 +41,7 @@ The diagrams use this notation:
 | \`=ok v1\`, \`=unknown\` | The result returned to the client |
 | \`has v1\` | The value that the replica stores after handling a request |
 | \`copy v1\`, \`hint v1\` | The node stores a value copied from another replica, or a hint for another replica |
+| \`cache v1\`, \`hit v1\` | The client caches a value, or returns it from its cache |
 | \`ring 2\` | The node switches to version (epoch) 2 of the ring |
 | \`/3\`, \`!3\` | A message to n3 is blocked (\`/3\`) or dropped (\`!3\`) |
 | \`..\` | The node has more events at this time than the diagram shows |
@@ -119,10 +120,13 @@ function headerComment(text: string): string[] {
   return lines.slice(0, end).map((line) => line.slice(2));
 }
 
-/** Returns the `cluster` setting in which two scenario files differ, with both values. */
+/** Returns the `cluster` or `workload` setting in which two scenario files differ, with both values. */
 function changedSetting(fault: string, cure: string): { path: string; values: string[] } {
-  const clusterOf = (text: string) => (parse(text) as { readonly cluster: unknown }).cluster;
-  const { path, values } = differences(clusterOf(fault), clusterOf(cure), [])[0]!;
+  const settingsOf = (text: string) => {
+    const { cluster, workload } = parse(text) as Record<string, object>;
+    return { ...cluster, workload };
+  };
+  const { path, values } = differences(settingsOf(fault), settingsOf(cure), [])[0]!;
   return {
     path: path.join('.'),
     values: values.map((value) => JSON.stringify(value).replaceAll('"', '').replaceAll(',', ', ')),

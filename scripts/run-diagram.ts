@@ -26,6 +26,7 @@ interface EventData {
   readonly version: Version;
   readonly epoch: number;
   readonly to: number;
+  readonly result: string;
 }
 
 /** A mark whose text is computed after the run, when the value of every version is known. */
@@ -52,6 +53,7 @@ const OPERATION_EVENTS = ['invoked', 'served', 'completed'];
 const KEY_LABELS: Readonly<Record<string, (data: EventData, named: () => string) => string>> = {
   copied: (_, named) => `copy ${named()}`,
   repairing: ({ to }) => `repair n${to}`,
+  cacheFilled: (_, named) => `cache ${named()}`,
   purged: () => 'purge',
   handedOff: () => 'hand off',
   hinted: (_, named) => `hint ${named()}`,
@@ -73,12 +75,16 @@ export class RunDiagram implements EventSink {
     ...LIFECYCLE_EVENTS,
     ...OPERATION_EVENTS,
     'dropped',
+    'cacheRead',
+    'answered',
     ...Object.keys(KEY_LABELS),
     ...Object.keys(NODE_LABELS),
   ];
   private readonly marks: PendingMark[] = [];
   private readonly lifecycle: { node: string; time: number; kind: string }[] = [];
   private readonly written: WrittenValue[] = [];
+  /** Whether the operation that is about to end is a cache hit. */
+  private isCacheHit = false;
 
   /** @param evidence ids of the events that show the failure, most important first */
   constructor(
@@ -98,7 +104,11 @@ export class RunDiagram implements EventSink {
         () => LIFECYCLE_LABELS[kind]!,
       );
     } else if (kind === 'dropped') this.onDropped(event);
-    else if (kind in NODE_LABELS) this.addMark(event, 3, () => NODE_LABELS[kind]!(data));
+    else if (kind === 'cacheRead') this.isCacheHit = data.result !== 'miss';
+    else if (kind === 'answered') {
+      if (this.isCacheHit) this.addMark(event, 1, () => `hit ${data.value}`, data);
+      this.isCacheHit = false;
+    } else if (kind in NODE_LABELS) this.addMark(event, 3, () => NODE_LABELS[kind]!(data));
     else if (kind in KEY_LABELS) {
       this.addMark(event, 3, () => KEY_LABELS[kind]!(data, () => this.nameOf(data.version)), data);
     } else this.onOperation(event, data);

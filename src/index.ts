@@ -186,6 +186,10 @@ export type {
   ClockSkewedEvent,
   ClockRecoveredEvent,
   MemoryFullEvent,
+  CacheReadEvent,
+  CacheFilledEvent,
+  CacheInvalidatedEvent,
+  PrefetchingEvent,
   SentEvent,
   SimulationEvent,
   SnapshotEvent,
@@ -210,6 +214,7 @@ export type {
   Target,
   Trigger,
 } from './scenario/model/fault-plan';
+export type { ClientCacheOptions } from './scenario/parts/client-cache';
 export type { ClientsOptions, CoordinatorRole } from './scenario/parts/clients';
 export type { LinkSettings } from './simulation/network/links';
 export type { Grade } from './course/grade/grade';
@@ -264,6 +269,7 @@ export type {
   TornTail,
 } from './analysis/measures/storage-damage';
 export type { MeasuredFailure } from './analysis/measures/detection';
+export type { CacheMeasures } from './analysis/measures/cache-measures';
 export type { HintCounts } from './analysis/measures/hint-counts';
 export type { Measures } from './analysis/measures/measures';
 export type { KindCount, MessageLoad, PerNodeSecond } from './analysis/measures/message-load';

@@ -1,9 +1,18 @@
 /** Validates the arguments of the client library, which JavaScript callers may get wrong. */
 
 import { splitHostPort } from '../common/host-port';
+import {
+  CACHE_DEFAULTS,
+  CACHE_ENTRIES_MAX,
+  CACHE_POLICIES,
+  type CacheOptions,
+  PREFETCH_MODES,
+  PREFETCHES_MAX,
+} from '../node/client/cache/cache-options';
 import { addressOf } from '../node/cluster/identity';
 import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../node/store/record';
 import { ClientError } from './client-error';
+import type { ClientCacheOptions } from './types';
 
 /** The longest delay that `setTimeout` supports. */
 const TIMEOUT_MS_MAX = 0x7fff_ffff;
@@ -45,15 +54,40 @@ export function encodeValue(value: unknown): string {
 }
 
 export function checkTimeout(timeoutMs: number): number {
-  return checkMilliseconds('timeoutMs', timeoutMs, TIMEOUT_MS_MAX);
+  return checkInteger('timeoutMs', timeoutMs, TIMEOUT_MS_MAX);
 }
 
 /** Returns 0 for a value that never expires. */
 export function checkTtl(ttlMs: number | undefined): number {
-  return ttlMs === undefined ? 0 : checkMilliseconds('ttlMs', ttlMs, Number.MAX_SAFE_INTEGER);
+  return ttlMs === undefined ? 0 : checkInteger('ttlMs', ttlMs, Number.MAX_SAFE_INTEGER);
 }
 
-function checkMilliseconds(name: string, value: number, max: number): number {
+export function checkCache(cache: ClientCacheOptions | undefined): CacheOptions | undefined {
+  if (cache === undefined) return undefined;
+  const {
+    policy,
+    ttlMs = CACHE_DEFAULTS.ttlTicks,
+    maxEntries = CACHE_DEFAULTS.maxEntries,
+    maxBytes = CACHE_DEFAULTS.maxBytes,
+    prefetch = CACHE_DEFAULTS.prefetch,
+    prefetchDepth = CACHE_DEFAULTS.prefetchDepth,
+  } = { ...cache };
+  return {
+    policy: checkChoice('cache.policy', policy, CACHE_POLICIES),
+    ttlTicks: checkInteger('cache.ttlMs', ttlMs, TIMEOUT_MS_MAX),
+    maxEntries: checkInteger('cache.maxEntries', maxEntries, CACHE_ENTRIES_MAX),
+    maxBytes: checkInteger('cache.maxBytes', maxBytes, Number.MAX_SAFE_INTEGER),
+    prefetch: checkChoice('cache.prefetch', prefetch, PREFETCH_MODES),
+    prefetchDepth: checkInteger('cache.prefetchDepth', prefetchDepth, PREFETCHES_MAX),
+  };
+}
+
+function checkChoice<T extends string>(name: string, value: T, choices: readonly T[]): T {
+  if (choices.includes(value)) return value;
+  throw invalid(name, `must be one of ${choices.join(', ')}, got ${JSON.stringify(value)}`);
+}
+
+function checkInteger(name: string, value: number, max: number): number {
   if (Number.isInteger(value) && value >= 1 && value <= max) return value;
   throw invalid(name, `must be an integer from 1 to ${max}, got ${String(value)}`);
 }

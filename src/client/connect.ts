@@ -1,7 +1,7 @@
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { TlsOptions } from '../server/client/client-socket';
 import { SocketHost } from '../server/client/socket-host';
-import { checkTimeout, parseAddresses } from './arguments';
+import { checkCache, checkTimeout, parseAddresses } from './arguments';
 import { ClientError } from './client-error';
 import { NodeProblems } from './node-problems';
 import { PromiseClient } from './promise-client';
@@ -22,10 +22,11 @@ import type { Client, ConnectOptions } from './types';
  */
 export async function connect(
   addresses: string | readonly string[],
-  { password, tls, signal, timeoutMs = CALL_TIMEOUT_TICKS }: ConnectOptions = {},
+  { password, tls, cache, signal, timeoutMs = CALL_TIMEOUT_TICKS }: ConnectOptions = {},
 ): Promise<Client> {
   const seeds = parseAddresses(addresses);
   checkTimeout(timeoutMs);
+  const cacheOptions = checkCache(cache);
   if (signal?.aborted === true) throw aborted();
   const problems = new NodeProblems();
   let settle: (error?: ClientError) => void;
@@ -33,6 +34,7 @@ export async function connect(
   const host = new SocketHost({
     password,
     tls: tlsOptionsOf(tls),
+    cache: cacheOptions,
     seeds: () => seeds,
     onNodeStatus: (node, problem) => {
       problems.set(node, problem);

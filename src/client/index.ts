@@ -4,6 +4,7 @@
  * @module ringsim/client
  */
 
+export type { CacheStats } from '../node/client/cache/read-cache';
 export { ClientError, type ClientErrorCode } from './client-error';
 export { connect } from './connect';
-export type { CallOptions, Client, ConnectOptions, PutOptions } from './types';
+export type { CallOptions, Client, ClientCacheOptions, ConnectOptions, PutOptions } from './types';

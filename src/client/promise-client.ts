@@ -1,5 +1,6 @@
 /** Adapts a `ClusterClient` to the promise-based interface of the library. */
 
+import type { CacheStats } from '../node/client/cache/read-cache';
 import type { CallResult, ClientCall } from '../node/client/cluster-client';
 import type { SocketHost } from '../server/client/socket-host';
 import { checkKey, checkTimeout, checkTtl, encodeValue } from './arguments';
@@ -54,6 +55,10 @@ export class PromiseClient implements Client {
     } while (from !== 0);
   }
 
+  cacheStats(): CacheStats | undefined {
+    return this.host.client.cache?.stats();
+  }
+
   close(): void {
     this.isClosed = true;
     this.host.close();
@@ -103,6 +108,11 @@ export class PromiseClient implements Client {
   ): ClientError {
     const { outcome, reason, isAbandoned } = result;
     const mayBeApplied = outcome === 'unknown';
+    if (reason === 'cache with vector clocks')
+      return new ClientError(
+        'INVALID_ARGUMENT',
+        'cache cannot be used with replication.clock: vector',
+      );
     if (isAbandoned !== true) {
       const resource = reason === 'full' ? 'disk space' : 'memory';
       const message = `the key's replicas are out of ${resource}; delete keys or add ${resource}`;

@@ -1,3 +1,5 @@
+import type { CacheStats } from '../node/client/cache/read-cache';
+
 /** Options that every call accepts. */
 export interface CallOptions {
   /**
@@ -15,6 +17,34 @@ export interface PutOptions extends CallOptions {
   readonly ttlMs?: number | undefined;
 }
 
+/**
+ * Options of the read cache. With every policy, a client reads its own writes and never gets a value
+ * that has expired.
+ */
+export interface ClientCacheOptions {
+  /**
+   * How entries are kept fresh.
+   *
+   * - `ttl`: a read may miss the writes of the last `ttlMs`.
+   * - `invalidate`: like `ttl`, but a replica also notifies the client when a key changes.
+   * - `validate`: every read checks the version with a quorum, and is as fresh as an uncached one.
+   */
+  readonly policy: 'ttl' | 'invalidate' | 'validate';
+  /** How long an entry may be used, in milliseconds. `validate` ignores it. Default: 5,000. */
+  readonly ttlMs?: number | undefined;
+  /** The number of entries, from 1 to 1,000,000. Default: 10,000. */
+  readonly maxEntries?: number | undefined;
+  /** The total size of the cached keys and values, in bytes. Default: 64 MiB. */
+  readonly maxBytes?: number | undefined;
+  /**
+   * Which keys to read ahead after a miss. `sequential` increments the last number in the key, and
+   * `successor` takes the key that was read after it last time. Default: `none`.
+   */
+  readonly prefetch?: 'none' | 'sequential' | 'successor' | undefined;
+  /** How many keys to read ahead, from 1 to 64. Default: 4. */
+  readonly prefetchDepth?: number | undefined;
+}
+
 /** Options of {@link connect}. Its `signal` aborts only the connection attempt. */
 export interface ConnectOptions extends CallOptions {
   /** The cluster's client password, if it has one. */
@@ -24,6 +54,8 @@ export interface ConnectOptions extends CallOptions {
    * `ca` to use a PEM-encoded CA certificate instead.
    */
   readonly tls?: boolean | { readonly ca: string | Uint8Array } | undefined;
+  /** Enables the read cache. */
+  readonly cache?: ClientCacheOptions | undefined;
 }
 
 /**
@@ -49,6 +81,8 @@ export interface Client {
    * whole scan. The time limit applies to each page of about 1,000 keys.
    */
   scan(options?: CallOptions): AsyncIterable<string>;
+  /** Returns the counters of the read cache, or undefined if the client has none. */
+  cacheStats(): CacheStats | undefined;
   /**
    * Closes all connections, so that the process can exit. Calls in progress reject with the code
    * `CLOSED`.

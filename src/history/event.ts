@@ -263,6 +263,39 @@ export interface ClockRecoveredEvent extends NodeEvent {
   readonly kind: 'clockRecovered';
 }
 
+/** A client with a read cache classified one of its reads. */
+export interface CacheReadEvent extends NodeEvent {
+  readonly kind: 'cacheRead';
+  readonly request: number;
+  readonly key: string;
+  /** `prefetchHit` is the first hit on a prefetched entry. */
+  readonly result: 'hit' | 'prefetchHit' | 'miss';
+}
+
+/** A client stored the result of a read or a prefetch in its cache. */
+export interface CacheFilledEvent extends NodeEvent {
+  readonly kind: 'cacheFilled';
+  readonly request: number;
+  readonly key: string;
+  /** The node that replied. */
+  readonly from: NodeName;
+  readonly version: Version;
+}
+
+/** A client learned from a node that a key has changed, and removed the key from its cache. */
+export interface CacheInvalidatedEvent extends NodeEvent {
+  readonly kind: 'cacheInvalidated';
+  readonly key: string;
+  readonly from: NodeName;
+}
+
+/** A client began to read a key that it expects to need soon. */
+export interface PrefetchingEvent extends NodeEvent {
+  readonly kind: 'prefetching';
+  readonly request: number;
+  readonly key: string;
+}
+
 /** The node has reached `maxMemory` and has started to reject writes or replicated records. */
 export interface MemoryFullEvent extends NodeEvent {
   readonly kind: 'memoryFull';
@@ -483,6 +516,10 @@ export type SimulationEvent =
   | ClockSkewedEvent
   | ClockRecoveredEvent
   | MemoryFullEvent
+  | CacheReadEvent
+  | CacheFilledEvent
+  | CacheInvalidatedEvent
+  | PrefetchingEvent
   | HintedEvent
   | HintEndedEvent
   | RepairingEvent

@@ -1,6 +1,7 @@
 /** A node: a membership protocol and, optionally, the ring and key-value store on top of it. */
 
 import { type Address, type NodeName, nodeName } from './address';
+import type { ReaderTable } from './client/cache/reader-table';
 import { ClockGuard, type ClockStatus } from './cluster/clock-guard';
 import { clockEvents, clockMessages } from './cluster/clock-messages';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host';
@@ -55,6 +56,8 @@ export interface NodeOptions {
    * all peers are assumed to respond.
    */
   readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
+  /** The clients that cache this node's keys, which are notified of changes. */
+  readonly readers?: ReaderTable | undefined;
 }
 
 export const nodeMessages = Catalog.union(
@@ -98,6 +101,7 @@ export class Node implements Program {
     if (options.store !== undefined) {
       const onVersion = (version: RingVersion) => {
         this.store?.onRing(version);
+        options.readers?.clear();
         this.clockGuard?.onPeersChanged();
       };
       const { settings, initial, reportsHealth = false } = options.ring;
@@ -132,6 +136,7 @@ export class Node implements Program {
           ring.recovered(kept, hasForgotten);
         },
         serving: () => this.clockGuard?.start(),
+        changed: options.readers?.onChanged.bind(options.readers),
         hasVotes: () => ring.hasVotes,
         streamed: (version) => {
           ring.onStreamingDone(version);

@@ -5,6 +5,14 @@
 
 import { assumesSingleValue, type Expectation } from '../scenario/model/expectation';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { mayReadStale } from '../scenario/parts/client-cache';
+
+/** The checks that a cache is allowed to fail, unless it validates every read. */
+const NEED_FRESH_READS: readonly Expectation['check'][] = [
+  'acknowledgedWritesSurvive',
+  'deletesStayDeleted',
+  'linearizable',
+];
 
 export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[] {
   const { store, storage } = cluster;
@@ -36,7 +44,10 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   if (isMonotonic && hasFullQuorums && !hasTtls) checks.push('linearizable');
   if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
     checks.push('oneVersionPerRequest');
+  if (clients?.cache !== undefined) checks.push('cacheCoherent');
+  const excluded = mayReadStale(clients) ? NEED_FRESH_READS : [];
   return checks
+    .filter((check) => !excluded.includes(check))
     .filter((check) => store.clock !== 'vector' || !assumesSingleValue(check))
     .map((check) => ({ check }) as Expectation);
 }

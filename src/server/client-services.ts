@@ -40,7 +40,10 @@ export class ClientServices {
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({
       Server: server,
-      Stats: { evicted_request_ids: active.evictedRequestIds() },
+      Stats: {
+        evicted_request_ids: active.evictedRequestIds(),
+        tracking_clients: active.cacheReaders().sessions,
+      },
       Cluster: info(),
     });
     this.store = new InstrumentedStore(new RouterStore(active), sections, observer);
@@ -83,6 +86,7 @@ export class ClientServices {
       version,
       status: this.active.status(),
       foreignNodes: this.active.foreignNodes().length,
+      readers: this.active.cacheReaders(),
       outcomes: this.store.outcomes,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
     };

@@ -18,6 +18,7 @@ export function libraryHandler(
     const operation = operationOf(request);
     const count = operation && metrics.instrument(operation, () => undefined);
     node.execute('library', request, (reply) => {
+      if (reply.kind === 'clientCacheable') count?.(reply);
       // A write whose prepare step succeeds is counted when it is committed.
       if (
         reply.kind === 'clientReply' &&

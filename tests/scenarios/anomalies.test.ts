@@ -7,7 +7,7 @@ import { problemsIn, scenarioOf } from '../support/yaml-files';
 const SEEDS = 2;
 
 /** The parts of a scenario in which a fault and its cure may differ. */
-const SETTINGS = /^cluster\.(membership|store|ring|storage)\./;
+const SETTINGS = /^(cluster\.(membership|store|ring|storage)|workload\.clients\.cache)\./;
 
 function faultOf(name: string): string {
   return ANOMALIES.find((anomaly) => anomaly.name.startsWith(name))!.fault;
@@ -34,6 +34,7 @@ test('the catalog is complete', () => {
     'S19',
     'S20',
     'S21',
+    'S22',
     'S23',
     'S24',
   ]);

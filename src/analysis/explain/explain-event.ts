@@ -11,10 +11,12 @@ import { SiblingTracker } from '../checks/trackers/sibling-tracker';
 import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
+import { mayReadStale } from '../../scenario/parts/client-cache';
 import type { EventSink } from '../../node/events';
 import type { Version } from '../../node/store/record';
 import { KeyHolders } from './consistency/key-holders';
 import { ReadRegressionExplainer } from './consistency/read-regression';
+import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
 import type { Explainer, RenderedExplanation } from './types';
 import { Explanation } from './explanation';
@@ -70,6 +72,11 @@ export function* explainEvent(
     const update = new LostUpdateExplainer(event as OperationEndEvent, lost, winner);
     return yield* explainWith(scenario, event, ancestry, update);
   }
+  const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, id) : undefined;
+  if (hit !== undefined) {
+    const write = newer === 0 ? undefined : yield* findOperationEnd(scenario, newer);
+    return yield* explainWith(scenario, event, ancestry, new CachedReadExplainer(hit, write));
+  }
   const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
   let explainer =
     newer === 0
@@ -95,6 +102,15 @@ function* findWrite(key: string, version: Version): Passes<number> {
 
 function* findOperationEnd(scenario: Scenario, id: number): Passes<OperationEndEvent> {
   return (yield* firstPass(scenario, id, [])).event as OperationEndEvent;
+}
+
+/** Returns undefined unless the event ends a read that a client served from its cache alone. */
+function* findCacheHit(scenario: Scenario, id: number): Passes<CacheHit | undefined> {
+  const { workload } = scenario;
+  if ('course' in workload || !mayReadStale(workload.clients)) return undefined;
+  const finder = new CacheHitFinder(workload.clients!, id);
+  yield* firstPass(scenario, id, [finder]);
+  return finder.hit;
 }
 
 /** Collects the hints stored for a key. Returns undefined if hinted handoff is disabled. */

@@ -2,6 +2,7 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/events';
+import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
@@ -23,6 +24,8 @@ export interface Measures {
   readonly load: MessageLoad;
   /** Measurements of the key-value store; undefined if the scenario has no store. */
   readonly store?: StoreMeasures;
+  /** Measurements of the clients' read caches; undefined unless `workload.cache` is set. */
+  readonly cache?: CacheMeasures;
 }
 
 export class MeasureCollector {
@@ -31,13 +34,20 @@ export class MeasureCollector {
   private readonly detection = new DetectionTracker();
   private readonly upTime = new UpTime();
   private readonly store: StoreMeasureCollector | undefined;
+  private readonly cache: CacheMeasureCollector | undefined;
 
   constructor(private readonly scenario: Scenario) {
     this.store =
       scenario.cluster.store === undefined
         ? undefined
         : new StoreMeasureCollector(scenario.cluster);
-    this.sinks = [this.detection, this.upTime, ...(this.store?.sinks ?? [])];
+    this.cache = CacheMeasureCollector.of(scenario);
+    this.sinks = [
+      this.detection,
+      this.upTime,
+      ...(this.store?.sinks ?? []),
+      ...(this.cache ? [this.cache] : []),
+    ];
   }
 
   /**
@@ -54,6 +64,7 @@ export class MeasureCollector {
       falseRemovals: detection.falseRemovals,
       load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
       ...(store && { store: store.finish() }),
+      ...(this.cache && { cache: this.cache.finish() }),
     };
   }
 }

@@ -4,7 +4,8 @@ import type { Measures } from './measures';
 import type { MeasuredFailure } from './detection';
 import { medianOf } from './confidence-intervals';
 
-export type MetricUnit = 'ticks' | 'times' | 'a node and second' | '% of operations';
+export type MetricUnit =
+  'ticks' | 'times' | 'a node and second' | '% of operations' | '% of reads' | '% of prefetches';
 
 interface RunMetric {
   readonly name: string;
@@ -35,9 +36,26 @@ export const RUN_METRICS = [
     unit: 'a node and second',
     of: ({ load }) => load.perNodeSecond.bytes,
   },
+  { name: 'cache hits', unit: '% of reads', of: ({ cache }) => percent(cache?.hits, cache?.reads) },
+  {
+    name: 'stale reads',
+    unit: '% of reads',
+    of: ({ cache }) => percent(cache?.staleReads, cache?.reads),
+  },
+  { name: 'mean staleness', unit: 'ticks', of: ({ cache }) => cache?.staleTicks?.mean },
+  { name: 'maximum staleness', unit: 'ticks', of: ({ cache }) => cache?.staleTicks?.max },
+  {
+    name: 'wasted prefetches',
+    unit: '% of prefetches',
+    of: ({ cache }) => percent(cache?.wastedPrefetches, cache?.prefetches),
+  },
 ] as const satisfies readonly RunMetric[];
 
 export type RunMetricName = (typeof RUN_METRICS)[number]['name'];
+
+function percent(part = 0, whole = 0): number | undefined {
+  return whole === 0 ? undefined : (100 * part) / whole;
+}
 
 /**
  * Returns the ticks between the first and the last observer's removal of a failed node, or

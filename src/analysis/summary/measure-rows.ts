@@ -4,6 +4,7 @@ import type { RunRecord } from '../../history/run';
 import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
+import { cacheRows } from './cache-rows';
 import { storeRows } from './store-rows';
 import { formatDuration } from '../../common/time-format';
 
@@ -22,6 +23,7 @@ export function measureRows(
     ...crashRows(measures, tickMicros),
     ...falseAlarmRows(measures),
     ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros, faults)),
+    ...cacheRows(measures.cache, tickMicros),
     ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),
   ];

@@ -20,3 +20,10 @@ export function parseHostPort(flag: string, text: string): HostPort {
   if (parts !== undefined) return { host: parts.host, port: parsePort(flag, parts.port) };
   throw new InputError(flag, `must be host:port, got ${JSON.stringify(text)}`);
 }
+
+/** Parses `--metrics-addr`: `host:port`, or a port on localhost. */
+export function parseMetricsAddress(text: string): HostPort {
+  return text.includes(':')
+    ? parseHostPort('--metrics-addr', text)
+    : { host: 'localhost', port: parsePort('--metrics-addr', text) };
+}

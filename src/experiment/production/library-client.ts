@@ -1,6 +1,7 @@
 /** A simulated application that uses the client library: a `ClusterClient` and its `ClientHost`. */
 
 import { type Address, clientNumber, nodeName, parseAddress } from '../../node/address';
+import type { CacheOptions } from '../../node/client/cache/cache-options';
 import { answeredEvent, askedEvent, type OperationEnd } from '../../node/client/client-events';
 import type { ClientRequestMessage, NodeReplyMessage } from '../../node/client/client-messages';
 import {
@@ -9,6 +10,7 @@ import {
   type ClientCall,
   ClusterClient,
 } from '../../node/client/cluster-client';
+import { firstCacheRequestOf } from '../../node/client/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/cluster/identity';
 import type { Host, Program, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
@@ -27,7 +29,9 @@ export class LibraryClient implements Program {
   constructor(
     private readonly host: Host,
     seeds: () => readonly Contact[],
+    cache?: CacheOptions,
   ) {
+    let nextRequest = firstCacheRequestOf(host.boot);
     this.client = new ClusterClient(
       {
         monotonicNow: host.monotonicNow.bind(host),
@@ -40,8 +44,14 @@ export class LibraryClient implements Program {
           host.send(parseAddress(name)!, packet);
         },
         onRing: () => undefined,
+        nextRequest: () => nextRequest++,
+        record: (event) => {
+          if (!('from' in event)) host.record(event);
+          else host.record({ ...event, from: parseAddress(parseContact(event.from).host)! });
+        },
       },
       clientNumber(host.self),
+      cache,
     );
   }
 
@@ -77,7 +87,7 @@ export class LibraryClient implements Program {
   }
 
   inspect(): unknown {
-    return { owners: this.client.owners() };
+    return { owners: this.client.owners(), cache: this.client.cache?.stats() };
   }
 }
 

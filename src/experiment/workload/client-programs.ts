@@ -11,6 +11,7 @@ import {
 import { StoreClient } from '../../node/client/store-client';
 import type { Host, Program } from '../../node/host';
 import { hasHybridTime } from '../../node/store/hybrid-clock';
+import { cacheOf } from '../../scenario/parts/client-cache';
 import {
   type ClientsOptions,
   COORDINATOR,
@@ -38,7 +39,11 @@ export function clientProgram(
   if (clients === undefined || host.self === COORDINATOR)
     return new StandaloneCoordinator(host, lone);
   if (clientNumber(host.self) <= (clients.libraryCount ?? 0))
-    return new LibraryClient(host, () => deployment!.seeds());
+    return new LibraryClient(
+      host,
+      () => deployment!.seeds(),
+      cacheOf(clients, clientNumber(host.self)),
+    );
   const contacts = {
     node: setting.nodes,
     client: [host.self],

@@ -14,6 +14,7 @@ import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import type { ClientsOptions } from '../../scenario/parts/clients';
+import { type KeyChooser, keyChooser } from './key-chooser';
 
 const RANDOM_RANGE = 0x1_0000_0000;
 
@@ -40,7 +41,7 @@ class Client {
 export class ClientRunner {
   private readonly clients: Client[] = [];
   private readonly draws: Readonly<Record<'operation' | 'key' | 'gap', KeyedRandom>>;
-  private readonly keyShares: Float64Array;
+  private readonly chooseKey: KeyChooser;
   /** Key names by index; undefined until a client first picks the key. */
   private readonly keyNames: (string | undefined)[];
 
@@ -54,7 +55,7 @@ export class ClientRunner {
       key: random.keyed('client key'),
       gap: random.keyed('client gap'),
     };
-    this.keyShares = cumulativeShares(options.keys);
+    this.chooseKey = keyChooser(options, random);
     this.keyNames = new Array<string | undefined>(options.keys.count);
     for (let number = 1; number <= options.count; number++) this.clients.push(new Client(number));
     simulation.subscribe({
@@ -139,7 +140,7 @@ export class ClientRunner {
   /** Returns a zero-based key index. */
   private drawKey(client: Client, request: number): number {
     const share = drawOf(this.draws.key, client, request) / RANDOM_RANGE;
-    return firstAbove(this.keyShares, share);
+    return this.chooseKey(client.number, request - firstRequestOf(client.boot), share);
   }
 
   private onAnswered({
@@ -160,32 +161,4 @@ export class ClientRunner {
 /** Returns a random number that depends only on the seed, the client and the request. */
 function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number): number {
   return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, 0);
-}
-
-/** Returns the cumulative probability distribution from which clients pick keys. */
-function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Float64Array {
-  const shares = new Float64Array(count);
-  let sum = 0;
-  for (let i = 0; i < count; i++) sum += distribution === 'zipf' ? 1 / (i + 1) : 1;
-  let upTo = 0;
-  for (let i = 0; i < count; i++) {
-    upTo += (distribution === 'zipf' ? 1 / (i + 1) : 1) / sum;
-    shares[i] = upTo;
-  }
-  return shares;
-}
-
-/**
- * Returns the index of the first element of a sorted array that exceeds `value`, or the last index
- * if none does.
- */
-function firstAbove(rising: Float64Array, value: number): number {
-  let low = 0;
-  let high = rising.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (rising[middle]! > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

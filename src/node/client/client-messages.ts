@@ -23,6 +23,16 @@ import {
   type Version,
   versionField,
 } from '../store/record';
+import {
+  type CacheQuery,
+  cacheQueryField,
+  type ClientCacheable,
+  clientCacheable,
+  type ClientInvalidate,
+  clientInvalidate,
+  type ClientWatch,
+  clientWatch,
+} from './cache/cache-messages';
 
 interface RequestHeader extends RequestId {
   /**
@@ -35,6 +45,7 @@ interface RequestHeader extends RequestId {
 export interface ClientRead extends RequestHeader {
   readonly kind: 'clientRead';
   readonly key: string;
+  readonly cache?: CacheQuery | undefined;
 }
 
 /** The first step of a write: asks for a version. It has no effect on the key. */
@@ -74,7 +85,8 @@ export interface ClientScan extends RequestHeader {
 }
 
 export type ClientStep = ClientRead | ClientPrepare | ClientCommit | ClientScan;
-export type ClientRequestMessage = ClientStep | { readonly kind: 'clientRingRequest' };
+export type ClientRequestMessage =
+  ClientStep | ClientWatch | { readonly kind: 'clientRingRequest' };
 
 export interface StepResult {
   /** `failed` means that the request had no effect, and `unknown` that it may have. */
@@ -82,7 +94,7 @@ export interface StepResult {
   readonly reason: Reason;
   /** The value that a read found. */
   readonly value: string;
-  /** The version that a prepare assigned. */
+  /** The version that a prepare assigned, or that a read found. */
   readonly version: Version;
   /** When the value that was read or prepared expires, on the nodes' clocks; 0 if it never does. */
   readonly expiresAt: number;
@@ -124,7 +136,7 @@ export interface ClientRingMessage extends Pick<RingSettings, 'hash' | 'tokens' 
   readonly owners: readonly RingOwner[];
 }
 
-export type NodeReplyMessage = ClientReply | ClientRingMessage;
+export type NodeReplyMessage = ClientReply | ClientRingMessage | ClientCacheable | ClientInvalidate;
 
 const word = unsigned(0xffff_ffff);
 const short = unsigned(0xffff);
@@ -135,7 +147,7 @@ const write = { ...header, operation: oneOf('put', 'delete'), key: keyField };
 
 export const clientRequestMessages = Catalog.of<ClientRequestMessage>({
   clientRingRequest: { number: 246, fields: {} },
-  clientRead: { number: 247, fields: { ...header, key: keyField } },
+  clientRead: { number: 247, fields: { ...header, key: keyField, cache: cacheQueryField } },
   clientPrepare: {
     number: 248,
     fields: { ...write, ttlTicks: counter, expiresAt: counter, context },
@@ -153,6 +165,7 @@ export const clientRequestMessages = Catalog.of<ClientRequestMessage>({
     },
   },
   clientScan: { number: 250, fields: { ...header, from: word, count: short } },
+  clientWatch,
 });
 
 export const nodeReplyMessages = Catalog.of<NodeReplyMessage>({
@@ -173,6 +186,8 @@ export const nodeReplyMessages = Catalog.of<NodeReplyMessage>({
       siblings: optional(siblingSetField),
     },
   },
+  clientCacheable,
+  clientInvalidate,
   clientRing: {
     number: 252,
     isDivisible: true,

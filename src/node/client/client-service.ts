@@ -13,6 +13,8 @@ import { blindWriteOptions, operationOptions } from '../store/operation-options'
 import { laterVersion } from '../store/record';
 import { RequestMap } from '../store/request-map';
 import type { StoreOptions } from '../store/store';
+import { CacheableReads } from './cache/cacheable-reads';
+import type { ReaderTable } from './cache/reader-table';
 import {
   type ClientCommit,
   type ClientPrepare,
@@ -33,7 +35,11 @@ export interface ClientServiceOptions {
 }
 
 export interface ClientServiceView {
-  readonly node: Pick<Node, 'ringVersion' | 'canStamp' | 'writeOptions'>;
+  readonly node: Pick<
+    Node,
+    'ringVersion' | 'canStamp' | 'writeOptions' | 'recordOf' | 'replicasOf'
+  >;
+  readonly readers: ReaderTable;
   readonly router: RequestRouter;
   readonly scan: ClusterScan;
   isConnected(peer: Address): boolean;
@@ -42,6 +48,7 @@ export interface ClientServiceView {
 }
 
 type Done = (result: StepResult) => void;
+type RoutedDone = (result: StepResult, routed: RoutedResult) => void;
 
 export class ClientService {
   private readonly cluster: number;
@@ -49,7 +56,8 @@ export class ClientService {
    * The callbacks of each read or commit in progress. A retry waits for the earlier attempt, because
    * the router can execute a request id only once at a time.
    */
-  private readonly waiting = new RequestMap<Done[]>();
+  private readonly waiting = new RequestMap<RoutedDone[]>();
+  private readonly cacheable: CacheableReads;
 
   constructor(
     private readonly host: Host,
@@ -57,10 +65,15 @@ export class ClientService {
     private readonly view: ClientServiceView,
   ) {
     this.cluster = murmur3(options.cluster) || 1;
+    this.cacheable = new CacheableReads(host, view.node, options.store.replicas, view.readers);
   }
 
   /** Executes a request. Calls `respond` exactly once, possibly before it returns. */
   onRequest(message: ClientRequestMessage, respond: (reply: NodeReplyMessage) => void): void {
+    if (message.kind === 'clientWatch') {
+      this.view.readers.onWatch(message, respond);
+      return;
+    }
     if (
       message.kind === 'clientRingRequest' ||
       (message.cluster || this.cluster) !== this.cluster
@@ -71,7 +84,9 @@ export class ClientService {
     const { request, kind: step } = message;
     this.execute(message, (result) => {
       const { epoch } = this.view.node.ringVersion();
-      respond({ kind: 'clientReply', request, step, epoch, ...result });
+      const cacheable =
+        message.kind === 'clientRead' ? this.cacheable.replyTo(message, result, epoch) : undefined;
+      respond(cacheable ?? { kind: 'clientReply', request, step, epoch, ...result });
     });
   }
 
@@ -92,10 +107,22 @@ export class ClientService {
   }
 
   private read(step: ClientRead, done: Done): void {
-    const { key } = step;
-    if (this.lacksQuorum(key, this.options.store.readQuorum))
+    const { key, cache } = step;
+    if (cache !== undefined && this.options.store.clock === 'vector') {
+      done(stepResult('failed', 'cache with vector clocks'));
+      return;
+    }
+    if (this.lacksQuorum(key, this.options.store.readQuorum)) {
       done(stepResult('failed', 'no quorum'));
-    else this.submitOnce(step, { id: step, operation: 'read', key, value: '' }, done);
+      return;
+    }
+    this.submitOnce(
+      step,
+      { id: step, operation: 'read', key, value: '' },
+      (result, { version }) => {
+        done(cache === undefined ? result : { ...result, version });
+      },
+    );
   }
 
   /**
@@ -142,7 +169,7 @@ export class ClientService {
     this.submitOnce(step, { id: step, operation, key, value, stamped, context, isRetry }, done);
   }
 
-  private submitOnce(id: RequestId, request: ClientRequest, done: Done): void {
+  private submitOnce(id: RequestId, request: ClientRequest, done: RoutedDone): void {
     const earlier = this.waiting.get(id);
     if (earlier !== undefined) {
       earlier.push(done);
@@ -153,7 +180,7 @@ export class ClientService {
     this.view.router.submit(request, (routed) => {
       this.waiting.delete(id);
       const result = resultOf(request, routed);
-      for (const each of waiting) each(result);
+      for (const each of waiting) each(result, routed);
     });
   }
 

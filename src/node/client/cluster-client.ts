@@ -13,6 +13,9 @@
 import type { Host, TimerId, TimerKind } from '../host';
 import type { Reason } from '../store/messages';
 import type { StoredRecord } from '../store/record';
+import type { ClientCacheable } from './cache/cache-messages';
+import type { CacheOptions } from './cache/cache-options';
+import { type CacheableResult, type CacheHost, ReadCache, type ReadCall } from './cache/read-cache';
 import {
   type ClientReply,
   type ClientRequestMessage,
@@ -21,13 +24,12 @@ import {
   type ClientStep,
   type NodeReplyMessage,
   stepResult,
-  type StepResult,
 } from './client-messages';
 import { ClientRing } from './client-ring';
 import { RetryLoop } from './retry-loop';
 
 /** A client's environment. Nodes are identified by their `host:port` addresses. */
-export interface ClientHost extends Pick<Host, 'monotonicNow' | 'setTimer' | 'cancel'> {
+export interface ClientHost extends Pick<Host, 'setTimer' | 'cancel'>, CacheHost {
   /** The nodes that the user named; at least one. The list may change over time. */
   seeds(): readonly string[];
   /** Sends a message without any delivery guarantee. Never calls the client synchronously. */
@@ -37,7 +39,7 @@ export interface ClientHost extends Pick<Host, 'monotonicNow' | 'setTimer' | 'ca
 }
 
 export type ClientCall =
-  | { readonly kind: 'read'; readonly key: string }
+  | ReadCall
   | { readonly kind: 'delete'; readonly key: string; readonly context?: StoredRecord | undefined }
   | {
       readonly kind: 'put';
@@ -51,7 +53,7 @@ export type ClientCall =
   /** See `ClientScan`. */
   | { readonly kind: 'scan'; readonly from: number; readonly count: number };
 
-export interface CallResult extends StepResult {
+export interface CallResult extends CacheableResult {
   /** Whether the call ended at its deadline or was canceled, rather than by a node's reply. */
   readonly isAbandoned?: true;
 }
@@ -99,6 +101,7 @@ const ROUND: TimerKind = { name: 'clientRound', layer: 'store' };
 const RING_REQUEST: ClientRequestMessage = { kind: 'clientRingRequest' };
 
 export class ClusterClient {
+  readonly cache: ReadCache | undefined;
   private ring: ClientRing | undefined;
   private readonly retries: RetryLoop<Call, string>;
   /** All unfinished calls, keyed by request number. */
@@ -117,7 +120,9 @@ export class ClusterClient {
   constructor(
     private readonly host: ClientHost,
     private readonly client: number,
+    cache?: CacheOptions,
   ) {
+    this.cache = cache && new ReadCache(host, cache, this.execute.bind(this));
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_TICKS,
       contactsOf: ({ step }) => this.contactsOf(step!),
@@ -145,25 +150,26 @@ export class ClusterClient {
   }
 
   /**
-   * Starts a call. Calls `done` exactly once, and never synchronously.
+   * Starts a call. Calls `done` exactly once: synchronously for a cache hit, and otherwise later.
    * @param request a number that no other call with this client id uses
    */
   submit(request: number, call: ClientCall, timeoutTicks: number, done: Call['done']): void {
-    const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
-    const state: Call = { request, call, done, deadline, step: undefined, commits: 0, reason: '' };
-    if (this.hasRoom) this.activate(state);
-    else this.queued.add(state);
-    this.calls.set(request, state);
+    const { cache } = this;
+    if (cache === undefined || call.kind === 'scan')
+      this.execute(request, call, timeoutTicks, done);
+    else if (call.kind === 'read') cache.read(request, call.key, timeoutTicks, done);
+    else this.execute(request, call, timeoutTicks, cache.beginWrite(call.key, done));
   }
 
   /**
    * Ends calls without waiting for their results.
-   * @param requests calls in progress, oldest first; by default, all of them
+   * @param requests the calls, oldest first; by default, all that are in progress
    */
   abandon(requests: readonly number[] = [...this.calls.keys()]): void {
     // Start with the queued calls, which would otherwise be sent as the active ones end.
     for (const request of requests.toReversed()) {
-      const call = this.calls.get(request)!;
+      const call = this.calls.get(request);
+      if (call === undefined) continue;
       const outcome = call.commits > 0 ? 'unknown' : 'failed';
       this.end(call, { ...stepResult(outcome, call.reason), isAbandoned: true });
     }
@@ -172,13 +178,16 @@ export class ClusterClient {
   onMessage(from: string, message: NodeReplyMessage): void {
     this.silent.delete(from);
     if (message.kind === 'clientRing') this.onRing(from, message);
-    else this.onReply(from, message);
+    else if (message.kind === 'clientReply') this.onReply(from, message);
+    else if (message.kind === 'clientCacheable') this.onCacheable(from, message);
+    else this.cache?.subscriptions.onInvalidate(from, message);
   }
 
   /** Called when the connection to a node fails. Retries its calls without waiting for timeouts. */
   onDisconnected(node: string): void {
     this.silent.add(node);
     this.retries.skip(node);
+    this.cache?.subscriptions.close(node);
     for (const { call } of this.retries.attempts()) this.retries.onRejected(call.request, node, '');
   }
 
@@ -186,6 +195,19 @@ export class ClusterClient {
     if (kind === ROUND) this.onRound();
     else if (kind === DEADLINE) this.abandon([request]);
     else this.retries.onTimer(kind, request);
+  }
+
+  private execute(
+    request: number,
+    call: ClientCall,
+    timeoutTicks: number,
+    done: Call['done'],
+  ): void {
+    const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
+    const state: Call = { request, call, done, deadline, step: undefined, commits: 0, reason: '' };
+    if (this.hasRoom) this.activate(state);
+    else this.queued.add(state);
+    this.calls.set(request, state);
   }
 
   private get hasRoom(): boolean {
@@ -202,7 +224,8 @@ export class ClusterClient {
       const { from, count } = call;
       this.begin(state, { kind: 'clientScan', cluster, client, request, from, count });
     } else if (call.kind === 'read') {
-      this.begin(state, { kind: 'clientRead', cluster, client, request, key: call.key });
+      const { key, cache } = call;
+      this.begin(state, { kind: 'clientRead', cluster, client, request, key, cache });
     } else {
       const { kind: operation, key, context } = call;
       const { ttlTicks, expiresAt } = call.kind === 'put' ? call : { ttlTicks: 0, expiresAt: 0 };
@@ -225,6 +248,12 @@ export class ClusterClient {
     call.step = step;
     this.retries.end(call.request);
     this.retries.begin(call.request, call);
+  }
+
+  private onCacheable(node: string, reply: ClientCacheable): void {
+    const { request, epoch, outcome, cache } = reply;
+    const result = { ...stepResult(outcome, '', reply), cache: { ...cache, node } };
+    this.onReply(node, { kind: 'clientReply', step: 'clientRead', request, epoch, ...result });
   }
 
   /** Handles the reply to any attempt of a call's current step, including one that timed out. */
@@ -306,6 +335,7 @@ export class ClusterClient {
     const { host, silent } = this;
     host.setTimer(ROUND_TICKS, ROUND);
     this.isRefreshing = false;
+    this.cache?.subscriptions.onRound();
     const nodes = new Set([...this.owners(), ...host.seeds()]);
     for (const node of silent) {
       if (nodes.has(node)) this.retries.skip(node);
@@ -325,6 +355,7 @@ function valueOf(call: ClientCall): string {
 /** Whether the replicas rejected a write for a reason that a retry would meet again. */
 function isPermanent(reason: Reason, step: ClientStep): boolean {
   // With vector clocks, a retry is stale once the key no longer remembers writes of its age.
+  if (reason === 'cache with vector clocks') return true;
   if (reason === 'stale') return 'isRetry' in step;
   return reason === 'out of memory' || reason === 'full' || reason === 'too many siblings';
 }

@@ -6,6 +6,11 @@
 
 const REQUESTS_PER_BOOT = 0x1_0000_0000;
 
+/** Returns the first number of the requests that a simulated client's cache makes on its own. */
+export function firstCacheRequestOf(boot: number): number {
+  return firstRequestOf(boot) + REQUESTS_PER_BOOT / 2;
+}
+
 /** Returns the first request number that a client uses in the given boot. */
 export function firstRequestOf(boot: number): number {
   // Return a literal for the first boot, because V8 would compute the general formula as a slower

@@ -4,6 +4,7 @@
  */
 
 import { type Address, nodeName, parseAddress } from '../address';
+import { ReaderTable } from '../client/cache/reader-table';
 import { ClientService } from '../client/client-service';
 import type { Host, TimerKind } from '../host';
 import type { Message } from '../message';
@@ -39,6 +40,7 @@ export class ActiveNode {
   readonly host: Host;
   readonly node: Node;
   readonly clients: ClientService;
+  readonly readers: ReaderTable;
   readonly router: RequestRouter;
   readonly scan: ClusterScan;
   readonly deduplicator: Deduplicator;
@@ -59,8 +61,10 @@ export class ActiveNode {
     const others = peers.present.map(({ number }) => number);
     const isLegacyPeer = (peer: Address) =>
       peers.isConnected(peer) && peers.get(peer)!.storageId === undefined;
+    this.readers = new ReaderTable(host);
     const node = new Node(host, {
       ...settings,
+      readers: this.readers,
       isLegacyPeer,
       // Use the known peers as gossip seeds, and this node itself only if there are none. A node
       // that is not a seed keeps resending its join request until a peer responds.
@@ -95,6 +99,7 @@ export class ActiveNode {
       { cluster: identity.cluster, store: settings.store!, ring: settings.ring },
       {
         node,
+        readers: this.readers,
         router: this.router,
         scan: this.scan,
         isConnected,
@@ -181,6 +186,7 @@ export class ActiveNode {
   onRound(): void {
     this.ownership.onRound();
     this.router.checkTimeouts();
+    this.readers.onRound();
     this.deduplicator.votes.expire();
     if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
     this.hasSettled = true;

@@ -1,5 +1,6 @@
 /** The messages and events of a `ClusterNode`. */
 
+import { cacheEvents } from '../client/cache/cache-events';
 import { clientRequestMessages, nodeReplyMessages } from '../client/client-messages';
 import type { Field } from '../fields';
 import { text } from '../fields';
@@ -52,4 +53,4 @@ export const clusterNodeMessages = Catalog.union(
   }),
 );
 
-export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents);
+export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents, cacheEvents);

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../address';
+import type { ReaderStatus } from '../client/cache/reader-table';
 import type { NodeStatus } from '../node';
 import type { RingFacts } from '../ring/diagnosis';
 import type { ActiveNode } from './active-node';
@@ -23,6 +24,8 @@ export interface NodeQueries {
   foreignNodes(): string[];
   /** The number of request IDs that were forgotten early to limit memory use. */
   evictedRequestIds(): number;
+  /** The state of the table of clients that cache this node's keys. */
+  cacheReaders(): ReaderStatus;
 }
 
 export function queriesOf(active: ActiveNode): NodeQueries {
@@ -39,5 +42,6 @@ export function queriesOf(active: ActiveNode): NodeQueries {
     isAdmitted: (peer, session) => peers.admitted(peer)?.session === session,
     foreignNodes: () => active.foreignNodes(),
     evictedRequestIds: () => active.deduplicator.votes.evictions,
+    cacheReaders: () => active.readers.status(),
   };
 }

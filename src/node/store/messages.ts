@@ -184,6 +184,7 @@ export interface SiblingSet {
  * - `clock ahead`: the write's timestamp is too far ahead of a replica's clock.
  * - `clock skew`: the node that handles the request does not trust its own clock.
  * - `out of memory`: replicas are at their memory limit.
+ * - `cache with vector clocks`: the client has a read cache, which cannot hold siblings.
  * - `too many siblings`: the write would exceed the limit on the number or size of a key's siblings.
  */
 export type Reason =
@@ -197,6 +198,7 @@ export type Reason =
   | 'clock ahead'
   | 'clock skew'
   | 'out of memory'
+  | 'cache with vector clocks'
   | 'too many siblings';
 
 /** Whether a retry of the same request may succeed. */
@@ -371,6 +373,7 @@ export const reasonField = oneOf<Reason>(
   'clock skew',
   'out of memory',
   'too many siblings',
+  'cache with vector clocks',
 );
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);

@@ -145,6 +145,8 @@ export interface StoreDependencies {
    * The argument is the name of the ring version.
    */
   streamed?(version: string): void;
+  /** Called when a key's record changes on this node. `version` is undefined if it was removed. */
+  readonly changed?: ((key: string, version: Version | undefined) => void) | undefined;
 }
 
 export class Store {
@@ -693,6 +695,7 @@ export class Store {
 
   private onChanged(key: string, record: StoredRecord | undefined): void {
     this.tombstones.onChanged(key, record);
+    this.dependencies.changed?.(key, record?.version);
     if (record !== undefined) {
       this.index.add(key);
       this.digests?.set(key, record.version);

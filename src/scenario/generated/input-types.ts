@@ -317,6 +317,26 @@ export interface WorkloadWords {
    * Needs `preset: production`. Default: 0.
    */
   readonly libraryClients?: Count;
+  /** Read cache of each of the `libraryClients`. Default: no cache. */
+  readonly cache?: {
+    /**
+     * How entries are kept fresh. `ttl` uses an entry until it times out, `invalidate` also drops
+     * it when a node reports a change, and `validate` checks its version on every read. With
+     * `mixed`, the clients use these three in turn. `none` only measures the reads, as a baseline.
+     */
+    readonly policy: 'none' | 'ttl' | 'invalidate' | 'validate' | 'mixed';
+    /** How long an entry may be used. `validate` ignores this limit. Default: 5s. */
+    readonly ttl?: Duration;
+    /** Number of entries. The least recently used entry is evicted first. Default: 10000. */
+    readonly maxEntries?: Count;
+    /**
+     * Which keys to read ahead after a miss. `sequential` increments the number in the key, and
+     * `successor` takes the key that followed it last time. Default: none.
+     */
+    readonly prefetch?: 'none' | 'sequential' | 'successor';
+    /** Number of keys to read ahead. Default: 4. */
+    readonly prefetchDepth?: Count;
+  };
   /** Rate at which each client sends requests, without waiting for responses (open loop). */
   readonly ratePerClient?: Rate;
   /**
@@ -330,9 +350,10 @@ export interface WorkloadWords {
     readonly count: Count;
     /**
      * How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the
-     * others. Default: uniform.
+     * others. With `sequential`, each client scans the keys in order, again and again. `shuffled`
+     * does the same in a fixed random order. Default: uniform.
      */
-    readonly distribution?: 'uniform' | 'zipf';
+    readonly distribution?: 'uniform' | 'zipf' | 'sequential' | 'shuffled';
   };
   /**
    * Percentage of each operation type. The percentages must add up to 100%. With vector clocks,
@@ -770,6 +791,11 @@ export interface CheckWords {
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
     readonly budget?: Count;
   };
+  /**
+   * Every read is as fresh as its client's cache policy guarantees, reflects that client's own
+   * writes, and returns no expired value.
+   */
+  readonly cacheCoherent: NoWords;
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: NoWords;
   /**

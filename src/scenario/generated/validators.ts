@@ -90,9 +90,16 @@ export const ring: FieldsOf<NamedRing> = {
 export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> = {
   count: whole(1, 1000),
   libraryCount: optional(whole(0, 1000)),
+  cache: optional(object({
+    policy: oneOf('none', 'ttl', 'invalidate', 'validate', 'mixed'),
+    ttlTicks: whole(1),
+    maxEntries: whole(1, 1000000),
+    prefetch: oneOf('none', 'sequential', 'successor'),
+    prefetchDepth: whole(1, 64),
+  })),
   keys: object({
     count: whole(1, 1000000),
-    distribution: oneOf('uniform', 'zipf'),
+    distribution: oneOf('uniform', 'zipf', 'sequential', 'shuffled'),
   }),
   mix: object({
     read: between(0, 1),
@@ -546,6 +553,11 @@ export interface CheckOptions {
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
     readonly budget?: number;
   };
+  /**
+   * Every read is as fresh as its client's cache policy guarantees, reflects that client's own
+   * writes, and returns no expired value.
+   */
+  readonly cacheCoherent: object;
   /** No replica overwrites a version with an older one. */
   readonly versionsNeverFall: object;
   /**
@@ -662,6 +674,7 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     conditions: optional(flag),
     budget: optional(whole(1)),
   },
+  cacheCoherent: {},
   versionsNeverFall: {},
   quorumsMeet: {},
   quorumsKeepAcknowledged: {},
@@ -715,6 +728,7 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   replicasAgree: 'store',
   readsAreMonotone: 'store',
   linearizable: 'store',
+  cacheCoherent: 'store',
   versionsNeverFall: 'store',
   quorumsMeet: 'store',
   quorumsKeepAcknowledged: 'store',

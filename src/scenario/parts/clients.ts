@@ -2,6 +2,7 @@
 
 import { type Address, clientAddress } from '../../node/address';
 import type { ClockOptions } from '../../node/store/hybrid-clock';
+import type { ClientCacheOptions } from './client-cache';
 
 /**
  * Where operations are coordinated: on the node that a client contacts, in each client, or on one
@@ -18,6 +19,8 @@ export interface ClientsOptions {
    * settings for stamps, timeouts and retries. Needs the production preset. Default: 0.
    */
   readonly libraryCount?: number;
+  /** The read cache of each client that runs the client library. Default: no cache. */
+  readonly cache?: ClientCacheOptions;
   /**
    * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
    * for each operation to end before it schedules the next.
@@ -28,8 +31,11 @@ export interface ClientsOptions {
    * next (closed loop). At least 1; may be fractional.
    */
   readonly intervalTicks: number;
-  /** Number of keys (`k1`, `k2` and so on) and their popularity distribution. */
-  readonly keys: { readonly count: number; readonly distribution: 'uniform' | 'zipf' };
+  /** Number of keys (`k1`, `k2` and so on) and how clients choose among them. */
+  readonly keys: {
+    readonly count: number;
+    readonly distribution: 'uniform' | 'zipf' | 'sequential' | 'shuffled';
+  };
   /** Share of each operation type. The shares must add up to 1. */
   readonly mix: {
     readonly read: number;

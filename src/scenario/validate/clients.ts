@@ -20,6 +20,10 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   requireInteger(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
   requireInteger(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
   requireFields(place, clients, fields);
+  if (clients.cache !== undefined && (clients.libraryCount ?? 0) === 0)
+    throw new InputError(fieldAt(place, 'cache'), 'needs `libraryClients`: only they have a cache');
+  if (clients.cache !== undefined && scenario.cluster.store.clock === 'vector')
+    throw new InputError(fieldAt(place, 'cache'), 'cannot be combined with `clock: vector`');
   const { mix } = clients;
   const sum = mix.read + mix.update + mix.delete + (mix.put ?? 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;

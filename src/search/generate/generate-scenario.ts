@@ -11,6 +11,7 @@ import type { FaultStep } from '../../scenario/model/fault-plan';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { RandomRoot } from '../../simulation/random';
+import { withGeneratedCache } from './cache';
 import { checksOf } from './checks';
 import { isClockJump, withTtls } from './clock-jump';
 import { withGeneratedWorkload } from './workload';
@@ -78,7 +79,7 @@ export function generate(
 }
 
 function withVariedSettings(scenario: Scenario, random: RandomRoot): Scenario {
-  const loaded = withGeneratedWorkload(scenario, random);
+  const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
   return withoutRepair(withSmallLimits(loaded, random, roundTripTicksOf(scenario)), random);
 }
 

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { CLIENTS_MAX } from '../../node/address';
+import type { CacheOptions } from '../../node/client/cache/cache-options';
 import type { ClientRequestMessage } from '../../node/client/client-messages';
 import {
   type CallResult,
@@ -18,27 +19,35 @@ export interface SocketHostOptions extends NodeCredentials {
   readonly seeds: () => readonly string[];
   /** Called when a node fails or responds to a ring request. `problem` is undefined if it works. */
   readonly onNodeStatus: (node: string, problem: string | undefined) => void;
+  readonly cache?: CacheOptions | undefined;
 }
 
 export class SocketHost implements ClientHost {
+  readonly client: ClusterClient;
   /**
    * Nodes detect a retry by its client id and request number. Clients cannot coordinate these, so
    * both start at random values, 62 bits in all.
    */
-  readonly client = new ClusterClient(this, 1 + randomInt(CLIENTS_MAX));
-  private nextRequest = randomInt(2 ** 20) * 2 ** 32 + randomInt(2 ** 32);
+  private lastRequest = randomInt(2 ** 20) * 2 ** 32 + randomInt(2 ** 32);
   private readonly connections = new Map<string, NodeConnection>();
   private readonly timers = new Map<TimerId, NodeJS.Timeout>();
   private lastTimer = 0;
 
   constructor(private readonly options: SocketHostOptions) {
+    this.client = new ClusterClient(this, 1 + randomInt(CLIENTS_MAX), options.cache);
     this.client.start();
   }
 
-  /** Starts a call and returns its request number. */
+  /** Starts a call and returns its request number. Never calls `done` synchronously. */
   submit(call: ClientCall, timeoutMs: number, done: (result: CallResult) => void): number {
-    const request = this.nextRequest++;
-    this.client.submit(request, call, timeoutMs, done);
+    const request = this.nextRequest();
+    let isSynchronous = true;
+    this.client.submit(request, call, timeoutMs, (result) => {
+      // A microtask would let a loop of cache hits starve the sockets that carry invalidations.
+      if (isSynchronous) setImmediate(done, result);
+      else done(result);
+    });
+    isSynchronous = false;
     return request;
   }
 
@@ -47,6 +56,10 @@ export class SocketHost implements ClientHost {
     this.client.abandon();
     for (const timer of this.timers.values()) clearTimeout(timer);
     for (const connection of this.connections.values()) connection.close();
+  }
+
+  nextRequest(): number {
+    return ++this.lastRequest;
   }
 
   seeds(): readonly string[] {

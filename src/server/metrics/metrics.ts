@@ -1,6 +1,8 @@
 /** Prometheus metrics. Other modules import only types from here, so prom-client loads on demand. */
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { CacheStats } from '../../node/client/cache/read-cache';
+import type { ReaderStatus } from '../../node/client/cache/reader-table';
 import type { NodeStatus } from '../../node/node';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
@@ -14,8 +16,23 @@ export interface MetricsSnapshot {
   readonly version: string;
   readonly status: NodeStatus;
   readonly foreignNodes: number;
+  readonly readers: ReaderStatus;
   readonly outcomes: OutcomeCounts;
   readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
+}
+
+/** The values that are read from a proxy at each scrape. */
+export interface ProxySnapshot {
+  readonly outcomes: OutcomeCounts;
+  readonly cache: CacheStats | undefined;
+}
+
+export function renderProxyMetrics({ outcomes, cache }: ProxySnapshot): Promise<string> {
+  const scrape = new Scrape();
+  addOperations(scrape, outcomes);
+  if (cache !== undefined) addCache(scrape, cache);
+  addProcess(scrape);
+  return scrape.registry.metrics();
 }
 
 export class Metrics {
@@ -50,6 +67,7 @@ export class Metrics {
     version,
     status,
     foreignNodes,
+    readers,
     outcomes,
     traffic,
   }: MetricsSnapshot): Promise<string> {
@@ -69,6 +87,7 @@ export class Metrics {
         'Number of --join addresses that belong to a different cluster.',
       )
       .set(foreignNodes);
+    addReaders(scrape, readers);
     addOperations(scrape, outcomes);
     scrape.registry.registerMetric(this.latency);
     const events = scrape.counter(
@@ -139,6 +158,41 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
     'Offset of the local wall clock from cluster time; positive if it is ahead.',
     offset,
   );
+}
+
+function addReaders(
+  scrape: Scrape,
+  { sessions, bytes, invalidations, overflows }: ReaderStatus,
+): void {
+  scrape
+    .gauge('ringsim_tracking_sessions', 'Clients whose cached keys this node tracks.')
+    .set(sessions);
+  scrape.gauge('ringsim_tracking_bytes', 'Estimated size of the table of tracked keys.').set(bytes);
+  scrape
+    .counter('ringsim_tracking_invalidations_total', 'Invalidations of cached keys.')
+    .inc(invalidations);
+  scrape
+    .counter('ringsim_tracking_overflows_total', 'Tracking sessions ended or refused at a limit.')
+    .inc(overflows);
+}
+
+function addCache(scrape: Scrape, stats: CacheStats): void {
+  const counter = (name: string, help: string, value: number) => {
+    scrape.counter(name, help).inc(value);
+  };
+  const { hits, misses, prefetches, wastedPrefetches, invalidations, evictions } = stats;
+  counter('ringsim_cache_hits_total', 'Reads that used a cached value.', hits);
+  counter('ringsim_cache_misses_total', 'Reads that did not use a cached value.', misses);
+  counter('ringsim_cache_prefetches_total', 'Keys that were prefetched.', prefetches);
+  counter(
+    'ringsim_cache_prefetches_used_total',
+    'Prefetches that led to a hit.',
+    prefetches - wastedPrefetches,
+  );
+  counter('ringsim_cache_invalidations_total', 'Invalidations received from nodes.', invalidations);
+  counter('ringsim_cache_evictions_total', 'Entries evicted at a size limit.', evictions);
+  scrape.gauge('ringsim_cache_entries', 'Entries in the cache.').set(stats.entries);
+  scrape.gauge('ringsim_cache_bytes', 'Size of the cached keys and values.').set(stats.bytes);
 }
 
 function addOperations(scrape: Scrape, outcomes: OutcomeCounts): void {

@@ -1,7 +1,8 @@
-/** A stateless RESP server that forwards commands to a cluster, with retries and failover. */
+/** A RESP server that forwards commands to a cluster, with retries and failover. */
 
 import { SocketHost, type SocketHostOptions } from '../client/socket-host';
 import { InstrumentedStore } from '../metrics/instrumented-store';
+import type { ProxySnapshot } from '../metrics/metrics';
 import { maxClientConnections } from '../net/connection-limit';
 import { NodeListener } from '../net/listener';
 import type { Certificates, Contact } from '../net/tls';
@@ -17,6 +18,7 @@ export interface ProxyOptions extends SocketHostOptions, Contact {
 
 export class ProxyServer {
   private readonly host: SocketHost;
+  private readonly store: InstrumentedStore;
   private readonly resp: RespServer;
   private readonly listener: NodeListener;
 
@@ -25,8 +27,8 @@ export class ProxyServer {
     const connectionsMax = maxClientConnections();
     const info = () => ({ Server: { ringsim_version: version, tcp_port: port } });
     this.host = new SocketHost(options);
-    const store = new InstrumentedStore(new ProxyStore(this.host), info);
-    this.resp = new RespServer(store, { password, connectionsMax });
+    this.store = new InstrumentedStore(new ProxyStore(this.host), info);
+    this.resp = new RespServer(this.store, { password, connectionsMax });
     this.listener = new NodeListener({
       certificates,
       pendingMax: connectionsMax,
@@ -51,6 +53,14 @@ export class ProxyServer {
       server.host.close();
       throw error;
     }
+  }
+
+  healthProblem(): string | undefined {
+    return this.host.client.owners().length === 0 ? 'no node has responded yet' : undefined;
+  }
+
+  metricsSnapshot(): ProxySnapshot {
+    return { outcomes: this.store.outcomes, cache: this.host.client.cache?.stats() };
   }
 
   /** Stops accepting commands, and resolves once those in flight have been answered. */

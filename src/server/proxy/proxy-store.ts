@@ -1,5 +1,6 @@
 /** Implements the RESP server's `KeyValueStore` interface with a client of a remote cluster. */
 
+import type { CacheStats } from '../../node/client/cache/read-cache';
 import {
   CALL_TIMEOUT_TICKS,
   type CallResult,
@@ -44,7 +45,12 @@ export class ProxyStore implements KeyValueStore {
   }
 
   info(): Info {
-    return { Cluster: { owner_addresses: this.host.client.owners().join(' ') } };
+    const { client } = this.host;
+    const stats = client.cache?.stats();
+    return {
+      Cluster: { owner_addresses: client.owners().join(' ') },
+      ...(stats && { Cache: cacheInfo(stats) }),
+    };
   }
 
   private submit(call: ClientCall, done: Done): void {
@@ -52,6 +58,11 @@ export class ProxyStore implements KeyValueStore {
       done(toStoreResult(result));
     });
   }
+}
+
+function cacheInfo({ wastedPrefetches, ...others }: CacheStats): Info[string] {
+  const fields = Object.entries({ ...others, wasted_prefetches: wastedPrefetches });
+  return Object.fromEntries(fields.map(([name, value]) => [`cache_${name}`, value]));
 }
 
 function toStoreResult({ outcome, reason, value, expiresAt }: CallResult): StoreResult {

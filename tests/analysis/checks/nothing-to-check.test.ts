@@ -52,6 +52,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],
   linearizable: [WRITTEN, 'read', READ],
+  cacheCoherent: [WRITTEN, 'read', READ],
   quorumsMeet: [WRITTEN, 'read', READ],
   writesReachQuorum: [IDLE, 'acknowledged write', WRITTEN],
   quorumsKeepAcknowledged: [IDLE, 'acknowledged write', WRITTEN],

@@ -64,7 +64,7 @@ class Fixture {
     const { clock } = this;
     const send = (node: string, step: ClientRequestMessage) => {
       if (step.kind === 'clientRingRequest') this.ringRequests.push(node);
-      else this.steps.push({ node, step });
+      else this.steps.push({ node, step: step as ClientStep });
     };
     this.client = new ClusterClient(
       {
@@ -73,6 +73,7 @@ class Fixture {
         cancel: clock.cancel.bind(clock),
         seeds: () => [SEED],
         send,
+        nextRequest: () => ++this.requests,
         onRing: () => undefined,
       },
       1,

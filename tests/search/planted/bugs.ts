@@ -3,6 +3,7 @@
  * must find.
  */
 
+import { CACHE_BUGS } from './cache-bugs';
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
@@ -13,6 +14,7 @@ const KEEP_FAILED_REMOVALS =
   'this.failedRemovals = changes.filter(({ record }) => record === undefined)';
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
+  ...CACHE_BUGS,
   ...CLOCK_BUGS,
   ...CLUSTER_BUGS,
   ...MEMBERSHIP_BUGS,

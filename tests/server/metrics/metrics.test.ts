@@ -37,10 +37,18 @@ test('metrics keep their names, types, labels and buckets over repeated scrapes'
     ...['ringsim_keys', 'ringsim_rebuilding', 'ringsim_memory_used_bytes'],
     ...['ringsim_memory_max_bytes', 'ringsim_clock_trusted', 'ringsim_clock_offset_seconds'],
     'ringsim_foreign_nodes',
+    'ringsim_tracking_sessions',
+    'ringsim_tracking_bytes',
     ...['ringsim_connections', 'process_resident_memory_bytes', 'process_start_time_seconds'],
   ]);
   expect(namesOf('counter')).toEqual([
-    ...['ringsim_hints_dropped_total', 'ringsim_operations_total', 'ringsim_events_total'],
+    ...[
+      'ringsim_hints_dropped_total',
+      'ringsim_tracking_invalidations_total',
+      'ringsim_tracking_overflows_total',
+      'ringsim_operations_total',
+      'ringsim_events_total',
+    ],
     ...['ringsim_received_bytes_total', 'ringsim_sent_bytes_total', 'process_cpu_seconds_total'],
   ]);
   expect(namesOf('histogram')).toEqual(['ringsim_operation_seconds']);

@@ -6,6 +6,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { EventSink } from '../../../node/events';
 import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
 import { AvailabilityCheck } from './availability';
+import { CacheCoherent } from './cache-coherent';
 import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { SinkRegistry } from '../sink-registry';
 import { LinearizableCheck } from './linearizable';
@@ -116,6 +117,10 @@ export function createStoreEvaluator(
     case 'linearizable': {
       const check = new LinearizableCheck(scenario, expectation);
       registry.add(check.recorder);
+      return () => check.verdict();
+    }
+    case 'cacheCoherent': {
+      const check = registry.add(new CacheCoherent(scenario));
       return () => check.verdict();
     }
     case 'availability': {

@@ -177,6 +177,14 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} dropped ${quoteValue(event.key)} after handing it off to its new owners`;
     case 'clockRecovered':
       return `${actor}'s clock was back in sync`;
+    case 'cacheRead':
+      return `${actor} had a cache ${event.result === 'miss' ? 'miss' : 'hit'} for ${quoteValue(event.key)}`;
+    case 'cacheFilled':
+      return `${actor} cached ${quoteValue(event.key)} from ${event.from}`;
+    case 'cacheInvalidated':
+      return `${actor} received an invalidation of ${quoteValue(event.key)} from ${event.from}`;
+    case 'prefetching':
+      return `${actor} began to prefetch ${quoteValue(event.key)}`;
     case 'memoryFull':
       return `${actor} reached its memory limit`;
     case 'replyForgotten':

@@ -1,13 +1,16 @@
 /** `proxy`: gives Redis clients one address for a whole cluster. */
 
 import type { Argv } from 'yargs';
+import { mapDefined } from '../../../common/omit-undefined';
 import { seedsOf } from '../../../node/cluster/seeds';
+import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readPem, readProxyCredentials } from '../../flags/credentials';
-import { parsePort } from '../../flags/host-port';
+import { type HostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { VERSION } from '../../process/program-name';
 import { command, requireNoPositionals } from '../command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
+import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
 
 export const proxy = command({
@@ -19,6 +22,8 @@ export const proxy = command({
     requireNoPositionals(rest, 'proxy');
     const { host } = flags;
     const port = parsePort('--port', flags.port);
+    const cache = parseCacheFlags(flags);
+    const metricsAddress = mapDefined(flags.metricsAddr, parseMetricsAddress);
     // Names are left unresolved, because each connection looks up its name and tries every address.
     const seeds = parseJoinList(join).flatMap((target) => seedsOf(target, []));
     const access = readProxyCredentials(flags);
@@ -34,22 +39,37 @@ export const proxy = command({
       port,
       ...access,
       tls,
+      cache,
       seeds: () => nodes.seeds,
       version: VERSION,
       onNodeStatus: (node, problem) => {
         nodes.onStatus(node, problem);
       },
     });
-    log.write('starting', `proxy listening on ${host}:${port}, joining ${join.join(' ')}`);
-    await stopped;
-    await server.close();
+    try {
+      const metrics = metricsAddress && (await startMetricsServer(metricsAddress, server));
+      log.write('starting', `proxy listening on ${host}:${port}, joining ${join.join(' ')}`);
+      await stopped;
+      metrics?.close().closeAllConnections();
+    } finally {
+      await server.close();
+    }
     log.write('stopped', 'proxy stopped');
     return 0;
   },
 });
 
+async function startMetricsServer(address: HostPort, proxy: ProxyServer) {
+  const { startHttpServer } = await import('../../../server/metrics/http-server.js');
+  const { renderProxyMetrics } = await import('../../../server/metrics/metrics.js');
+  return startHttpServer(address, {
+    healthProblem: () => proxy.healthProblem(),
+    metrics: () => renderProxyMetrics(proxy.metricsSnapshot()),
+  });
+}
+
 function proxyFlags(flags: Argv) {
-  return flags
+  const common = flags
     .option('join', {
       type: 'string',
       array: true,
@@ -92,6 +112,13 @@ function proxyFlags(flags: Argv) {
       requiresArg: true,
       describe: 'PEM file containing the private key for --tls-cert',
     } as const)
+    .option('metrics-addr', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',
+    } as const);
+  return cacheFlags(common)
     .example('$0 proxy --join localhost:7001,localhost:7002', 'Serve a local cluster on port 7000')
     .example('redis-cli -p 7000 set greeting hello', 'Write a key through the proxy');
 }

@@ -6,7 +6,7 @@ import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
 import { command } from '../command';
 import { loadSettings } from '../../flags/config-file';
-import { parseHostPort, parsePort } from '../../flags/host-port';
+import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
@@ -167,10 +167,7 @@ async function loadMetrics(): Promise<ServeOptions['createMetrics']> {
 async function startMetricsServer(text: string | undefined, node: () => Running | undefined) {
   if (text === undefined) return undefined;
   const { startHttpServer } = await import('../../../server/metrics/http-server.js');
-  const address = text.includes(':')
-    ? parseHostPort('--metrics-addr', text)
-    : { host: 'localhost', port: parsePort('--metrics-addr', text) };
-  return startHttpServer(address, {
+  return startHttpServer(parseMetricsAddress(text), {
     healthProblem: () => {
       const running = node();
       return running === undefined ? 'starting' : running.healthProblem();

@@ -180,6 +180,10 @@ export const CHECKS = {
       }),
     },
   ),
+  cacheCoherent: check(
+    'store',
+    "Every read is as fresh as its client's cache policy guarantees, reflects that client's own writes, and returns no expired value.",
+  ),
   versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
   quorumsMeet: check(
     'store',

@@ -9,6 +9,7 @@ import type { Path } from '../core/tree';
 import type { ValueKind } from '../core/value-kind';
 import { count, duration, end, interval, mean, moment, share, word } from '../core/scalar-kinds';
 import { withShorthand, map } from '../core/container-kinds';
+import { cache } from './cache';
 import { announcements, operations } from './operations';
 
 const CLIENTS_MAX = 1000;
@@ -28,8 +29,8 @@ const keys = withShorthand(
     { count: count('Number of keys, named k1, k2 and so on.', { min: 1, max: KEYS_MAX }) },
     {
       distribution: word(
-        'How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the others.',
-        ['uniform', 'zipf'],
+        'How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the others. With `sequential`, each client scans the keys in order, again and again. `shuffled` does the same in a fixed random order.',
+        ['uniform', 'zipf', 'sequential', 'shuffled'],
         {
           default: 'uniform',
         },
@@ -71,6 +72,7 @@ const clientKeys = {
     'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
+  cache,
   ratePerClient: interval(
     'Rate at which each client sends requests, without waiting for responses (open loop).',
     {

@@ -12,6 +12,7 @@ const OUT_OF_MEMORY = 'out of memory';
  */
 const ADVICE: Readonly<Record<string, string>> = {
   [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
+  'cache with vector clocks': 'start the proxy without --cache',
   'clock skew':
     "a node's clock is out of sync or not yet verified, which is normal while the node starts or rebuilds; check /healthz or try another node",
 };

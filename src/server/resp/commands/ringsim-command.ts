@@ -20,18 +20,24 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
   if (execute === undefined)
     throw new CommandError('ERR RINGSIM is not available on this server; connect to a node');
   const request = parseMessage(args.length === 2 ? args[1]! : Buffer.concat(args.slice(1)));
+  const send = (reply: NodeReplyMessage) => {
+    respond(bulk(encodeToByteString(nodeReplyMessages, reply)));
+  };
+  // A held poll uses no store resources, so it must not take the place of an operation.
+  if (request.kind === 'clientWatch') {
+    execute(request, send);
+    return;
+  }
   store.submitUnordered<NodeReplyMessage>(
     request.kind === 'clientCommit' ? request.value.length : undefined,
     (ended) => {
       execute(request, (reply) => {
-        if (reply.kind === 'clientReply' && reply.step === 'clientRead')
+        if (request.kind === 'clientRead' && 'value' in reply)
           store.observeRead(reply.value.length);
         ended(reply);
       });
     },
-    (reply) => {
-      respond(bulk(encodeToByteString(nodeReplyMessages, reply)));
-    },
+    send,
   );
 }
 

@@ -1,0 +1,89 @@
+/** Checks each read against the guarantee of its client's cache policy. */
+
+import type { RawVerdict } from '../../../history/verdict';
+import { clientAddress, clientNumber, nodeName } from '../../../node/address';
+import type { CacheEvent } from '../../../node/client/cache/cache-events';
+import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
+import type { EventSink, EventView } from '../../../node/events';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { cacheOf } from '../../../scenario/parts/client-cache';
+import type { ClientsOptions } from '../../../scenario/parts/clients';
+import { InvalidationTracker } from '../trackers/invalidation-tracker';
+import { type MeasuredRead, StalenessTracker } from '../trackers/staleness-tracker';
+import { Violations } from '../violations';
+
+const CHECK = 'cacheCoherent';
+const MILLION = 1_000_000;
+
+export class CacheCoherent implements EventSink {
+  readonly kinds: readonly string[];
+  private readonly clients: ClientsOptions | undefined;
+  private readonly staleness: StalenessTracker;
+  private readonly invalidations = new InvalidationTracker();
+  private readonly violations = new Violations();
+  /** The rate of the slowest clock. A client measures TTLs and leases on its own clock. */
+  private readonly clockRate: number;
+  /** Why the read that is about to end should not have been a hit, and the event that shows it. */
+  private missedInvalidation: readonly [problem: string, event: number] | undefined;
+
+  constructor(scenario: Scenario) {
+    const { workload, faults } = scenario;
+    const drifts = faults.map((step) => ('clock' in step ? (step.driftPpm ?? 0) : 0));
+    this.clients = 'course' in workload ? undefined : workload.clients;
+    this.clockRate = 1 + Math.min(0, ...drifts) / MILLION;
+    this.staleness = new StalenessTracker(scenario, (read) => {
+      this.onRead(read);
+    });
+    this.kinds = ['cacheRead', ...this.staleness.kinds, ...this.invalidations.kinds];
+  }
+
+  on(event: EventView): void {
+    if (event.kind === 'cacheRead') this.onCacheRead(event);
+    else if (this.staleness.kinds.includes(event.kind)) this.staleness.on(event);
+    else this.invalidations.on(event);
+  }
+
+  verdict(): RawVerdict {
+    const passed = "every read kept the guarantee of its client's cache policy";
+    return this.violations.verdict(CHECK, passed, 'reads to check');
+  }
+
+  private onCacheRead({ node, time, data }: EventView): void {
+    const { key, result } = data as Extract<CacheEvent, { kind: 'cacheRead' }>;
+    const client = clientNumber(node);
+    if (result === 'miss' || cacheOf(this.clients, client)?.policy !== 'invalidate') return;
+    const { from, outdated, isInvalidated } = this.invalidations.entryOf(client, key)!;
+    if (outdated === undefined) return;
+    if (!isInvalidated && time - outdated.time <= this.onSlowestClock(LEASE_TICKS)) return;
+    const since = `${nodeName(from)} ${outdated.cause} at tick ${outdated.time}`;
+    const why = isInvalidated ? 'invalidated the key' : 'the lease had ended';
+    this.missedInvalidation = [`from the cache, though ${since} and ${why}`, outdated.event];
+  }
+
+  private onRead(read: MeasuredRead): void {
+    const { event, begunAt, client, key, value } = read;
+    const [problem, evidence] = this.missedInvalidation ?? this.problemOf(read) ?? [];
+    this.missedInvalidation = undefined;
+    this.violations.hasChecked = true;
+    if (problem === undefined) return;
+    const reader = client === 0 ? 'a' : `${nodeName(clientAddress(client))}'s`;
+    const result = value === undefined ? 'nothing' : JSON.stringify(value);
+    const what = `${reader} read of ${JSON.stringify(key)} at tick ${begunAt} returned ${result}`;
+    this.violations.add(`${what} ${problem}`, event, ...(evidence === 0 ? [] : [evidence!]));
+  }
+
+  private problemOf(read: MeasuredRead): readonly [problem: string, event: number] | undefined {
+    const { client, begunAt, staleTicks, supersededBy, missedOwnWrite, isExpired } = read;
+    const { policy = 'validate', ttlTicks = 0 } = cacheOf(this.clients, client) ?? {};
+    if (staleTicks > (policy === 'validate' ? 0 : this.onSlowestClock(ttlTicks))) {
+      if (supersededBy === 0) return ['although no write stored it', 0];
+      return [`although it was superseded at tick ${begunAt - staleTicks}`, supersededBy];
+    }
+    if (missedOwnWrite !== 0) return ["instead of the client's own write", missedOwnWrite];
+    return isExpired ? ['after its expiry', 0] : undefined;
+  }
+
+  private onSlowestClock(ticks: number): number {
+    return Math.ceil(ticks / this.clockRate);
+  }
+}

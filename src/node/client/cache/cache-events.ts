@@ -1,0 +1,34 @@
+/** Events that a client's read cache records in a run's history. */
+
+import type { Address } from '../../address';
+import { address, counter, oneOf } from '../../fields';
+import { Catalog } from '../../message';
+import { keyField, type Version, versionField } from '../../store/record';
+
+/** @typeParam Node how the event identifies a node */
+export type CacheEvent<Node = Address> =
+  /** `prefetchHit` is the first hit on a prefetched entry. */
+  | {
+      readonly kind: 'cacheRead';
+      readonly request: number;
+      readonly key: string;
+      readonly result: 'hit' | 'prefetchHit' | 'miss';
+    }
+  | {
+      readonly kind: 'cacheFilled';
+      readonly request: number;
+      readonly key: string;
+      readonly from: Node;
+      readonly version: Version;
+    }
+  | { readonly kind: 'cacheInvalidated'; readonly key: string; readonly from: Node }
+  | { readonly kind: 'prefetching'; readonly request: number; readonly key: string };
+
+const read = { request: counter, key: keyField };
+
+export const cacheEvents = Catalog.of<CacheEvent>({
+  cacheRead: { number: 216, fields: { ...read, result: oneOf('hit', 'prefetchHit', 'miss') } },
+  cacheFilled: { number: 217, fields: { ...read, from: address, version: versionField } },
+  cacheInvalidated: { number: 218, fields: { key: keyField, from: address } },
+  prefetching: { number: 219, fields: read },
+});
