@@ -18,7 +18,7 @@ test('each section names the failed check, shows the failure and gives the fix',
     expect(section).toMatch(/^\*\*Fix:\*\* change `\S+` from `.+` to `.+`\.\n\w/m);
     // Membership failures show the check's message instead of a diagram.
     if (/fails `(viewsAgree|noFalseRemovals)`/.test(section)) continue;
-    const [, diagram] = /(^time +n\d.*?)\n```$/ms.exec(section)!;
+    const [, diagram] = /(^time +[cn]\d.*?)\n```$/ms.exec(section)!;
     expect(diagram!.split('\n').length).toBeLessThanOrEqual(DIAGRAM_LINES_MAX);
   }
 });
