@@ -10,7 +10,13 @@ import {
   PREFETCHES_MAX,
 } from '../node/client/cache/cache-options';
 import { addressOf } from '../node/cluster/identity';
-import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../node/store/record';
+import {
+  INTERNAL_KEY_PREFIX,
+  KEY_BYTES_MAX,
+  type StoredRecord,
+  VALUE_BYTES_MAX,
+} from '../node/store/record';
+import { decodeContext, INVALID_CONTEXT } from '../server/context-token';
 import { ClientError } from './client-error';
 import type { ClientCacheOptions } from './types';
 
@@ -51,6 +57,13 @@ export function encodeValue(value: unknown): string {
       : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   checkSize('value', bytes.length, VALUE_BYTES_MAX);
   return bytes.toString('latin1');
+}
+
+export function parseContext(key: string, token: unknown): StoredRecord | undefined {
+  if (token === undefined) return undefined;
+  const context = typeof token === 'string' ? decodeContext(key, token) : undefined;
+  if (context === undefined) throw invalid('context', INVALID_CONTEXT);
+  return context;
 }
 
 export function checkTimeout(timeoutMs: number): number {

@@ -6,6 +6,7 @@
  * - `AUTHENTICATION`: the password given to `connect` is wrong or missing.
  * - `TIMEOUT`: no attempt succeeded within the time limit.
  * - `NO_SPACE`: the key's replicas are out of memory or disk space.
+ * - `TOO_MANY_SIBLINGS`: the write would exceed the limit on the number or size of a key's siblings.
  * - `ABORTED`: the call's `AbortSignal` was aborted.
  * - `CLOSED`: the client was closed.
  */
@@ -15,6 +16,7 @@ export type ClientErrorCode =
   | 'AUTHENTICATION'
   | 'TIMEOUT'
   | 'NO_SPACE'
+  | 'TOO_MANY_SIBLINGS'
   | 'ABORTED'
   | 'CLOSED';
 

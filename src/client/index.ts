@@ -7,4 +7,12 @@
 export type { CacheStats } from '../node/client/cache/read-cache';
 export { ClientError, type ClientErrorCode } from './client-error';
 export { connect } from './connect';
-export type { CallOptions, Client, ClientCacheOptions, ConnectOptions, PutOptions } from './types';
+export type {
+  CallOptions,
+  Client,
+  ClientCacheOptions,
+  ConnectOptions,
+  PutOptions,
+  Siblings,
+  WriteOptions,
+} from './types';

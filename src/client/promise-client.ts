@@ -3,10 +3,12 @@
 import type { CacheStats } from '../node/client/cache/read-cache';
 import type { CallResult, ClientCall } from '../node/client/cluster-client';
 import type { SocketHost } from '../server/client/socket-host';
-import { checkKey, checkTimeout, checkTtl, encodeValue } from './arguments';
+import { encodeContext } from '../server/context-token';
+import { withAdvice } from '../server/resp/commands/error-replies';
+import { checkKey, checkTimeout, checkTtl, encodeValue, parseContext } from './arguments';
 import { ClientError } from './client-error';
 import type { NodeProblems } from './node-problems';
-import type { CallOptions, Client, PutOptions } from './types';
+import type { CallOptions, Client, PutOptions, Siblings, WriteOptions } from './types';
 
 const PAGE_KEYS = 1_000;
 
@@ -33,16 +35,30 @@ export class PromiseClient implements Client {
     return outcome === 'ok' ? Buffer.from(value, 'latin1') : undefined;
   }
 
+  async getSiblings(key: string, options?: CallOptions): Promise<Siblings<string>> {
+    const { values, context } = await this.getSiblingBytes(key, options);
+    return { values: values.map(String), context };
+  }
+
+  async getSiblingBytes(key: string, options?: CallOptions): Promise<Siblings<Buffer>> {
+    const { siblings } = await this.call({ kind: 'read', key: checkKey(key) }, options);
+    if (siblings === undefined) throw rejectionOf('no vector clocks', false);
+    const values = siblings.values.map(({ value }) => Buffer.from(value, 'latin1'));
+    return { values, context: encodeContext(key, siblings.context) };
+  }
+
   async put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<void> {
     const ttlTicks = checkTtl(options?.ttlMs);
+    const context = parseContext(checkKey(key), options?.context);
     await this.call(
-      { kind: 'put', key: checkKey(key), value: encodeValue(value), ttlTicks, expiresAt: 0 },
+      { kind: 'put', key, value: encodeValue(value), ttlTicks, expiresAt: 0, context },
       options,
     );
   }
 
-  async delete(key: string, options?: CallOptions): Promise<boolean> {
-    const { outcome } = await this.call({ kind: 'delete', key: checkKey(key) }, options);
+  async delete(key: string, options?: WriteOptions): Promise<boolean> {
+    const context = parseContext(checkKey(key), options?.context);
+    const { outcome } = await this.call({ kind: 'delete', key, context }, options);
     return outcome === 'ok';
   }
 
@@ -113,11 +129,7 @@ export class PromiseClient implements Client {
         'INVALID_ARGUMENT',
         'cache cannot be used with replication.clock: vector',
       );
-    if (isAbandoned !== true) {
-      const resource = reason === 'full' ? 'disk space' : 'memory';
-      const message = `the key's replicas are out of ${resource}; delete keys or add ${resource}`;
-      return new ClientError('NO_SPACE', message, mayBeApplied);
-    }
+    if (isAbandoned !== true) return rejectionOf(reason, mayBeApplied);
     const causes = [...(reason === '' ? [] : [reason]), ...this.problems.list()].join('; ');
     const message = `timed out after ${timeoutMs} ms${causes === '' ? '' : `: ${causes}`}`;
     return (
@@ -133,4 +145,18 @@ export class PromiseClient implements Client {
     if (signal?.aborted !== true) return undefined;
     return new ClientError('ABORTED', 'the call was aborted', mayBeApplied);
   }
+}
+
+/** The error for a call that the cluster rejected for a reason that a retry would meet again. */
+function rejectionOf(reason: CallResult['reason'], mayBeApplied: boolean): ClientError {
+  if (reason === 'too many siblings')
+    return new ClientError('TOO_MANY_SIBLINGS', withAdvice(reason), mayBeApplied);
+  if (reason === 'no vector clocks') return new ClientError('INVALID_ARGUMENT', withAdvice(reason));
+  if (reason === 'stale') {
+    const message = 'the write was delayed for too long to be retried safely; read the key again';
+    return new ClientError('TIMEOUT', message, mayBeApplied);
+  }
+  const resource = reason === 'full' ? 'disk space' : 'memory';
+  const message = `the key's replicas are out of ${resource}; delete keys or add ${resource}`;
+  return new ClientError('NO_SPACE', message, mayBeApplied);
 }

@@ -11,8 +11,25 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Options of {@link Client.delete} and {@link Client.put}. */
+export interface WriteOptions extends CallOptions {
+  /**
+   * The context from {@link Client.getSiblings} for the same key. The write then replaces exactly the
+   * values of that read. Without a context, it replaces all older values.
+   */
+  readonly context?: string | undefined;
+}
+
+/** The concurrent values of a key in a cluster with vector clocks. */
+export interface Siblings<Value> {
+  /** The values, newest first; empty if the key does not exist. */
+  readonly values: Value[];
+  /** An opaque token to pass to the write that replaces these values. */
+  readonly context: string;
+}
+
 /** Options of {@link Client.put}. */
-export interface PutOptions extends CallOptions {
+export interface PutOptions extends WriteOptions {
   /** The value's time to live in milliseconds; a positive integer. By default, it never expires. */
   readonly ttlMs?: number | undefined;
 }
@@ -69,13 +86,20 @@ export interface Client {
   get(key: string, options?: CallOptions): Promise<string | undefined>;
   /** Returns a key's value as bytes, or undefined if the key does not exist. */
   getBytes(key: string, options?: CallOptions): Promise<Uint8Array | undefined>;
+  /**
+   * Returns all concurrent values of a key, decoded as UTF-8, whereas `get` returns only the newest.
+   * Rejects with the code `INVALID_ARGUMENT` unless the cluster uses `replication.clock: vector`.
+   */
+  getSiblings(key: string, options?: CallOptions): Promise<Siblings<string>>;
+  /** Like `getSiblings`, but returns the values as bytes. */
+  getSiblingBytes(key: string, options?: CallOptions): Promise<Siblings<Uint8Array>>;
   /** Creates or overwrites a key. A string is stored as UTF-8. */
   put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<void>;
   /**
    * Deletes a key, and returns whether it existed. Retries do not change the result, but concurrent
    * deletes of one key may all return true.
    */
-  delete(key: string, options?: CallOptions): Promise<boolean>;
+  delete(key: string, options?: WriteOptions): Promise<boolean>;
   /**
    * Yields the keys of the cluster in no particular order, including every key that exists for the
    * whole scan. The time limit applies to each page of about 1,000 keys.

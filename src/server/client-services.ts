@@ -64,6 +64,10 @@ export class ClientServices {
     });
   }
 
+  get hasVectorClocks(): boolean {
+    return this.options.settings.store?.clock === 'vector';
+  }
+
   accept(socket: Socket): void {
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));

@@ -4,16 +4,23 @@
  */
 
 import type { KeyPage } from '../node/router/cluster-scan';
+import type { SiblingSet } from '../node/store/messages';
+import type { StoredRecord } from '../node/store/record';
 import type { Info } from './info';
 
 export type StoreResult =
   /**
    * The operation succeeded. A read also returns the value and its expiry time (Unix milliseconds),
-   * if it has one.
+   * if it has one. With vector clocks, that is the newest of the `siblings`.
    */
-  | { readonly outcome: 'ok'; readonly value: string; readonly expiresAt?: number | undefined }
+  | {
+      readonly outcome: 'ok';
+      readonly value: string;
+      readonly expiresAt?: number | undefined;
+      readonly siblings?: SiblingSet | undefined;
+    }
   /** The key to read or delete does not exist. */
-  | { readonly outcome: 'missing' }
+  | { readonly outcome: 'missing'; readonly siblings?: SiblingSet | undefined }
   /** The operation definitely had no effect. */
   | { readonly outcome: 'failed'; readonly reason: string }
   /** The operation may have taken effect, or may still do so. */
@@ -34,12 +41,14 @@ export interface KeyValueStore {
   /**
    * Creates or overwrites a key.
    * @param expiresAt expiry time in Unix milliseconds; undefined if the key never expires
+   * @param context with vector clocks, the write replaces only the values of this context's read
    */
   put(
     key: string,
     value: string,
     expiresAt: number | undefined,
     done: (answer: StoreResult) => void,
+    context?: StoredRecord,
   ): void;
   remove(key: string, done: (answer: StoreResult) => void): void;
   /**
@@ -51,4 +60,14 @@ export interface KeyValueStore {
   /** Estimates the number of keys; the result is undefined if too few nodes respond. */
   count(done: (keys: number | undefined) => void): void;
   info(): Info;
+}
+
+/** The total size of the values that a read returned. */
+export function bytesRead(found: {
+  readonly value: string;
+  readonly siblings?: SiblingSet | undefined;
+}): number {
+  return (
+    found.siblings?.values.reduce((sum, { value }) => sum + value.length, 0) ?? found.value.length
+  );
 }

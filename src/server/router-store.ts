@@ -4,6 +4,7 @@
  */
 
 import type { ClientRequest, RoutedResult } from '../node/router/request-router';
+import type { StoredRecord } from '../node/store/record';
 import type { StoreResult, KeyPage, KeyValueStore } from './key-value-store';
 import type { ServingNode } from './serving-node';
 
@@ -16,8 +17,14 @@ export class RouterStore implements KeyValueStore {
     this.submit({ operation: 'read', key, value: '' }, done);
   }
 
-  put(key: string, value: string, expiresAt: number | undefined, done: Done): void {
-    this.submit({ operation: 'put', key, value, expiresAt }, done);
+  put(
+    key: string,
+    value: string,
+    expiresAt: number | undefined,
+    done: Done,
+    context?: StoredRecord,
+  ): void {
+    this.submit({ operation: 'put', key, value, expiresAt, context }, done);
   }
 
   remove(key: string, done: Done): void {
@@ -51,9 +58,13 @@ export function toStoreResult(
     reason,
     value,
     expiresAt,
+    siblings,
   }: Omit<RoutedResult, 'reason' | 'version'> & { reason: string },
 ): StoreResult {
-  if (outcome === 'ok') return { outcome, value: operation === 'read' ? value : '', expiresAt };
+  if (outcome === 'ok')
+    return { outcome, value: operation === 'read' ? value : '', expiresAt, siblings };
   if (outcome === 'unknown') return { outcome, reason };
-  return reason === 'no such key' ? { outcome: 'missing' } : { outcome: 'failed', reason };
+  return reason === 'no such key'
+    ? { outcome: 'missing', siblings }
+    : { outcome: 'failed', reason };
 }

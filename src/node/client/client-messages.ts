@@ -72,7 +72,7 @@ export interface ClientCommit extends RequestHeader {
   readonly value: string;
   readonly version: Version;
   readonly expiresAt: number;
-  /** Whether this step has been sent before. Present exactly if the cluster uses vector clocks. */
+  /** Whether this step has been sent before. Present only for vector clocks. */
   readonly isRetry?: boolean | undefined;
   readonly context?: StoredRecord | undefined;
 }

@@ -280,7 +280,7 @@ export class ClusterClient {
         value,
         version,
         expiresAt,
-        ...(reply.siblings && { isRetry: false, context }),
+        ...((reply.siblings ?? context) && { isRetry: false, context }),
       });
     } else if (outcome === 'ok' || outcome === 'missing') this.end(call, reply);
     else if (!isPermanent(reason, step)) this.retries.onRejected(request, from, reason);
@@ -357,5 +357,5 @@ function isPermanent(reason: Reason, step: ClientStep): boolean {
   // With vector clocks, a retry is stale once the key no longer remembers writes of its age.
   if (reason === 'cache with vector clocks') return true;
   if (reason === 'stale') return 'isRetry' in step;
-  return reason === 'out of memory' || reason === 'full' || reason === 'too many siblings';
+  return ['out of memory', 'full', 'too many siblings', 'no vector clocks'].includes(reason);
 }

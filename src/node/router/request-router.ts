@@ -171,9 +171,11 @@ export class RequestRouter {
    */
   private begin(request: ClientRequest, done: Done, retries: number, above?: Version): void {
     const { operation, key, value, id, context } = request;
-    if (isWrite(request) && !this.node.canStamp()) {
+    const isUnsupported = context !== undefined && this.options.clock !== 'vector';
+    if (isUnsupported || (isWrite(request) && !this.node.canStamp())) {
+      const reason = isUnsupported ? 'no vector clocks' : 'clock skew';
       this.after(0, () => {
-        done({ outcome: 'fail', reason: 'clock skew', value, version: NO_VERSION });
+        done({ outcome: 'fail', reason, value, version: NO_VERSION });
       });
       return;
     }

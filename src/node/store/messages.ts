@@ -186,6 +186,7 @@ export interface SiblingSet {
  * - `out of memory`: replicas are at their memory limit.
  * - `cache with vector clocks`: the client has a read cache, which cannot hold siblings.
  * - `too many siblings`: the write would exceed the limit on the number or size of a key's siblings.
+ * - `no vector clocks`: the write has a context, but the cluster uses last-write-wins.
  */
 export type Reason =
   | ''
@@ -199,7 +200,8 @@ export type Reason =
   | 'clock skew'
   | 'out of memory'
   | 'cache with vector clocks'
-  | 'too many siblings';
+  | 'too many siblings'
+  | 'no vector clocks';
 
 /** Whether a retry of the same request may succeed. */
 export function isTransient(reason: Reason): boolean {
@@ -374,6 +376,7 @@ export const reasonField = oneOf<Reason>(
   'out of memory',
   'too many siblings',
   'cache with vector clocks',
+  'no vector clocks',
 );
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);

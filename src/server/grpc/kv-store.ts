@@ -1,7 +1,16 @@
 /** The `KVStore` service. */
 
 import type { ClientWrite } from '../../node/router/blind-writes';
-import { keyOf, recordFields, valueFields, type ValueFields, valueOf } from './messages';
+import { decodeContext, encodeContext, INVALID_CONTEXT } from '../context-token';
+import { bytesRead } from '../key-value-store';
+import {
+  keyOf,
+  recordFields,
+  toNanoseconds,
+  valueFields,
+  type ValueFields,
+  valueOf,
+} from './messages';
 import type { CallContext, Method } from './service';
 import { invalidArgument, readError, writeError } from './status';
 
@@ -11,7 +20,11 @@ interface KeyRequest {
   readonly request_id: string;
 }
 
-interface PutRequest extends KeyRequest, ValueFields {
+interface WriteRequest extends KeyRequest {
+  readonly context: string;
+}
+
+interface PutRequest extends WriteRequest, ValueFields {
   readonly ttl_ms: string;
 }
 
@@ -27,9 +40,16 @@ export const kvStoreMethods: Readonly<Record<string, Method>> = {
 async function get(request: KeyRequest, { execute, services }: CallContext) {
   const key = keyOf(request);
   const found = await execute('route', { operation: 'read', key, value: '' });
-  services.resp.admission.observeRead(found.value.length);
-  if (found.outcome === 'ok') return { ...recordFields(found), exists: true };
-  if (found.reason === 'no such key') return { exists: false };
+  services.resp.admission.observeRead(bytesRead(found));
+  const causal = found.siblings && {
+    context: encodeContext(key, found.siblings.context),
+    siblings: found.siblings.values.map(({ value, expiresAt }) => ({
+      ...valueFields(value),
+      expires_at: String(toNanoseconds({ timestamp: expiresAt })),
+    })),
+  };
+  if (found.outcome === 'ok') return { ...recordFields(found), ...causal, exists: true };
+  if (found.reason === 'no such key') return { ...causal, exists: false };
   throw readError(found.reason);
 }
 
@@ -44,20 +64,28 @@ async function put(request: PutRequest, context: CallContext) {
   return { old_value: value, old_value_bytes: bytes, had_old_value: true };
 }
 
-async function remove(request: KeyRequest, context: CallContext) {
+async function remove(request: WriteRequest, context: CallContext) {
   const previous = await write(request, { operation: 'delete', value: '', ttlTicks: 0 }, context);
   return { existed: previous !== undefined };
 }
 
 /** Executes a write, and returns the key's previous value. */
 async function write(
-  request: KeyRequest,
+  request: WriteRequest,
   contents: Omit<ClientWrite, 'key' | 'id'>,
   { execute }: CallContext,
 ): Promise<string | undefined> {
   const key = keyOf(request);
   const id = `${request.client_id}/${request.request_id}`;
-  const result = await execute('write', { ...contents, key, id: id === '0/0' ? undefined : id });
+  const context = decodeContext(key, request.context);
+  if (context === undefined && request.context !== '')
+    throw invalidArgument(`context ${INVALID_CONTEXT}`);
+  const result = await execute('write', {
+    ...contents,
+    key,
+    context,
+    id: id === '0/0' ? undefined : id,
+  });
   if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
   return result.previous;
 }

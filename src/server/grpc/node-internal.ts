@@ -8,7 +8,7 @@ import { CURSOR_MAX } from '../key-value-store';
 import type { ValueFields } from './messages';
 import { fromNanoseconds, keyOf, recordFields, toNanoseconds, valueOf } from './messages';
 import type { CallContext, Method } from './service';
-import { invalidArgument, readError, writeError } from './status';
+import { failedPrecondition, invalidArgument, readError, writeError } from './status';
 
 interface ReplicateRequest extends ValueFields {
   readonly key: string;
@@ -35,7 +35,8 @@ const TIMESTAMP_ERRORS: Readonly<Record<string, string>> = {
     'the timestamp is too old (more than half of tombstoneGrace ago); check that it is a Unix time in nanoseconds, or use Put',
 };
 
-async function replicate(request: ReplicateRequest, { execute }: CallContext) {
+async function replicate(request: ReplicateRequest, { execute, services }: CallContext) {
+  requireLastWriteWins('Replicate', services);
   const value = valueOf(request);
   const write = {
     operation: request.deleted ? 'delete' : 'put',
@@ -55,6 +56,7 @@ async function replicate(request: ReplicateRequest, { execute }: CallContext) {
 }
 
 async function syncKeys({ key_timestamps, key_ranges }: SyncRequest, { services }: CallContext) {
+  requireLastWriteWins('SyncKeys', services);
   const ranges = parseRanges(key_ranges);
   const known = Object.entries(key_timestamps).map(
     ([key, time]) => [key, fromNanoseconds(time)] as const,
@@ -75,6 +77,12 @@ async function syncKeys({ key_timestamps, key_ranges }: SyncRequest, { services 
       page.remaining.map(({ first, last }) => [first, String(last)]),
     ),
   };
+}
+
+function requireLastWriteWins(method: string, { hasVectorClocks }: CallContext['services']): void {
+  if (!hasVectorClocks) return;
+  const why = 'because one timestamp cannot describe concurrent values; use Get and Put';
+  throw failedPrecondition(`${method} is not available with replication.clock: vector, ${why}`);
 }
 
 function parseRanges(ranges: SyncRequest['key_ranges']): TokenRange[] {

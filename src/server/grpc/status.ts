@@ -5,7 +5,7 @@
 
 import { status } from '@grpc/grpc-js';
 import type { WriteResult } from '../../node/router/blind-writes';
-import { withAdvice } from '../resp/commands/error-replies';
+import { isPreconditionFailure, withAdvice } from '../resp/commands/error-replies';
 
 export class CallError extends Error {
   constructor(
@@ -20,6 +20,10 @@ export function invalidArgument(problem: string): CallError {
   return new CallError(status.INVALID_ARGUMENT, problem);
 }
 
+export function failedPrecondition(problem: string): CallError {
+  return new CallError(status.FAILED_PRECONDITION, problem);
+}
+
 export function readError(reason: string): CallError {
   return new CallError(status.UNAVAILABLE, `the request failed: ${withAdvice(reason)}`);
 }
@@ -29,6 +33,7 @@ export function writeError(outcome: WriteResult['outcome'], reason: string): Cal
   const cause = withAdvice(reason);
   if (outcome === 'unknown')
     return new CallError(status.UNKNOWN, `the write may or may not have taken effect: ${cause}`);
-  const code = reason === 'out of memory' ? status.RESOURCE_EXHAUSTED : status.ABORTED;
+  const otherCode = isPreconditionFailure(reason) ? status.FAILED_PRECONDITION : status.ABORTED;
+  const code = reason === 'out of memory' ? status.RESOURCE_EXHAUSTED : otherCode;
   return new CallError(code, `the write failed and had no effect: ${cause}`);
 }

@@ -1,5 +1,6 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
+import type { StoredRecord } from '../../node/store/record';
 import { type Info, mergeInfo } from '../info';
 import type { StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
 
@@ -38,8 +39,9 @@ export class InstrumentedStore implements KeyValueStore {
     value: string,
     expiresAt: number | undefined,
     done: (answer: StoreResult) => void,
+    context?: StoredRecord,
   ): void {
-    this.store.put(key, value, expiresAt, this.instrument('put', done));
+    this.store.put(key, value, expiresAt, this.instrument('put', done), context);
   }
 
   remove(key: string, done: (answer: StoreResult) => void): void {

@@ -6,6 +6,7 @@ import {
   type CallResult,
   type ClientCall,
 } from '../../node/client/cluster-client';
+import type { StoredRecord } from '../../node/store/record';
 import type { SocketHost } from '../client/socket-host';
 import type { Info } from '../info';
 import type { KeyPage, KeyValueStore, StoreResult } from '../key-value-store';
@@ -19,9 +20,15 @@ export class ProxyStore implements KeyValueStore {
     this.submit({ kind: 'read', key }, done);
   }
 
-  put(key: string, value: string, expiresAt: number | undefined, done: Done): void {
+  put(
+    key: string,
+    value: string,
+    expiresAt: number | undefined,
+    done: Done,
+    context?: StoredRecord,
+  ): void {
     const ttlTicks = expiresAt === undefined ? 0 : Math.max(1, expiresAt - Date.now());
-    this.submit({ kind: 'put', key, value, ttlTicks, expiresAt: expiresAt ?? 0 }, done);
+    this.submit({ kind: 'put', key, value, ttlTicks, expiresAt: expiresAt ?? 0, context }, done);
   }
 
   remove(key: string, done: Done): void {
@@ -65,7 +72,9 @@ function cacheInfo({ wastedPrefetches, ...others }: CacheStats): Info[string] {
   return Object.fromEntries(fields.map(([name, value]) => [`cache_${name}`, value]));
 }
 
-function toStoreResult({ outcome, reason, value, expiresAt }: CallResult): StoreResult {
-  if (outcome === 'ok') return { outcome, value, expiresAt: expiresAt || undefined };
-  return outcome === 'missing' ? { outcome } : { outcome, reason: reason || 'no node responded' };
+function toStoreResult({ outcome, reason, value, expiresAt, siblings }: CallResult): StoreResult {
+  if (outcome === 'ok') return { outcome, value, expiresAt: expiresAt || undefined, siblings };
+  return outcome === 'missing'
+    ? { outcome, siblings }
+    : { outcome, reason: reason || 'no node responded' };
 }

@@ -1,4 +1,5 @@
-import type { StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
+import type { StoredRecord } from '../../node/store/record';
+import { bytesRead, type StoreResult, type KeyPage, type KeyValueStore } from '../key-value-store';
 import type { AdmissionControl, AdmittedOperation } from './admission-control';
 import { Queue } from './queue';
 
@@ -41,15 +42,21 @@ export class OrderedStore {
   read(key: string, done: Done<StoreResult>): void {
     this.submitInKeyOrder(key, undefined, done, (ended) => {
       this.store.read(key, (answer) => {
-        this.observeRead(answer.outcome === 'ok' ? answer.value.length : 0);
+        this.observeRead(answer.outcome === 'ok' ? bytesRead(answer) : 0);
         ended(answer);
       });
     });
   }
 
-  put(key: string, value: Buffer, expiresAt: number | undefined, done: Done<StoreResult>): void {
+  put(
+    key: string,
+    value: Buffer,
+    expiresAt: number | undefined,
+    done: Done<StoreResult>,
+    context?: StoredRecord,
+  ): void {
     this.submitInKeyOrder(key, value.length, done, (ended) => {
-      this.store.put(key, value.toString('latin1'), expiresAt, ended);
+      this.store.put(key, value.toString('latin1'), expiresAt, ended, context);
     });
   }
 

@@ -9,6 +9,7 @@ import { CLUSTER_BUGS } from './cluster-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
+import { VECTOR_BUGS } from './vector-bugs';
 
 const KEEP_FAILED_REMOVALS =
   'this.failedRemovals = changes.filter(({ record }) => record === undefined)';
@@ -17,6 +18,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CACHE_BUGS,
   ...CLOCK_BUGS,
   ...CLUSTER_BUGS,
+  ...VECTOR_BUGS,
   ...MEMBERSHIP_BUGS,
   ...CONSENSUS_BUGS,
   {

@@ -2,13 +2,15 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { InputError } from '../../../common/input-error';
+import { NO_VERSION, siblingRecord } from '../../../node/store/record';
 import type { RespReply } from '../../../server/client/reply-parser';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
+import { encodeContext } from '../../../server/context-token';
 import { toByteString } from '../../../server/resp/reply';
 import { withConnectionHint } from '../../flags/connection-flags';
 import type { HostPort } from '../../flags/host-port';
 import { PROGRAM } from '../../process/program-name';
-import type { DumpEntry } from './dump-format';
+import { type DumpEntry, type DumpValue, entryOf } from './dump-format';
 
 const PAGE_KEYS = '1000';
 const RETRIES_MAX = 7;
@@ -34,7 +36,7 @@ export class ClusterConnection {
   }
 
   async estimateKeys(): Promise<number> {
-    return Number(String((await this.request('DBSIZE')).bytes));
+    return Number(String((await this.request(['DBSIZE'])).bytes));
   }
 
   /**
@@ -43,15 +45,18 @@ export class ClusterConnection {
    */
   async readAll(onEntry: (entry: DumpEntry) => void, onPage: () => Promise<void>): Promise<void> {
     const read = async (key: Buffer) => {
-      const [value, expiry] = (await this.request('GETRECORD', key.toString('latin1'))).items ?? [];
-      // The key was deleted or has expired since it was listed.
-      if (value === undefined) return;
-      const time = Number(String(expiry!.bytes));
-      onEntry({ key: String(key), value: value.bytes!, expiresAt: time < 0 ? undefined : time });
+      const { items = [] } = await this.request(['GETRECORD', key.toString('latin1')]);
+      const values: DumpValue[] = [];
+      for (let i = 0; i < items.length; i += 2) {
+        const time = Number(String(items[i + 1]!.bytes));
+        values.push({ value: items[i]!.bytes!, expiresAt: time < 0 ? undefined : time });
+      }
+      // There are no values if the key was deleted or has expired since it was listed.
+      if (values.length > 0) onEntry(entryOf(String(key), values));
     };
     let cursor = '0';
     do {
-      const [next, keys] = (await this.request('SCAN', cursor, 'COUNT', PAGE_KEYS)).items!;
+      const [next, keys] = (await this.request(['SCAN', cursor, 'COUNT', PAGE_KEYS])).items!;
       await Promise.all(keys!.items!.map(({ bytes }) => read(bytes!)));
       await onPage();
       cursor = String(next!.bytes);
@@ -59,18 +64,30 @@ export class ClusterConnection {
   }
 
   /** Writes one key. Retries can reorder concurrent writes, so those must have different keys. */
-  async write({ key, value, expiresAt }: DumpEntry): Promise<void> {
-    const expiry = expiresAt === undefined ? [] : ['PXAT', String(expiresAt)];
-    await this.request('SET', toByteString(key), value.toString('latin1'), ...expiry);
+  async write(entry: DumpEntry): Promise<void> {
+    const { key, siblings = [] } = entry;
+    const commands = [entry, ...siblings].reverse().map(({ value, expiresAt }, i) => [
+      'SET',
+      toByteString(key),
+      value.toString('latin1'),
+      ...(expiresAt === undefined ? [] : ['PXAT', String(expiresAt)]),
+      // The oldest value overwrites the key. The others have seen nothing, so they become siblings.
+      ...(i === 0 ? [] : ['CONTEXT', encodeContext(key, siblingRecord(NO_VERSION, [], []))]),
+    ]);
+    await this.request(...commands);
   }
 
   close(): void {
     this.client.close();
   }
 
-  private async request(...command: string[]): Promise<RespReply> {
+  /** Sends commands one at a time, and returns the last reply. A retry starts from the first. */
+  private async request(...commands: string[][]): Promise<RespReply> {
     for (let retries = 0; ; retries++) {
-      const reply = await this.client.send(...command);
+      let reply = await this.client.send(...commands[0]!);
+      for (const command of commands.slice(1)) {
+        if (!reply.isError) reply = await this.client.send(...command);
+      }
       if (!reply.isError) {
         this.succeededAt = performance.now();
         return reply;
@@ -79,7 +96,7 @@ export class ClusterConnection {
       if (problem.startsWith('ERR unknown command'))
         throw new ClusterError(
           this.address,
-          `the node does not support the ${command[0]} command; upgrade the node`,
+          `the node does not support the ${commands[0]![0]} command; upgrade the node`,
         );
       if (!/^(?:UNAVAILABLE|UNKNOWN) /.test(problem)) throw new ClusterError(this.address, problem);
       if (retries === RETRIES_MAX || performance.now() - this.succeededAt > OUTAGE_MS)

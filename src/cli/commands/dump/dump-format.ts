@@ -8,19 +8,34 @@
 
 import { isUtf8 } from 'node:buffer';
 import { quoteInput } from '../../../common/input-error';
-import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../../node/store/record';
+import {
+  KEY_BYTES_MAX,
+  INTERNAL_KEY_PREFIX,
+  RECORD_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from '../../../node/store/record';
 
 const FORMAT = 'ringsim-dump';
 const VERSION = 1;
 
 /** The longest line of a dump. JSON needs up to six bytes for each byte of a key or value. */
-export const LINE_BYTES_MAX = 7 * VALUE_BYTES_MAX;
+export const LINE_BYTES_MAX = 6 * RECORD_BYTES_MAX;
 
-export interface DumpEntry {
-  readonly key: string;
+export interface DumpValue {
   readonly value: Buffer;
   /** The expiry time in Unix milliseconds; undefined if the key has no TTL. */
   readonly expiresAt?: number | undefined;
+}
+
+export interface DumpEntry extends DumpValue {
+  readonly key: string;
+  /** With vector clocks, the key's other concurrent values, newest first. */
+  readonly siblings?: readonly DumpValue[];
+}
+
+/** Creates the entry of a key from its values, newest first. There must be at least one. */
+export function entryOf(key: string, [newest, ...siblings]: readonly DumpValue[]): DumpEntry {
+  return siblings.length === 0 ? { key, ...newest! } : { key, ...newest!, siblings };
 }
 
 /** Invalid content in a file. The reader adds the file name and the line number. */
@@ -33,10 +48,14 @@ export function formatHeader(source: 'cluster' | 'node', startedAt: Date): strin
   return toLine({ format: FORMAT, version: VERSION, source, startedAt });
 }
 
-export function formatEntry({ key, value, expiresAt }: DumpEntry): string {
+export function formatEntry(entry: DumpEntry): string {
+  return toLine({ key: entry.key, ...fieldsOf(entry), siblings: entry.siblings?.map(fieldsOf) });
+}
+
+function fieldsOf({ value, expiresAt }: DumpValue): Fields {
   return isUtf8(value)
-    ? toLine({ key, value: value.toString(), expiresAt })
-    : toLine({ key, valueBase64: value.toString('base64'), expiresAt });
+    ? { value: value.toString(), expiresAt }
+    : { valueBase64: value.toString('base64'), expiresAt };
 }
 
 export function formatTrailer(keys: number): string {
@@ -70,22 +89,30 @@ export function parseLine(line: string): DumpEntry | number {
 }
 
 /** Validates the fields of an entry against the limits of the store. */
-export function parseEntry({ key, value, valueBase64, expiresAt, ...others }: Fields): DumpEntry {
+export function parseEntry({ key, siblings = [], ...newest }: Fields): DumpEntry {
+  const isFields = (item: unknown): item is Fields => typeof item === 'object' && item !== null;
+  if (!Array.isArray(siblings) || !siblings.every(isFields))
+    throw new FormatError('"siblings" must be a list of objects');
+  const values = [newest, ...siblings].map(parseValue);
+  requireKey(key);
+  return entryOf(key, values);
+}
+
+function parseValue({ value, valueBase64, expiresAt, ...others }: Fields): DumpValue {
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) {
     throw new FormatError(
       `unknown field ${quoteInput(unknown)}; expected key, value, valueBase64 or expiresAt`,
     );
   }
-  requireKey(key);
   const bytes = decodeValue(value, valueBase64);
   if (bytes.length > VALUE_BYTES_MAX)
     throw new FormatError(
       `the value is ${bytes.length} bytes long; the limit is ${VALUE_BYTES_MAX} bytes`,
     );
-  if (expiresAt === undefined) return { key, value: bytes };
+  if (expiresAt === undefined) return { value: bytes };
   if (typeof expiresAt === 'number' && Number.isSafeInteger(expiresAt) && expiresAt > 0)
-    return { key, value: bytes, expiresAt };
+    return { value: bytes, expiresAt };
   throw new FormatError('"expiresAt" must be a Unix time in whole milliseconds');
 }
 

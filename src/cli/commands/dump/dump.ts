@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
 import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
-import { isAlive } from '../../../node/store/record';
+import { isAlive, isExpired, visibleSiblings } from '../../../node/store/record';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoppedNode } from '../../files/stopped-node';
@@ -19,7 +19,7 @@ import { PROGRAM } from '../../process/program-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { command, requireNoPositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
-import { type DumpEntry, formatEntry, formatHeader, formatTrailer } from './dump-format';
+import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
 import { formatKeyCount, reportFailure } from './report';
 
 export const dump = command({
@@ -96,8 +96,12 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
   return writeDump(file, 'node', async (write) => {
     const now = Date.now();
     const reading = readStoredRecords((key, record) => {
-      if (isAlive(record, now))
-        write({ key, value: Buffer.from(record.value, 'latin1'), expiresAt: record.expiresAt });
+      if (!isAlive(record, now)) return;
+      const { siblings, receipts = [] } = record;
+      const values = (siblings === undefined ? [record] : visibleSiblings(siblings, receipts))
+        .filter((each) => !isExpired(each, now))
+        .map(({ value, expiresAt }) => ({ value: Buffer.from(value, 'latin1'), expiresAt }));
+      write(entryOf(key, values));
     });
     const problem = await runDiskTask(directory, reading, oneBufferPerFile());
     if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);

@@ -13,7 +13,7 @@ import { PROGRAM } from '../../process/program-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
-import type { DumpEntry } from './dump-format';
+import { type DumpEntry, entryOf } from './dump-format';
 import { formatKeyCount, reportFailure } from './report';
 import { readEntries } from './read-entries';
 import type { ReadAt } from './text-scanner';
@@ -117,7 +117,10 @@ async function load(
     for (const batch of batchesOf(entries)) {
       const now = Date.now();
       // Skip expired entries, because writing one would delete the key that the cluster has now.
-      const live = batch.filter(({ expiresAt = Infinity }) => expiresAt > now);
+      const live = batch.flatMap(({ key, siblings = [], ...newest }) => {
+        const values = [newest, ...siblings].filter(({ expiresAt = Infinity }) => expiresAt > now);
+        return values.length === 0 ? [] : [entryOf(key, values)];
+      });
       // If a key appears several times, its last entry wins.
       const latest = new Map(live.map((entry) => [entry.key, entry]));
       await Promise.all([...latest.values()].map((entry) => cluster.write(entry)));
@@ -140,7 +143,7 @@ function* batchesOf(entries: Iterable<DumpEntry>): Generator<DumpEntry[], void> 
   let batch: DumpEntry[] = [];
   let bytes = 0;
   for (const entry of entries) {
-    bytes += entry.value.length;
+    for (const { value } of [entry, ...(entry.siblings ?? [])]) bytes += value.length;
     if (batch.push(entry) < BATCH_KEYS && bytes < BATCH_BYTES) continue;
     yield batch;
     batch = [];

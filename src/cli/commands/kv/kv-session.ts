@@ -7,6 +7,7 @@ import {
   ConnectionError,
   RespClient,
 } from '../../../server/client/resp-client';
+import type { RespReply } from '../../../server/client/reply-parser';
 import type { Contact } from '../../../node/cluster/identity';
 
 export interface KvResult {
@@ -20,8 +21,15 @@ export interface KvResult {
 const FAILED = 1;
 const BAD_INPUT = 2;
 
-/** Sends a request. Resolves with the reply, or undefined for a null reply. */
-type SendRequest = (...words: readonly string[]) => Promise<string | undefined>;
+/** What a command can use of its session. */
+interface CommandContext {
+  /** Sends a request. Resolves with the reply, or undefined for a null reply. */
+  readonly send: (...words: readonly string[]) => Promise<string | undefined>;
+  /** Sends a request whose reply is an array. */
+  readonly list: (...words: readonly string[]) => Promise<string[]>;
+  /** The context of the latest `siblings` command for each key. */
+  readonly contexts: Map<string, string>;
+}
 
 interface KvCommand {
   readonly usage: string;
@@ -30,21 +38,22 @@ interface KvCommand {
   readonly argsPattern: RegExp;
   /** Runs the command. Resolves with its output, or with undefined to end the session. */
   readonly run: (
-    send: SendRequest,
+    session: CommandContext,
     ...argsPattern: readonly string[]
   ) => Promise<string | undefined>;
 }
 
 const NOT_FOUND = '  NOT FOUND';
 const ONE_KEY = /^([^ \t]+)[ \t]*$/;
+const KEY_AND_VALUE = /^([^ \t]+)[ \t](.*)$/s;
 const NO_ARGUMENTS = /^$/;
 
 const COMMANDS: Readonly<Record<string, KvCommand>> = {
   put: {
     usage: 'put KEY VALUE',
     describe: 'store a value; VALUE is the rest of the line',
-    argsPattern: /^([^ \t]+)[ \t](.*)$/s,
-    run: async (send, key = '', value = '') => {
+    argsPattern: KEY_AND_VALUE,
+    run: async ({ send }, key = '', value = '') => {
       await send('SET', key, value);
       return '  OK';
     },
@@ -53,23 +62,44 @@ const COMMANDS: Readonly<Record<string, KvCommand>> = {
     usage: 'get KEY',
     describe: 'show the value of a key',
     argsPattern: ONE_KEY,
-    run: async (send, key = '') => {
+    run: async ({ send }, key = '') => {
       const value = await send('GET', key);
-      return value === undefined ? NOT_FOUND : `  VALUE: ${escapeControlCharacters(value)}`;
+      return value === undefined ? NOT_FOUND : formatValue(value);
     },
   },
   delete: {
     usage: 'delete KEY',
     describe: 'delete a key',
     argsPattern: ONE_KEY,
-    run: async (send, key = '') =>
+    run: async ({ send }, key = '') =>
       (await send('DEL', key)) === '0' ? NOT_FOUND : '  OK (deleted)',
+  },
+  siblings: {
+    usage: 'siblings KEY',
+    describe: 'show all concurrent values of a key (vector clocks)',
+    argsPattern: ONE_KEY,
+    run: async ({ list, contexts }, key = '') => {
+      const [context, ...values] = await list('GETSIBLINGS', key);
+      contexts.set(key, context!);
+      return values.map(formatValue).join('\n') || NOT_FOUND;
+    },
+  },
+  resolve: {
+    usage: 'resolve KEY VALUE',
+    describe: 'replace exactly the values that "siblings KEY" showed',
+    argsPattern: KEY_AND_VALUE,
+    run: async ({ send, contexts }, key = '', value = '') => {
+      const context = contexts.get(key);
+      if (context === undefined) throw new RequestError(`run "siblings ${key}" first`);
+      await send('SET', key, value, 'CONTEXT', context);
+      return '  OK';
+    },
   },
   info: {
     usage: 'info',
     describe: 'show the nodes of the cluster',
     argsPattern: NO_ARGUMENTS,
-    run: async (send) => formatMembers((await send('INFO', 'cluster')) ?? ''),
+    run: async ({ send }) => formatMembers((await send('INFO', 'cluster')) ?? ''),
   },
   help: {
     usage: 'help',
@@ -86,8 +116,12 @@ const COMMANDS: Readonly<Record<string, KvCommand>> = {
 };
 
 const HELP = Object.values(COMMANDS)
-  .map(({ usage, describe }) => `  ${usage.padEnd(15)}${describe}`)
+  .map(({ usage, describe }) => `  ${usage.padEnd(19)}${describe}`)
   .join('\n');
+
+function formatValue(value: string): string {
+  return `  VALUE: ${escapeControlCharacters(value)}`;
+}
 
 /** Lists the members that are up, followed by the ring owners that are down. */
 function formatMembers(info: string): string {
@@ -110,6 +144,12 @@ function formatMembers(info: string): string {
 class RequestError extends Error {}
 
 export class KvSession {
+  private readonly commandContext: CommandContext = {
+    send: async (...words) => (await this.send(words)).bytes?.toString(),
+    list: async (...words) => (await this.send(words)).items!.map(({ bytes }) => String(bytes)),
+    contexts: new Map(),
+  };
+
   private constructor(
     private readonly server: Contact,
     private readonly access: ClientCredentials,
@@ -136,8 +176,7 @@ export class KvSession {
     const words = command.argsPattern.exec(rest);
     if (words === null) return { text: `  ERROR: usage: ${command.usage}`, exitCode: BAD_INPUT };
     try {
-      const send: SendRequest = (...request) => this.send(request);
-      const text = await command.run(send, ...words.slice(1));
+      const text = await command.run(this.commandContext, ...words.slice(1));
       return text === undefined ? undefined : { text, exitCode: 0 };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
@@ -149,16 +188,16 @@ export class KvSession {
     this.client.close();
   }
 
-  private async send(words: readonly string[]): Promise<string | undefined> {
+  private async send(words: readonly string[]): Promise<RespReply> {
     let isSent = false;
     try {
       if (!this.client.isConnected)
         this.client = await RespClient.connect(this.server, this.access);
       isSent = true;
-      const { isError, bytes } = await this.client.send(...words.map(toByteString));
+      const reply = await this.client.send(...words.map(toByteString));
       // Strip the machine-readable error code, such as ERR, from the start of the message.
-      if (isError) throw new RequestError(String(bytes).replace(/^[A-Z]+ /, ''));
-      return bytes?.toString();
+      if (reply.isError) throw new RequestError(String(reply.bytes).replace(/^[A-Z]+ /, ''));
+      return reply;
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
       const isUnknown = isSent && ['SET', 'DEL'].includes(words[0]!);

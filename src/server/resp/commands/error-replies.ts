@@ -15,6 +15,10 @@ const ADVICE: Readonly<Record<string, string>> = {
   'cache with vector clocks': 'start the proxy without --cache',
   'clock skew':
     "a node's clock is out of sync or not yet verified, which is normal while the node starts or rebuilds; check /healthz or try another node",
+  'too many siblings':
+    'the key is at replication.maxSiblings, or its siblings would exceed 1 MiB; read it, merge the siblings, and write the result with the new context',
+  'no vector clocks':
+    'siblings and contexts need a cluster that was created with replication.clock: vector',
 };
 /** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
@@ -24,11 +28,17 @@ export function withAdvice(reason: string): string {
   return advice === undefined ? reason : `${reason} (${advice})`;
 }
 
+/** Whether the same write would fail again, however healthy the cluster is. */
+export function isPreconditionFailure(reason: string): boolean {
+  return reason === 'too many siblings' || reason === 'no vector clocks';
+}
+
 /**
- * Returns the error code for a failed operation, OOM or UNAVAILABLE. Both guarantee that nothing
- * was changed.
+ * Returns the error code for a failed operation, OOM, ERR or UNAVAILABLE. All of them guarantee that
+ * nothing was changed.
  */
 function failureCode(reason: string): string {
+  if (isPreconditionFailure(reason)) return 'ERR';
   return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
 }
 

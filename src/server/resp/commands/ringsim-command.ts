@@ -11,6 +11,7 @@ import {
   nodeReplyMessages,
 } from '../../../node/client/client-messages';
 import { INTERNAL_KEY_PREFIX } from '../../../node/store/record';
+import { bytesRead } from '../../key-value-store';
 import { encodeToByteString } from '../encode-message';
 import { bulk } from '../reply';
 import { type CommandCall, CommandError, type RespCommand } from './command';
@@ -32,8 +33,7 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
     request.kind === 'clientCommit' ? request.value.length : undefined,
     (ended) => {
       execute(request, (reply) => {
-        if (request.kind === 'clientRead' && 'value' in reply)
-          store.observeRead(reply.value.length);
+        if (request.kind === 'clientRead' && 'value' in reply) store.observeRead(bytesRead(reply));
         ended(reply);
       });
     },

@@ -1,5 +1,7 @@
 /** String commands: GET, SET and their variants. */
 
+import type { StoredRecord } from '../../../node/store/record';
+import { decodeContext, encodeContext, INVALID_CONTEXT } from '../../context-token';
 import type { StoreResult } from '../../key-value-store';
 import {
   type CommandCall,
@@ -11,9 +13,9 @@ import {
   arityError,
 } from './command';
 import { type ExpiryOption, isExpiryOption, parseExpiry } from './expiry-options';
-import { readError, writeError, multiWriteError } from './error-replies';
+import { readError, writeError, multiWriteError, withAdvice } from './error-replies';
 import { unsupportedOptionError } from './unsupported-commands';
-import { array, bulk, integer, nullReply, OK, type RespVersion } from '../reply';
+import { array, bulk, error, integer, nullReply, OK, type RespVersion } from '../reply';
 
 /** Limit on the total size of the values in one MGET reply. */
 const REPLY_BYTES_MAX = 67_108_864;
@@ -33,11 +35,35 @@ function get({ args, protocol, store, respond }: CommandCall): void {
   });
 }
 
-/** Returns a value and its expiry time from one read, so that both belong to the same write. */
+/**
+ * Returns a value and its expiry time from one read, so that both belong to the same write. With
+ * vector clocks, another pair follows for each older sibling.
+ */
 function getRecord({ args, protocol, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
-    if (found.outcome === 'ok') respond(array([bulk(found.value), integer(found.expiresAt ?? -1)]));
-    else respond(valueReply(found, protocol));
+    if (found.outcome !== 'ok') {
+      respond(valueReply(found, protocol));
+      return;
+    }
+    const values = found.siblings?.values ?? [
+      { value: found.value, expiresAt: found.expiresAt ?? 0 },
+    ];
+    respond(
+      array(values.flatMap(({ value, expiresAt }) => [bulk(value), integer(expiresAt || -1)])),
+    );
+  });
+}
+
+function getSiblings({ args, store, respond }: CommandCall): void {
+  const key = parseKey(args[1]!);
+  store.read(key, (found) => {
+    const siblings = 'siblings' in found ? found.siblings : undefined;
+    if (siblings === undefined) {
+      respond(readError(found) ?? error(`ERR ${withAdvice('no vector clocks')}`));
+      return;
+    }
+    const values = siblings.values.map(({ value }) => value);
+    respond(array([encodeContext(key, siblings.context), ...values].map(bulk)));
   });
 }
 
@@ -77,32 +103,44 @@ function mget({ args, protocol, store, hold, respond }: CommandCall): void {
 
 /**
  * Stores a value under the command's key and sends the reply.
- * @param expiresAt undefined for no expiry; a time in the past deletes the key
+ * @param expiresAt undefined for no expiry; a time in the past deletes the key, unless there is a context
  */
-function write(call: CommandCall, value: Buffer, expiresAt: number | undefined): void {
+function write(
+  call: CommandCall,
+  value: Buffer,
+  expiresAt: number | undefined,
+  context?: StoredRecord,
+): void {
   const { args, store, respond } = call;
   const key = parseKey(args[1]!);
   const done = (written: StoreResult) => {
     respond(writeError(written) ?? OK);
   };
-  if (expiresAt !== undefined && expiresAt <= Date.now()) store.remove(key, done);
-  else store.put(key, value, expiresAt, done);
+  const isExpired = expiresAt !== undefined && expiresAt <= Date.now();
+  if (isExpired && context === undefined) store.remove(key, done);
+  else store.put(key, value, expiresAt, done, context);
 }
 
 function set(call: CommandCall): void {
-  const [, , value, ...options] = call.args;
+  const [, key, value, ...options] = call.args;
   let expiresAt: number | undefined;
+  let context: StoredRecord | undefined;
   while (options.length > 0) {
     const option = parseKeyword(options.shift());
     const unsupported = unsupportedOptionError(option);
     if (unsupported !== undefined) throw new CommandError(unsupported);
+    if (option === 'context' && context === undefined && options.length > 0) {
+      context = decodeContext(parseKey(key!), String(options.shift()));
+      if (context === undefined) throw new CommandError(`ERR CONTEXT ${INVALID_CONTEXT}`);
+      continue;
+    }
     const time = options.shift();
     if (!isExpiryOption(option) || time === undefined || expiresAt !== undefined) {
       throw new CommandError(SYNTAX_ERROR);
     }
     expiresAt = parseExpiry(option, time, 'set');
   }
-  write(call, value!, expiresAt);
+  write(call, value!, expiresAt, context);
 }
 
 /** Creates the handler for SETEX or PSETEX, which take a key, a TTL and a value. */
@@ -143,6 +181,14 @@ export const STRING_COMMANDS: readonly RespCommand[] = [
     group: 'string',
     keys: [1, 1, 1],
     run: getRecord,
+  },
+  {
+    name: 'getsiblings',
+    arity: 2,
+    summary: 'With vector clocks, returns the context of a key and then all of its values.',
+    group: 'string',
+    keys: [1, 1, 1],
+    run: getSiblings,
   },
   {
     name: 'set',

@@ -134,7 +134,7 @@ test.each<[string, string | Buffer]>([
   ['f:1: the key is 1026 bytes long', `{"${'é'.repeat(513)}":""}`],
   ['f:1: the key must not start with U+0000', '{"\\u0000a":""}'],
   ['f:1: the value is 1048577 bytes long', `{"a":"${'x'.repeat(1_048_577)}"}`],
-  ['f:1: an entry is longer than', `{"a":"${'x'.repeat(7_500_000)}"}`],
+  ['f:1: an entry is longer than', `{"a":"${'x'.repeat(16_000_000)}"}`],
   ['f:1: a string has an unpaired surrogate', '{"a":"\\ud800"}'],
   ['f:3: the value of "b" must be a string', '{\n"a": "",\n"b": {"c": 1}}'],
   ['f:1: the text is not valid UTF-8', Buffer.from('{"a":"é"}', 'latin1')],

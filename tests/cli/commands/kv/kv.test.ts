@@ -84,8 +84,16 @@ test.each([
   ['put failed x', 1, 'the write failed and had no effect: too few replicas'],
   ['put unknown x', 1, 'the write may or may not have taken effect: too few replicas'],
   ['get unknown', 1, 'the value could not be read: too few replicas'],
-  ['set k v', 2, 'unknown command "set"; use one of put, get, delete, info, help, exit'],
-  ['toString', 2, 'unknown command "toString"; use one of put, get, delete, info, help, exit'],
+  [
+    'set k v',
+    2,
+    'unknown command "set"; use one of put, get, delete, siblings, resolve, info, help, exit',
+  ],
+  [
+    'toString',
+    2,
+    'unknown command "toString"; use one of put, get, delete, siblings, resolve, info, help, exit',
+  ],
   ['put k', 2, 'usage: put KEY VALUE'],
   ['get', 2, 'usage: get KEY'],
   ['get a b', 2, 'usage: get KEY'],
