@@ -66,7 +66,7 @@ export function versionAt(
 /** Identifies a write under vector clocks, so that a retry is not applied again. */
 export interface Receipt {
   readonly stamp: Version;
-  /** Whether the write was applied by a retry, so that it may have a second dot elsewhere. */
+  /** Whether the write was retried, so that it may have a second dot elsewhere. */
   readonly isRetry: boolean;
 }
 

@@ -3,7 +3,8 @@
  * with a context replaces the values of the read that returned the context. A write without one
  * replaces the values acknowledged before it began, and may replace any concurrent value. A read must
  * return every acknowledged value that no write may have replaced, and no value that an acknowledged
- * write has replaced. Values identify writes, so repeated values can hide a violation.
+ * write has replaced. An unacknowledged write may take effect at any time, so it is exempt from both
+ * rules. Values identify writes, so repeated values can hide a violation.
  */
 
 import { endEventKind, startEventKind } from '../../../history/operation-span';
@@ -55,6 +56,8 @@ interface KeyHistory {
 }
 
 interface Replacement {
+  /** The write of the replaced value. */
+  readonly old: Write;
   readonly event: number;
   readonly isDelete: boolean;
 }
@@ -147,7 +150,7 @@ export class SiblingTracker implements EventSink {
       if (isDelete) this.deletedKeys.add(payload.key);
       for (const old of mustReplace) {
         if (!values.delete(old) || [...values].some(({ value }) => value === old.value)) continue;
-        evictOldest(replaced.set(old.value, { event: id, isDelete }));
+        evictOldest(replaced.set(old.value, { old, event: id, isDelete }));
       }
     }
   }
@@ -177,7 +180,8 @@ export class SiblingTracker implements EventSink {
     }
     for (const value of siblings) {
       const by = replaced.get(value);
-      if (by === undefined || by.event > read.event) continue;
+      if (by?.old.acknowledgment === undefined) continue;
+      if (Math.max(by.event, by.old.acknowledgment) > read.event) continue;
       const kind = by.isDelete ? 'deleted' : 'replaced';
       this.report({ kind, event: id, time, key, value, write: by.event });
     }

@@ -18,7 +18,14 @@ import {
   VALUE_BYTES_MAX,
   visibleSiblings,
 } from '../record';
-import { type CausalState, joinStates, RECEIPTS_KEPT, recordFrom, stateOf } from './vector-clocks';
+import {
+  type CausalState,
+  joinStates,
+  markIfRetried,
+  RECEIPTS_KEPT,
+  recordFrom,
+  stateOf,
+} from './vector-clocks';
 import { counterOf, type Dot, joinVectors } from './version-vector';
 
 export interface SiblingOptions {
@@ -34,6 +41,25 @@ const SIBLING_OVERHEAD_BYTES = 64;
 export function containsWrite(record: StoredRecord | undefined, { stamp }: DottedWrite): boolean {
   const { siblings, receipts } = stateOf(record);
   return [...siblings, ...receipts].some((each) => compareVersions(each.stamp, stamp) === 0);
+}
+
+/**
+ * Returns the record after a repeated attempt of a write that it contains. Another attempt may have
+ * given the write a second dot elsewhere, so it is marked as retried, and its receipt is kept longer.
+ * @param next an unused dot, which changes the record's version so that the mark is replicated
+ */
+export function repeatWrite(record: StoredRecord, write: DottedWrite, next: Dot): StoredRecord {
+  const { stamp, vector, siblings, receipts } = stateOf(record);
+  const isMarked = [...siblings, ...receipts].some(
+    (each) => each.isRetry && compareVersions(each.stamp, write.stamp) === 0,
+  );
+  if (isMarked || !write.isRetry) return record;
+  return recordFrom({
+    stamp,
+    vector: joinVectors(vector, [{ ...next, usedAt: stamp.timestamp, hasSibling: false }]),
+    siblings: siblings.map((sibling) => markIfRetried(sibling, [write])),
+    receipts: receipts.map((receipt) => markIfRetried(receipt, [write])),
+  });
 }
 
 /**

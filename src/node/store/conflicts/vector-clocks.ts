@@ -25,11 +25,13 @@ import {
 import type { ConflictResolution, KeyState, WriteDecision } from './conflict-resolution';
 import { containsDot, joinVectors, pruneVector, type VersionVector } from './version-vector';
 
-/**
- * A record keeps the receipts of this many of the newest replaced writes. It also keeps those of as
- * many retried writes, whose first attempt may still be on a replica that is down.
- */
+/** A record keeps the receipts of this many of the newest replaced writes. */
 export const RECEIPTS_KEPT = 16;
+/**
+ * It keeps more for retried writes, which may have a second dot on a replica that is down. After an
+ * outage, one write can replace a key's maximum number of siblings, all of them retried.
+ */
+const RETRY_RECEIPTS_KEPT = 256;
 
 /** A key's state while it is being changed, before its vector and receipts are pruned. */
 export interface CausalState {
@@ -98,15 +100,21 @@ export function stateOf(record: StoredRecord | undefined): CausalState {
 export function joinStates(a: CausalState, b: CausalState): CausalState {
   const isInB = ({ actor, counter }: Sibling) =>
     b.siblings.some((other) => other.actor === actor && other.counter === counter);
+  const retried = [...a.siblings, ...b.siblings].filter(({ isRetry }) => isRetry);
   return {
     stamp: laterVersion(a.stamp, b.stamp),
     vector: joinVectors(a.vector, b.vector),
     siblings: [
       ...a.siblings.filter((sibling) => !containsDot(b.vector, sibling) || isInB(sibling)),
       ...b.siblings.filter((sibling) => !containsDot(a.vector, sibling)),
-    ],
-    receipts: [...a.receipts, ...b.receipts],
+    ].map((sibling) => markIfRetried(sibling, retried)),
+    receipts: [...a.receipts, ...b.receipts].map((receipt) => markIfRetried(receipt, retried)),
   };
+}
+
+export function markIfRetried<T extends Receipt>(write: T, retried: readonly Receipt[]): T {
+  const isRetry = retried.some((each) => newestFirst(each, write) === 0);
+  return isRetry && !write.isRetry ? { ...write, isRetry } : write;
 }
 
 export function recordFrom({ stamp, vector, siblings, receipts }: CausalState): StoredRecord {
@@ -121,7 +129,7 @@ function pruneReceipts(receipts: readonly Receipt[]): Receipt[] {
   const distinct = receipts
     .toSorted((a, b) => newestFirst(a, b) || Number(b.isRetry) - Number(a.isRetry))
     .filter((receipt, i, all) => i === 0 || newestFirst(receipt, all[i - 1]!) !== 0);
-  const retried = distinct.filter(({ isRetry }) => isRetry).slice(0, RECEIPTS_KEPT);
+  const retried = distinct.filter(({ isRetry }) => isRetry).slice(0, RETRY_RECEIPTS_KEPT);
   return distinct
     .filter((receipt, i) => i < RECEIPTS_KEPT || retried.includes(receipt))
     .map(({ stamp, isRetry }) => ({ stamp, isRetry }));

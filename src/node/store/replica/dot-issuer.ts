@@ -11,8 +11,13 @@
 
 import type { Address } from '../../address';
 import type { Host } from '../../host';
-import { applyWrite, containsWrite, type SiblingOptions } from '../conflicts/dotted-write';
-import { counterOf } from '../conflicts/version-vector';
+import {
+  applyWrite,
+  containsWrite,
+  repeatWrite,
+  type SiblingOptions,
+} from '../conflicts/dotted-write';
+import { counterOf, type Dot } from '../conflicts/version-vector';
 import { isTransient } from '../messages';
 import type { DotRequest, PreparationReply, Reason, RequestId, SiblingsRequest } from '../messages';
 import { type StoredRecord, tombstone, versionAt } from '../record';
@@ -91,17 +96,20 @@ export class DotIssuer {
     record: StoredRecord | undefined,
   ): StoredRecord | Reason {
     const { replica, options, clock } = this;
-    if (containsWrite(record, write)) return record!;
+    if (containsWrite(record, write)) return repeatWrite(record!, write, this.nextDot());
     if (replica.isTooFarAhead(write.stamp, record)) return 'clock ahead';
     // The write's receipt may have been purged with the key's tombstone.
     if (isPastGrace(write.stamp, options, clock.now())) return 'stale';
-    const { random } = this.host;
-    this.actor ??= random.below(0x20_0000) * 0x1_0000_0000 + random.below(0x1_0000_0000);
-    const dot = { actor: this.actor, counter: ++this.counter };
     const now = clock.isTrusted() ? clock.now() : -Infinity;
-    const result = applyWrite(record, write, dot, now, options);
+    const result = applyWrite(record, write, this.nextDot(), now, options);
     if (typeof result === 'string' || write.operation === 'delete') return result;
     const growth = recordBytes(key, result) - recordBytes(key, replica.get(key));
     return replica.memory.admitsWrite(growth) ? result : 'out of memory';
+  }
+
+  private nextDot(): Dot {
+    const { random } = this.host;
+    this.actor ??= random.below(0x20_0000) * 0x1_0000_0000 + random.below(0x1_0000_0000);
+    return { actor: this.actor, counter: ++this.counter };
   }
 }

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { applyWrite } from '../../../../src/node/store/conflicts/dotted-write';
+import { applyWrite, repeatWrite } from '../../../../src/node/store/conflicts/dotted-write';
 import { mergeRecords } from '../../../../src/node/store/conflicts/make-resolution';
 import { VectorClocks } from '../../../../src/node/store/conflicts/vector-clocks';
 import { ACTORS_KEPT } from '../../../../src/node/store/conflicts/version-vector';
@@ -47,6 +47,22 @@ test('replicas merge, in any order, to the values that no write has seen', () =>
     }
   });
   fc.assert(property, { seed: 1, numRuns: 100 });
+});
+
+test('a retried write stays replaced when its second dot arrives much later', () => {
+  const first = put(undefined, 1, 1, undefined);
+  const retry = {
+    ...first.siblings![0]!,
+    operation: 'put',
+    expiresAt: 0,
+    isBlind: true,
+    isRetry: true,
+  } as const;
+  const second = applyWrite(undefined, retry, { actor: 2, counter: 1 }, 0, {}) as StoredRecord;
+  // Another replica replaces the first dot before it learns of the retry.
+  let record = merge(put(first, 3, 3, first), repeatWrite(first, retry, { actor: 1, counter: 2 }));
+  for (let number = 4; number <= 100; number++) record = put(record, 3, number, record);
+  expect(valuesOf(merge(record, second))).toEqual(['v100']);
 });
 
 test('a vector stays bounded when every write has a new actor', () => {
