@@ -7,6 +7,7 @@ const LAYERS = [
   'history',
   'analysis',
   'course',
+  'recording',
   'server',
   'client',
   'experiment',
@@ -90,7 +91,7 @@ module.exports = {
     {
       name: 'pure-layers-use-no-packages',
       severity: 'error',
-      from: { path: '^src/(node|simulation|history|analysis|course|experiment|search)/' },
+      from: { path: '^src/(node|simulation|history|analysis|course|recording|experiment|search)/' },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },
     },
     {

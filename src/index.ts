@@ -8,6 +8,8 @@
 export { InputError } from './common/input-error';
 export { type BuildOptions, cluster, type Without } from './experiment/cluster';
 export { loadScenario, type LoadOptions } from './io/load-scenario';
+export { loadRecording, type RecordingOptions } from './io/load-recording';
+export type { RecordedRun } from './experiment/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
 export { runScenario, simulation } from './experiment/run-scenario';
 export { fields } from './node/field-types';

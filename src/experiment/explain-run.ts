@@ -31,16 +31,27 @@ export function explainRun(
   what: number | CheckToExplain,
 ): readonly string[] {
   const replayed = { ...replayScenario(run), durationTicks: now };
+  return runPasses(run.seed, withCheck(replayed, what), explanationOf(replayed, what));
+}
+
+/** The passes that produce the explanation of one event or of the verdict of one check. */
+export function* explanationOf(
+  scenario: RunRecord['scenario'],
+  what: number | CheckToExplain,
+): Passes<readonly string[]> {
   if (typeof what === 'number') {
-    const found = runPasses(run.seed, replayed, explainEvent(replayed, what));
+    const found = yield* explainEvent(scenario, what);
     return 'lines' in found
       ? found.lines
       : [`There is no event ${what}; the run has ${found.events} events.`];
   }
-  const { expectation, about } = what;
-  const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
-  const found = runPasses(run.seed, scenario, explainCheck(scenario, expectation.check, about));
+  const found = yield* explainCheck(withCheck(scenario, what), what.expectation.check, what.about);
   return 'names' in found ? [] : found.flatMap(({ lines }) => lines);
+}
+
+function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplain) {
+  if (typeof what === 'number') return scenario;
+  return { ...scenario, expect: [what.expectation], expectFailure: [] };
 }
 
 /**

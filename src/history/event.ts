@@ -46,6 +46,11 @@ export interface LifecycleEvent extends NodeEvent {
     /** The former name of `clientStarted`. Accepted in filters, but never emitted. */
     | 'outsiderStarted';
   readonly boot: number;
+  /**
+   * Set on the `crashed` event that ends a boot of a real node: `exited` if the node stopped, and
+   * `unrecorded` if only its recording is known to have ended.
+   */
+  readonly ending?: 'exited' | 'unrecorded';
 }
 
 /** A client's request reached a node, which then coordinates it. */
@@ -567,7 +572,7 @@ function detailsOf(view: EventView): object {
     case 'resumed':
     case 'clientStarted':
     case 'clientCrashed':
-      return { boot: a };
+      return { boot: a, ...(data as Pick<LifecycleEvent, 'ending'> | undefined) };
     case 'note':
       return { text: (data as { text: string }).text };
     case 'timer':

@@ -7,6 +7,7 @@ import type { ViewerRun } from '../page/worker/protocol';
 import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
+import type { HistoryWindow } from '../recording/merge/window';
 import { compileModule } from './compile-module';
 
 export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
@@ -28,6 +29,15 @@ export function readViewerAsset(name: string): string {
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
   return renderPage('page', { run: runs.map(withModules) }, '');
+}
+
+/**
+ * Returns the viewer's input for a time window of a real cluster.
+ * @param notes sentences to show above the run
+ */
+export function recordedViewerRun(window: HistoryWindow, notes: readonly string[]): ViewerRun {
+  const events = Buffer.from(window.events).toString('base64');
+  return { scenario: window.scenario, seed: '', recorded: { events, notes } };
 }
 
 function withModules(run: ViewerRun): ViewerRun {

@@ -4,10 +4,10 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { renderViewerHtml, whyNotShown } from '../io/viewer-html';
-import { type CheckToExplain, explainRun } from '../experiment/explain-run';
+import { recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
+import { type CheckToExplain, explainRun, explanationOf } from '../experiment/explain-run';
 import { replayScenario } from '../history/replay-scenario';
-import type { ObservedRun } from './observation';
+import { asRecorded, type ObservedRun } from './observation';
 import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
 
@@ -37,9 +37,12 @@ export function explanationLines(
   const replaceEventFlag = (line: string) =>
     line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
   const explained = id ?? what;
-  return explained === undefined
-    ? []
-    : explainRun(run.record(), run.now, explained).map(replaceEventFlag);
+  if (explained === undefined) return [];
+  const recorded = asRecorded(run);
+  const lines =
+    recorded?.runPasses(explanationOf(run.scenario, explained)) ??
+    explainRun(run.record(), run.now, explained);
+  return lines.map(replaceEventFlag);
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {
@@ -60,7 +63,12 @@ function writePage(file: string, run: ObservedRun): string {
   // Show an unfinished run only up to its current time.
   const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
   try {
-    writeFileSync(file, renderViewerHtml({ scenario, seed: run.seed }));
+    const recorded = asRecorded(run);
+    if (recorded === undefined) writeFileSync(file, renderViewerHtml({ scenario, seed: run.seed }));
+    else {
+      const html = renderViewerHtml(recordedViewerRun(recorded.window(), recorded.gaps));
+      writeFileSync(file, html, { mode: 0o600 });
+    }
   } catch (error) {
     // Do not throw, which would hide the matcher's own message.
     return `Cannot write ${file}: ${(error as Error).message}`;

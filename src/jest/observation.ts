@@ -1,5 +1,6 @@
 /** Argument validation and formatting shared by the matchers. */
 
+import type { RecordedRun } from '../experiment/recorded-run';
 import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/address';
 import type { Scenario } from '../scenario/model/scenario';
@@ -33,12 +34,21 @@ export function requireRun(received: unknown, matcher: string): ObservedRun {
   return run as ObservedRun;
 }
 
+type RecordedSource = Pick<RecordedRun, 'gaps' | 'runPasses' | 'window'>;
+
+/** Returns the run if it comes from recordings instead of a simulation. */
+export function asRecorded(run: ObservedRun): RecordedSource | undefined {
+  return run.scenario.cluster.recorded && (run as ObservedRun & RecordedSource);
+}
+
 /** Returns the address of the named node. Throws a TypeError if the run has no such node. */
 export function addressOf(name: unknown, run: ObservedRun): Address {
   const address = typeof name === 'string' ? parseAddress(name) : undefined;
-  const { nodes } = run.scenario.cluster;
-  if (address !== undefined && address <= nodes) return address;
-  throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has n1 to n${nodes}`);
+  const { nodes, recorded } = run.scenario.cluster;
+  if (address !== undefined && (recorded?.all.includes(address) ?? address <= nodes))
+    return address;
+  const all = recorded === undefined ? `n1 to n${nodes}` : names(recorded.all);
+  throw new TypeError(`unknown node ${JSON.stringify(name)}; the cluster has ${all}`);
 }
 
 /** Throws a TypeError unless the options are an object whose keys are all in `names`. */
@@ -63,7 +73,8 @@ export function requireNumber(value: number | undefined, name: string, min: numb
 
 /** Identifies a run by name, seed and current time: `read, seed 7, tick 700`. */
 export function describeRun({ scenario, seed, now }: ObservedRun): string {
-  return `${scenario.name}, seed ${seed}, ${formatTime(now, scenario.tickMicros)}`;
+  const origin = scenario.cluster.recorded === undefined ? `seed ${seed}` : 'recorded';
+  return `${scenario.name}, ${origin}, ${formatTime(now, scenario.tickMicros)}`;
 }
 
 /** Formats a point in time in the run's unit: `10.072 s` or `tick 150`. */

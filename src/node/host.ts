@@ -10,7 +10,10 @@ import type { StoredRecord } from './store/record';
  */
 export type Layer = 'membership' | 'store';
 
-/** A type of timer. Declare each kind once, as a constant next to its handler. */
+/**
+ * A type of timer. Declare each kind once, as a constant next to its handler. The kinds that one
+ * node uses must have different names, because a recording identifies them by name.
+ */
 export interface TimerKind {
   readonly name: string;
   readonly layer: Layer;

@@ -9,7 +9,11 @@ import { mountRun } from './mount-run';
 import type { ViewerRun } from './worker/protocol';
 
 const runs = JSON.parse(byId('run').textContent) as ViewerRun[];
-document.title = runs.map(({ scenario, seed }) => `${scenario.name}, seed ${seed}`).join(' | ');
+document.title = runs
+  .map(({ scenario, seed, recorded }) =>
+    recorded === undefined ? `${scenario.name}, seed ${seed}` : scenario.name,
+  )
+  .join(' | ');
 if (runs.length === 1) mountRun(byId('runs'), runs[0]!);
 else mountComparison(byId('runs'), runs);
 

@@ -99,7 +99,7 @@ export class RunView implements PlayerListener {
     this.stateView = new StateView(view);
     const { columns } = outcome;
     const { cluster, durationTicks } = run.scenario;
-    this.state = new ClusterState(columns, cluster.nodes);
+    this.state = new ClusterState(columns, cluster.nodes, cluster.recorded?.all);
     this.timeLine = new Timeline(findPart(view, 'time-line') as HTMLCanvasElement, run, outcome);
     const diagram = findPart(view, 'diagram') as HTMLCanvasElement;
     this.diagram = new Diagram(diagram, columns, run.scenario);

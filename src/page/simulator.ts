@@ -15,7 +15,9 @@ import type { RunRecord } from '../history/run';
 import { parseAddress } from '../node/address';
 import { ringOf } from '../node/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
-import { allNodes, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { RunRecordBuilder } from '../recording/merge/run-record';
+import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
 import { faultBands } from './data/fault-bands';
 import { KeyHoldings } from './worker/key-holdings';
@@ -44,6 +46,9 @@ const SLICE_EVENTS = 20_000;
  * of a periodic timer is caused by the previous one.
  */
 const CAUSES_MAX = 10_000;
+const NO_RECORDED_STATE = {
+  unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
+};
 
 const history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
@@ -58,11 +63,11 @@ const page = globalThis as unknown as {
 
 page.onmessage = ({ data }) => {
   try {
-    if ('run' in data) runOnce(data.run);
+    if ('run' in data) (data.run.recorded === undefined ? runOnce : loadRecorded)(data.run);
     else if ('describe' in data) sendEventDetails(data.describe, data.effects);
     else if ('explain' in data) explain(data.explain);
     else if ('stateOf' in data) {
-      const state = states!.at(data.at, data.stateOf);
+      const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
     } else if (run!.scenario.cluster.customStore === undefined) {
       // The key table stays hidden for a custom store, whose replica contents are unknown.
@@ -116,7 +121,32 @@ function runOnce(given: ViewerRun): void {
     columns,
     fingerprints: Int32Array.from(prints),
   };
-  const { at, node, kind, cause, peer, subtype, end, key } = columns;
+  sendOutcome(outcome);
+}
+
+/** Loads the events of a real cluster. Checks are not evaluated, because they need the whole run. */
+function loadRecorded({ scenario, recorded }: ViewerRun): void {
+  readWindow(
+    Uint8Array.from(atob(recorded!.events), (byte) => byte.charCodeAt(0)),
+    history,
+  );
+  run = new RunRecordBuilder().build(scenario, history.length);
+  sendOutcome({
+    fingerprint: '',
+    events: history.length,
+    result: 'unknown',
+    summary: '',
+    checks: [],
+    conflict: undefined,
+    faults: [],
+    ring: ringOrder(scenario),
+    columns: buildColumns(history),
+    fingerprints: new Int32Array(),
+  });
+}
+
+function sendOutcome(outcome: ViewerOutcome): void {
+  const { at, node, kind, cause, peer, subtype, end, key } = outcome.columns;
   const numbers = [at, node, kind, cause, peer, subtype, end, key, outcome.fingerprints];
   const buffers = numbers.map(({ buffer }) => buffer);
   page.postMessage({ outcome }, buffers);
@@ -152,7 +182,7 @@ function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
 
 /** Returns all nodes, ordered by their first token on the ring. */
 function ringOrder({ cluster }: Scenario): number[] {
-  const nodes = allNodes(cluster.nodes);
+  const nodes = addressesOf(cluster);
   const ring = ringOf(ringPlan(cluster).space, nodes);
   const primaries = tokenRangeShares(ring).map((arc) => parseAddress(ownersOf(ring, arc, 1)[0]!)!);
   // Append nodes that own no range because all of their tokens collide with other nodes' tokens.

@@ -31,6 +31,7 @@ export class ClientServices {
     readonly active: ServingNode,
     private readonly options: ServeOptions,
     observer: LatencyObserver | undefined,
+    private readonly recording: { readonly isRecording: boolean } | undefined,
   ) {
     const { id, port, version = '', password } = options;
     const info = () => ({
@@ -39,7 +40,7 @@ export class ClientServices {
     });
     const server = { ringsim_version: version, node: id, tcp_port: port };
     const sections = () => ({
-      Server: server,
+      Server: { ...server, recording: Number(recording?.isRecording ?? false) },
       Stats: {
         evicted_request_ids: active.evictedRequestIds(),
         tracking_clients: active.cacheReaders().sessions,
@@ -91,6 +92,7 @@ export class ClientServices {
       status: this.active.status(),
       foreignNodes: this.active.foreignNodes().length,
       readers: this.active.cacheReaders(),
+      isRecording: this.recording?.isRecording ?? false,
       outcomes: this.store.outcomes,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
     };

@@ -13,6 +13,7 @@ import { ClientServices } from './client-services';
 import { maxClientConnections } from './net/connection-limit';
 import { NodeListener } from './net/listener';
 import { type SessionExit, MachineHost } from './host/machine-host';
+import { RecordingWriter } from './host/recording-writer';
 import { withNodeIds } from './admin/node-ids';
 import { ClusterSecret } from './net/cluster-secret';
 import type { ServeOptions } from './config/serve-options';
@@ -30,6 +31,7 @@ export interface NodeServerCallbacks {
 export class NodeServer {
   private readonly host: MachineHost;
   private readonly node: NodeBoundary;
+  private readonly recording: RecordingWriter | undefined;
   private readonly tcpListener: NodeListener;
   private readonly collector: Metrics | undefined;
   /** Clients that connected before the node was ready. The listener bounds their number and age. */
@@ -70,7 +72,7 @@ export class NodeServer {
         callbacks.exited(exit);
       },
     });
-    this.node = new ClusterNode(this.host, {
+    const nodeOptions = {
       id,
       address: contactOf(options.advertise ?? options),
       join,
@@ -79,7 +81,11 @@ export class NodeServer {
       // Turn off reporting of the value that each write overwrites; only the simulator's checks
       // need it.
       settings: { ...settings, store: { ...settings.store!, reportsReplaced: false } },
-    });
+    };
+    this.recording =
+      options.record &&
+      new RecordingWriter(this.host, nodeOptions, options.record, options.version ?? '');
+    this.node = this.recording?.node ?? new ClusterNode(this.host, nodeOptions);
     this.tcpListener = new NodeListener({
       certificates,
       pendingMax: maxClientConnections(),
@@ -107,6 +113,7 @@ export class NodeServer {
     this.recoveryPoll = setInterval(() => {
       this.serveIfRecovered();
     }, RECOVERY_POLL_MS);
+    this.recording?.open();
     this.host.run(this.node, stored);
   }
 
@@ -124,7 +131,7 @@ export class NodeServer {
     clearInterval(this.recoveryPoll);
     const closed = this.tcpListener.close();
     await Promise.all([this.services?.close(), this.grpc?.close()]);
-    await this.host.close();
+    await Promise.all([this.host.close(), this.recording?.close()]);
     await closed;
   }
 
@@ -144,7 +151,7 @@ export class NodeServer {
     if (queries?.status().store?.isRecovered !== true) return;
     clearInterval(this.recoveryPoll);
     const node = servingNode(queries, this.host.requests);
-    this.services = new ClientServices(node, this.options, this.collector);
+    this.services = new ClientServices(node, this.options, this.collector, this.recording);
     for (const [socket, onAccepted] of this.earlyClients) this.acceptClient(socket, onAccepted);
     this.earlyClients.clear();
     this.grpc?.updateHealth();

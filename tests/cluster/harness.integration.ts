@@ -18,17 +18,19 @@ const STEPS: readonly FaultStep[] = [
   { fault: 'all nodes restarted on new ports', node: 1, operations: 0 },
 ];
 
-test('a cluster of real processes stays linearizable under faults', async () => {
+test('a cluster of real processes stays linearizable under faults, and its recordings replay', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
   const harness = new ClusterHarness({
     application: APPLICATION,
     directory,
+    recordings: join(directory, 'recordings'),
     random: new RandomRoot('1'),
   });
   try {
     await harness.start();
     for (const step of STEPS) await harness.injectFault(step);
     await harness.readAll();
+    expect(await harness.verifyRecordings()).toContain('The replay matches all');
   } finally {
     await harness.stop();
     rmSync(directory, { recursive: true });

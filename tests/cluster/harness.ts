@@ -1,5 +1,6 @@
 /** Runs clients and faults against a cluster of real processes, and checks the client history. */
 
+import { spawnSync } from 'node:child_process';
 import { checkLinearizability } from '../../src/analysis/linearizability/check';
 import { formatConflict } from '../../src/analysis/linearizability/format-conflict';
 import { storeModel } from '../../src/analysis/linearizability/models/store';
@@ -13,6 +14,8 @@ interface HarnessOptions {
   readonly application: string;
   /** Holds the nodes' data directories and logs. */
   readonly directory: string;
+  /** If set, the nodes are recorded into this directory. */
+  readonly recordings?: string | undefined;
   /** Source of randomness for the workload. */
   readonly random: RandomRoot;
 }
@@ -112,13 +115,29 @@ export class ClusterHarness {
     await this.clients.pause().catch(() => undefined);
   }
 
+  /**
+   * Stops all nodes, replays every recording, and checks the history that the recordings contain.
+   * @returns the output of both commands
+   * @throws Error if a replay differs or the check does not pass
+   */
+  async verifyRecordings(): Promise<string> {
+    await Promise.all(this.all.map((node) => node.stop('SIGTERM')));
+    const { application, recordings } = this.options;
+    const outputs = ['replay', 'check'].map((command) => {
+      const args = [application, command, recordings!];
+      const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+      if (status !== 0) throw new Error(`${stdout}${stderr}${command} exited with code ${status}`);
+      return stdout;
+    });
+    return outputs.join('').trimEnd();
+  }
+
   private get all(): readonly NodeProcess[] {
     return [...this.nodes, ...this.addedNodes];
   }
 
   private createNode(number: number): Promise<NodeProcess> {
-    const { application, directory } = this.options;
-    return NodeProcess.create({ application, directory, founders: this.nodes }, `node${number}`);
+    return NodeProcess.create({ ...this.options, founders: this.nodes }, `node${number}`);
   }
 
   /** Adds a batch of operations to the history, and checks the whole history. */

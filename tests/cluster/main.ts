@@ -1,6 +1,6 @@
 /**
  * `make test-cluster`: injects faults into a real cluster and checks linearizability, for `MINUTES`
- * (60 by default).
+ * (60 by default). With `RECORD=1`, it also records the nodes, and replays and checks the recordings.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -25,7 +25,8 @@ async function main(): Promise<void> {
   const application = join(__dirname, '..', 'Application');
   const random = new RandomRoot(seed);
   const plan = faultSchedule(random.stream('faults'), NODES);
-  const harness = new ClusterHarness({ application, directory, random });
+  const recordings = process.env['RECORD'] === '1' ? join(directory, 'recordings') : undefined;
+  const harness = new ClusterHarness({ application, directory, recordings, random });
   const startedAt = performance.now();
   const elapsedMinutes = () => (performance.now() - startedAt) / MINUTE_MS;
   let reportedMinutes = 0;
@@ -38,6 +39,7 @@ async function main(): Promise<void> {
       console.log(`${reportedMinutes} min: ${harness.summary}`);
     }
     await harness.readAll();
+    if (recordings !== undefined) console.log(await harness.verifyRecordings());
     console.log(harness.faultCounts);
   } catch (error) {
     console.log(harness.faultCounts);

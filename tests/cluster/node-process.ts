@@ -12,7 +12,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import { freePort } from '../support/free-port';
@@ -38,6 +38,8 @@ export interface Deployment {
   readonly application: string;
   /** Holds the data directories, and a log beside each. */
   readonly directory: string;
+  /** If set, each node records into a subdirectory of this one. */
+  readonly recordings?: string | undefined;
   /** The nodes that every `--join` list names. */
   readonly founders: readonly NodeProcess[];
 }
@@ -68,11 +70,12 @@ export class NodeProcess {
 
   start({ isFull = false }: StartOptions = {}): void {
     const { id, port, directory, metricsPort } = this;
-    const { application, founders } = this.deployment;
+    const { application, founders, recordings } = this.deployment;
     const settings = `${directory}.yaml`;
     writeFileSync(settings, SETTINGS);
     const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', directory];
     const options = ['--metrics-addr', metricsPort, '--config', settings];
+    if (recordings !== undefined) options.push('--record', join(recordings, basename(directory)));
     const joins = founders.flatMap((founder) => ['--join', `localhost:${founder.port}`]);
     if (founders.some((founder) => founder.id === id))
       joins.push('--bootstrap-expect', String(founders.length));

@@ -247,6 +247,8 @@ function textOf(event: SimulationEvent, sign: string): string {
     case 'completed':
     case 'served':
       return event.outcome;
+    case 'crashed':
+      return event.ending === undefined ? sign : 'END';
     case 'answered':
       return `=${event.outcome}`;
     case 'hinted':

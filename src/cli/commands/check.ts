@@ -1,4 +1,4 @@
-/** `check`: checks histories that other tools recorded for linearizability. */
+/** `check`: checks recordings, or the histories of other tools, for linearizability. */
 
 import type { Argv } from 'yargs';
 import {
@@ -18,6 +18,8 @@ import { PROGRAM } from '../process/program-name';
 import { formatJson } from '../terminal/json';
 import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from './command';
+import { areRecordings, rejectFlags } from './recordings/arguments';
+import { checkRecordings } from './recordings/check-recordings';
 
 const FILE_MIB_MAX = 128;
 const BUDGET_MAX = 1e14;
@@ -41,13 +43,14 @@ interface FileReport {
 export const check = command({
   name: 'check',
   words: '[files..]',
-  describe: 'Check Jepsen or Porcupine histories for linearizability',
+  describe: 'Check recordings or Jepsen histories for linearizability',
   flags: (flags: Argv) =>
     flags
       .positional('files', {
         type: 'string',
         array: true,
-        describe: "History files in EDN, JSON or Jepsen's log format",
+        describe:
+          "Recordings written by --record, or history files in EDN, JSON or Jepsen's log format",
       } as const)
       .option('model', {
         choices: MODEL_NAMES,
@@ -71,6 +74,7 @@ export const check = command({
         default: false,
         describe: 'Print the result as one JSON document',
       } as const)
+      .example('$0 check recordings', 'Check the client operations of a real cluster')
       .example('$0 check testcases/histories/stale-read.edn', 'Check one history')
       .example(
         '$0 check --model cas-register --initial 0 *.edn',
@@ -85,7 +89,9 @@ export const check = command({
       budget:
         budget === undefined ? undefined : parseIntegerFlag('--budget', budget, 1, BUDGET_MAX),
     };
-    return checkFiles(given, options, json);
+    if (!areRecordings(given)) return checkFiles(given, options, json);
+    rejectFlags({ model, initial });
+    return checkRecordings(given, options.budget, json);
   },
 });
 

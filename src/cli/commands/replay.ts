@@ -1,4 +1,4 @@
-/** `replay`: reruns a saved run and reports whether it is identical. */
+/** `replay`: reruns a saved run or a recorded node, and reports whether it is identical. */
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -33,28 +33,50 @@ import { formatCheckResult } from '../terminal/verdict-line';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { PluginPaths } from '../../scenario/builder/plugins';
+import { parseIntegerFlag } from '../flags/integer-flag';
+import { areRecordings, rejectSimulationFlags } from './recordings/arguments';
+import { replayRecordings } from './recordings/replay-recordings';
+import { replayUntil } from './recordings/replay-until';
 
 const NOT_DETERMINISTIC = 4;
+const EVENT_ID_MAX = 1e12;
 /** Maximum number of edited faults, or of changed check results, that the output lists. */
 const NAMED_MAX = 5;
 
 export const replay = command({
   name: 'replay',
-  words: '[run]',
-  describe: 'Replay a saved run and verify that the result is identical',
+  words: '[runs..]',
+  describe: 'Replay a saved run or a recording and compare the results',
   flags: (flags: Argv) =>
     withPluginFlags(flags)
-      .positional('run', {
+      .positional('runs', {
         type: 'string',
-        describe: 'Directory written by "run --save", or the path of its run.json',
+        array: true,
+        describe:
+          'Directory written by "run --save" or its run.json, or recordings written by --record',
       } as const)
+      .option('until', {
+        type: 'string',
+        requiresArg: true,
+        describe:
+          'ID of an event in the recordings at which to print the state of its node, and to pause under "node --inspect"',
+      } as const)
+      .example('$0 replay recordings', 'Run recorded nodes again and compare every output')
       .example('$0 replay saved', 'Replay a saved run, and exit with code 4 if the result differs')
       .example(
         '$0 replay saved/run.json',
         'Replay an edited run.json and list the checks whose results changed',
       ),
-  run: async ({ run: word, _: rest, ...paths }) => {
-    const given = collectPositionals(word === undefined ? [] : [word], rest, 'replay');
+  run: async ({ runs, _: rest, until, ...paths }) => {
+    const given = collectPositionals(runs, rest, 'replay');
+    if (areRecordings(given, { until })) {
+      rejectSimulationFlags(paths);
+      const isSame =
+        until === undefined
+          ? await replayRecordings(given)
+          : await replayUntil(given, parseIntegerFlag('--until', until, 1, EVENT_ID_MAX));
+      return isSame ? 0 : NOT_DETERMINISTIC;
+    }
     const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the replay command takes only one saved run');

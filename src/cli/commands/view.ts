@@ -1,5 +1,6 @@
 /** `view`: writes the HTML viewer for a run and opens it in a browser. */
 
+import { chmodSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
@@ -24,14 +25,25 @@ import { parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../workers/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
 import { endingAt } from '../../search/shrink/times';
+import { areRecordings, rejectSimulationFlags } from './recordings/arguments';
+import { MOMENT_FORMS } from './recordings/moments';
+import { loadRecordedWindow } from './recordings/view-recordings';
 
 export const view = command({
   name: 'view',
   words: '[runs..]',
   describe: 'Open a run or the scenario editor in a browser',
   flags: viewFlags,
-  run: async ({ runs, _: rest, seed, out, noOpen, ...paths }) => {
+  run: async ({ runs, _: rest, seed, out, noOpen, from, to, ...paths }) => {
     const given = collectPositionals(runs, rest, 'view');
+    if (areRecordings(given, { from, to })) {
+      rejectSimulationFlags({ ...paths, seed });
+      const { run, notes, files } = await loadRecordedWindow(given, { from, to });
+      const path = out ?? `${basename(resolve(given[0]!))}.run.html`;
+      const text = renderViewerHtml(run);
+      const title = notes.join(' ');
+      return writePage({ path, inputs: files, title, text, shouldOpen: !noOpen, isRecorded: true });
+    }
     if (given.length > 2)
       throw new InputError(PROGRAM, 'the view command accepts at most two runs');
     const faults = parseFaultMode(paths, given);
@@ -51,12 +63,22 @@ function viewFlags(flags: Argv) {
       type: 'string',
       array: true,
       describe:
-        'One or two scenario files or directories written by "run --save"; omit to open the scenario editor',
+        'One or two scenario files or directories written by "run --save", or recordings; omit to open the scenario editor',
     } as const)
     .option('seed', {
       type: 'string',
       requiresArg: true,
       describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
+    } as const)
+    .option('from', {
+      type: 'string',
+      requiresArg: true,
+      describe: `For recordings, the start of the window to show: ${MOMENT_FORMS}`,
+    } as const)
+    .option('to', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'For recordings, the end of the window to show',
     } as const)
     .option('out', {
       type: 'string',
@@ -75,6 +97,7 @@ function viewFlags(flags: Argv) {
       '$0 view saved other',
       'View two runs side by side, starting at their first difference',
     )
+    .example('$0 view recordings --from 14:03:20 --to 14:03:30', 'View a real cluster')
     .example('$0 view', 'Open the scenario editor');
 }
 
@@ -138,16 +161,19 @@ interface Page {
   readonly title: string;
   readonly text: string;
   readonly shouldOpen: boolean;
+  /** Whether the page holds a real cluster's data, which only its owner may read. */
+  readonly isRecorded?: boolean;
 }
 
-function writePage({ path, inputs, title, text, shouldOpen }: Page): number {
+function writePage({ path, inputs, title, text, shouldOpen, isRecorded = false }: Page): number {
   const page = new SingleOutputFile('--out', path, inputs);
   printProse(escapeControlCharacters(title));
   page.write(text);
+  if (isRecorded) chmodSync(path, 0o600);
   const isOpened = shouldOpen && openInBrowser(path);
   const next = isOpened
     ? 'Opening the file in your browser.'
-    : 'Open the file in a browser to run the scenario.';
+    : `Open the file in a browser${isRecorded ? '' : ' to run the scenario'}.`;
   printLine(escapeControlCharacters(`Wrote ${path}. ${next}`));
   return 0;
 }

@@ -159,6 +159,7 @@ export class SimulatedProcess {
       sendToSelf: (message) => {
         this.send(machine.self, this.port, this.node.session.id, message);
       },
+      discard: () => undefined,
       reply: (id, reply) => {
         this.requests.onReply(id, reply);
       },

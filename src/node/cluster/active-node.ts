@@ -230,6 +230,7 @@ export class ActiveNode {
         const endpoint = peers.admitted(to);
         if (endpoint !== undefined) host.sendTo(endpoint, message);
         else if (to === self) host.sendToSelf(message);
+        else host.discard(to, message);
       },
       record: (event) => {
         host.record(event);

@@ -3,6 +3,7 @@
  * and files, and the simulator with an emulated network.
  */
 
+import type { Address } from '../address';
 import type { Host } from '../host';
 import type { Message } from '../message';
 import type { Greeting } from './greeting';
@@ -42,6 +43,8 @@ export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 
   sendTo(endpoint: Endpoint, message: Message): void;
   /** Delivers the message later, as an `ownMessage` input. */
   sendToSelf(message: Message): void;
+  /** Reports a message that was not sent because its receiver has not completed a handshake. */
+  discard(to: Address, message: Message): void;
   /** Replies to the `command` or `greeting` input that has this ID. */
   reply(id: number, reply: unknown): void;
   /** Replaces the stored identity atomically, retrying on errors. A `saved` input follows. */

@@ -128,7 +128,7 @@ export class ClusterNode implements NodeBoundary {
     this.phase = new Admission(this.session, identityStore, {
       activated: () => {
         this.active = new ActiveNode(this.session, identityStore);
-        this.queries = queriesOf(this.active);
+        this.queries = queriesOf(this.active, this.session.id);
         this.active.node.start();
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),

@@ -8,9 +8,19 @@ import type { ReaderStatus } from '../client/cache/reader-table';
 import type { NodeStatus } from '../node';
 import type { RingFacts } from '../ring/diagnosis';
 import type { ActiveNode } from './active-node';
+import type { Identity } from './identity';
+
+/** Identifies one boot of a cluster member. */
+export interface BootIdentity extends Pick<
+  Identity,
+  'cluster' | 'founders' | 'number' | 'boot' | 'storageId'
+> {
+  readonly session: number;
+}
 
 export interface NodeQueries {
   readonly self: Address;
+  bootIdentity(): BootIdentity;
   status(): NodeStatus;
   ringFacts(): RingFacts;
   /** Maps the ID of this node and of every peer that has not left to its address. */
@@ -28,18 +38,22 @@ export interface NodeQueries {
   cacheReaders(): ReaderStatus;
 }
 
-export function queriesOf(active: ActiveNode): NodeQueries {
+export function queriesOf(active: ActiveNode, session: number): NodeQueries {
   const { host, node, identityStore } = active;
   const { peers } = identityStore;
   return {
     self: host.self,
+    bootIdentity: () => {
+      const { cluster, founders, number, boot, storageId } = identityStore.identity;
+      return { cluster, founders, number, boot, storageId, session };
+    },
     status: () => active.status(),
     ringFacts: () => node.ringFacts()!,
     ids: () =>
       new Map([identityStore.identity, ...peers.present].map(({ id, number }) => [id, number])),
     idOf: (number) => (number === host.self ? identityStore.identity : peers.get(number))?.id,
     isUp: (number) => node.isUp(number),
-    isAdmitted: (peer, session) => peers.admitted(peer)?.session === session,
+    isAdmitted: (peer, given) => peers.admitted(peer)?.session === given,
     foreignNodes: () => active.foreignNodes(),
     evictedRequestIds: () => active.deduplicator.votes.evictions,
     cacheReaders: () => active.readers.status(),

@@ -72,7 +72,7 @@ const BACKOFF_TICKS = 5;
  * A router's client id is its node number plus this offset. Lower client ids are left for clients
  * that choose their own request ids.
  */
-const FIRST_ROUTER_ID = 0x100_0000;
+export const FIRST_ROUTER_ID = 0x100_0000;
 const BACKOFF: TimerKind = { name: 'routerBackoff', layer: 'store' };
 
 export class RequestRouter {

@@ -67,10 +67,16 @@ export class ClusterState {
   /** Snapshots of the cluster state in event order, starting with the initial state. */
   private readonly snapshots: ClusterSnapshot[] = [];
 
+  /** Maps a node's address to its index, from 1 to `nodes`, in the states and the views. */
+  private readonly slotOf: (address: number) => number;
+
+  /** @param addresses the nodes' addresses, unless they are 1 to `nodes` */
   constructor(
     private readonly columns: EventColumns,
     private readonly nodes: number,
+    addresses?: readonly number[],
   ) {
+    this.slotOf = (address) => (addresses === undefined ? address : addresses.indexOf(address) + 1);
     this.views = new Uint8Array((nodes + 1) ** 2);
     this.counts = new Int32Array((nodes + 1) * VIEW_KINDS);
     const { kinds, kind } = columns;
@@ -95,11 +101,11 @@ export class ClusterState {
   }
 
   stateOf(node: number): NodeState {
-    return this.states[node]!;
+    return this.states[this.slotOf(node)]!;
   }
 
   peerStatus(node: number): PeerStatusCounts {
-    const of = (view: number) => this.counts[node * VIEW_KINDS + view]!;
+    const of = (view: number) => this.counts[this.slotOf(node) * VIEW_KINDS + view]!;
     return { known: of(KNOWN), suspected: of(SUSPECTED), unknown: of(NOT_KNOWN) };
   }
 
@@ -125,14 +131,14 @@ export class ClusterState {
   private apply(index: number): void {
     const { columns, nodes } = this;
     const name = columns.kinds[columns.kind[index]!]!;
-    const node = columns.node[index]!;
+    const node = this.slotOf(columns.node[index]!);
     if (name === 'knewAll') {
       for (const other of this.knewAll) {
         this.setView(node, other, KNOWN);
         this.setView(other, node, KNOWN);
       }
       this.knewAll.push(node);
-    } else if (name in VIEWS) this.setView(node, columns.peer[index]!, VIEWS[name]!);
+    } else if (name in VIEWS) this.setView(node, this.slotOf(columns.peer[index]!), VIEWS[name]!);
     else {
       // A restarted node begins with an empty membership view.
       if (name === 'started' && this.states[node] !== 'not started') {

@@ -49,9 +49,10 @@ export function simulate(
 
   const length = formatDuration(scenario.durationTicks, scenario.tickMicros);
   findPart(view, 'title').textContent = scenario.name;
+  const origin = run.recorded === undefined ? `seed ${seed}` : 'recorded';
   const name = given === undefined ? '' : `${given}: `;
   findPart(view, 'facts').textContent =
-    `${name}seed ${seed}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
+    `${name}${origin}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
   findPart(view, 'verdict').textContent = 'Running…';
   simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
     // A terminated worker may still have messages in the queue.
@@ -77,17 +78,20 @@ export function simulate(
   request({ run });
 }
 
-function showOutcome(view: HTMLElement, { before }: ViewerRun, outcome: ViewerOutcome): void {
+function showOutcome(
+  view: HTMLElement,
+  { before, recorded }: ViewerRun,
+  outcome: ViewerOutcome,
+): void {
   findPart(view, 'progress').remove();
   const { fingerprint, events, summary, result } = outcome;
   const kept = outcome.columns.at.length;
   const shown = kept < events ? ` (showing the first ${formatNumber(kept)})` : '';
-  findPart(view, 'facts').append(
-    `, ${formatNumber(events)} events${shown}, fingerprint ${fingerprint}`,
-  );
+  const hash = recorded === undefined ? `, fingerprint ${fingerprint}` : '';
+  findPart(view, 'facts').append(`, ${formatNumber(events)} events${shown}${hash}`);
   const verdict = findPart(view, 'verdict');
-  verdict.textContent = `The run ${summary}.`;
-  verdict.classList.add(result);
+  verdict.textContent = recorded?.notes.join(' ') ?? `The run ${summary}.`;
+  verdict.classList.add(recorded === undefined ? result : 'muted');
   if (before !== undefined && before.fingerprint !== fingerprint) {
     findPart(view, 'other').textContent =
       `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;

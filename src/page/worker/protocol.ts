@@ -12,6 +12,8 @@ import type { ByPlugin } from '../../scenario/builder/plugins';
 export interface ViewerRun {
   readonly scenario: Scenario;
   readonly seed: string;
+  /** For a real cluster, its events in base64, which replace the simulation, and notes to show. */
+  readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
   /** The compiled modules of the scenario's plug-ins. */
   readonly modules?: ByPlugin<string>;
   /** The file or directory named on the command line. It labels the run in a comparison. */

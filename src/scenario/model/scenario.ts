@@ -18,6 +18,15 @@ export type Rubric =
   | { readonly part: 'membership'; readonly failures: 'single' | 'multi'; readonly drops: boolean }
   | { readonly part: 'store'; readonly test: CourseTest };
 
+/** The nodes of a real cluster. Their addresses need not be consecutive. */
+export interface RecordedNodes {
+  readonly all: readonly Address[];
+  /** The owners of the initial ring. */
+  readonly founders: readonly Address[];
+  /** The nodes that may have run without being recorded. */
+  readonly incomplete: readonly Address[];
+}
+
 /** The complete description of a run except for its seed, as plain data. */
 export interface Scenario {
   readonly name: string;
@@ -61,6 +70,8 @@ export interface Scenario {
     readonly ring: NamedRing;
     /** Where operations are coordinated. Default: `node`, the node that the client contacts. */
     readonly coordinator?: CoordinatorRole;
+    /** Set if the scenario only describes a real cluster, whose events come from recordings. */
+    readonly recorded?: RecordedNodes;
   };
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
@@ -98,9 +109,15 @@ export function ringPlan(cluster: Scenario['cluster']): RingPlan {
 }
 
 /** Returns the nodes that start with the cluster, as opposed to those listed in `later`. */
-export function startingNodes({ nodes, later }: Scenario['cluster']): Address[] {
+export function startingNodes({ nodes, later, recorded }: Scenario['cluster']): Address[] {
+  if (recorded !== undefined) return [...recorded.founders];
   const others = new Set(later);
   return allNodes(nodes).filter((node) => !others.has(node));
+}
+
+/** Returns the addresses of all nodes, in ascending order. */
+export function addressesOf({ nodes, recorded }: Scenario['cluster']): readonly Address[] {
+  return recorded?.all ?? allNodes(nodes);
 }
 
 export function allNodes(nodes: number): Address[] {

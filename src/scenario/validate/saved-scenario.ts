@@ -143,7 +143,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     name: text,
     tickMicros: optional(number),
     durationTicks: natural,
-    cluster: object<Scenario['cluster']>({
+    cluster: object<Omit<Scenario['cluster'], 'recorded'>>({
       preset: optional(oneOf('production')),
       nodes: natural,
       start: oneOf('joining', 'converged'),

@@ -5,6 +5,7 @@ import type { RecordedEvent } from '../../node/message';
 import type { Certificates } from '../net/tls';
 import type { WithIds } from '../admin/node-ids';
 import type { ClusterSettings } from './settings';
+import type { RecordingOptions } from '../host/recording-writer';
 import type { Metrics } from '../metrics/metrics';
 
 export interface GrpcOptions {
@@ -39,6 +40,8 @@ export interface ServeOptions {
   /** Shared cluster secret. */
   readonly secret?: string | undefined;
   readonly certificates?: Certificates | undefined;
+  /** Records the node's inputs and outputs for replay. */
+  readonly record?: RecordingOptions | undefined;
   /** Version of this program. */
   readonly version?: string | undefined;
   /**

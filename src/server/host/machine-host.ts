@@ -134,6 +134,10 @@ export class MachineHost implements ClusterHost {
     if (this.toSelf.push(message) === 1) setImmediate(this.deliverOwn);
   }
 
+  discard(): void {
+    // Only a recording takes note of this call.
+  }
+
   reply(id: number, reply: unknown): void {
     this.requests.onReply(id, reply);
   }

@@ -17,6 +17,7 @@ export interface MetricsSnapshot {
   readonly status: NodeStatus;
   readonly foreignNodes: number;
   readonly readers: ReaderStatus;
+  readonly isRecording: boolean;
   readonly outcomes: OutcomeCounts;
   readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
 }
@@ -68,6 +69,7 @@ export class Metrics {
     status,
     foreignNodes,
     readers,
+    isRecording,
     outcomes,
     traffic,
   }: MetricsSnapshot): Promise<string> {
@@ -88,6 +90,9 @@ export class Metrics {
       )
       .set(foreignNodes);
     addReaders(scrape, readers);
+    scrape
+      .gauge('ringsim_recording', 'Whether the node is recording its inputs (1) or not (0).')
+      .set(Number(isRecording));
     addOperations(scrape, outcomes);
     scrape.registry.registerMetric(this.latency);
     const events = scrape.counter(

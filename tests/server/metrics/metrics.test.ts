@@ -39,6 +39,7 @@ test('metrics keep their names, types, labels and buckets over repeated scrapes'
     'ringsim_foreign_nodes',
     'ringsim_tracking_sessions',
     'ringsim_tracking_bytes',
+    'ringsim_recording',
     ...['ringsim_connections', 'process_resident_memory_bytes', 'process_start_time_seconds'],
   ]);
   expect(namesOf('counter')).toEqual([

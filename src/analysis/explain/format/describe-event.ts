@@ -37,7 +37,8 @@ export function describeEvent(event: SimulationEvent, plan: TimedPlan): string {
       return event.boot === 1 ? `${actor} started` : `${actor} restarted (boot ${event.boot})`;
     case 'clientCrashed':
     case 'crashed':
-      return `${actor} crashed`;
+      if (event.ending === 'unrecorded') return `the recording of ${actor} ended`;
+      return `${actor} ${event.ending ?? 'crashed'}`;
     case 'stopped':
       return `${actor} left the cluster`;
     case 'paused':

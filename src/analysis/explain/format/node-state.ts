@@ -16,7 +16,10 @@ export function describeNodeState(node: string, context: ExplainContext, since: 
   const recent = lifecycle.filter(({ time }) => time >= since);
   const before = lifecycle.filter(({ time }) => time < since).at(-1);
   const reported = [...(before === undefined || isUp(before) ? [] : [before]), ...recent];
-  if (reported.length === 0 && lifecycle.length === 0) return `${node} had not started.`;
+  if (lifecycle.length === 0) {
+    const isReal = context.scenario.cluster.recorded !== undefined;
+    return isReal ? `No recording of ${node} had started.` : `${node} had not started.`;
+  }
   if (reported.length === 0)
     return `${node} had been up continuously since ${timeOf(since, context)}.`;
   return `${reported.map((event) => describeEventWithTime(event, context)).join('; ')}.`;

@@ -19,7 +19,7 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
     case 'arrived':
       return `arrived at ${timeOf(fateAt, context)}`;
     case 'under way':
-      return `was still in flight${because}`;
+      return `${isUnrecorded(message, context) ? UNRECORDED : 'was still in flight'}${because}`;
     case 'lost':
       return `was lost at ${timeOf(sentAt, context)}${because}`;
     case 'cut':
@@ -42,7 +42,8 @@ export function summarizeFates(
   for (const message of messages) {
     const { fate } = message;
     const why = describeFateCause(message, context);
-    const words = `${FATE_LABELS[fate] ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
+    const label = isUnrecorded(message, context) ? 'not seen to arrive' : FATE_LABELS[fate];
+    const words = `${label ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
     const group = groups.get(words) ?? { isUneventful: fate === 'arrived' || why === '', count: 0 };
     group.count++;
     groups.set(words, group);
@@ -52,6 +53,14 @@ export function summarizeFates(
   );
   if (messages.length > 1 && fates.length === 1) return `all ${fates[0]![0]}`;
   return joinWithAnd(fates.map(([words, { count }]) => `${count} ${words}`));
+}
+
+const UNRECORDED = 'has no recorded arrival';
+
+/** Whether a message may have arrived while its receiver, a real node, was not being recorded. */
+function isUnrecorded({ fate, to }: TrackedMessage, { scenario }: ExplainContext): boolean {
+  const incomplete = scenario.cluster.recorded?.incomplete ?? [];
+  return fate === 'under way' && incomplete.includes(parseAddress(to)!);
 }
 
 const FATE_LABELS: Readonly<Record<string, string>> = {
@@ -74,10 +83,12 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'arrived':
       return '';
     case 'under way': {
+      if (isUnrecorded(message, context)) return `the recordings of ${message.to} are incomplete`;
       const holding = deciding('hold');
       return holding?.rule.hold === true ? `held by ${formatStepName(holding.step)}` : '';
     }
     case 'lost':
+      if (scenario.cluster.recorded !== undefined) return 'no working connection';
       return describeLossCause(message, context, deciding('loss'));
     case 'cut': {
       const cut = deciding('cut');

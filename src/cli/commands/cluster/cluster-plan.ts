@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
+import type { RecordFlags } from '../../flags/record-flags';
 
 export const HOST = 'localhost';
 /** Maximum size of a local cluster. It is low because each node is a separate process. */
@@ -17,6 +18,8 @@ export interface NodeFlags {
   readonly grpc?: boolean;
   /** The path of the config file for every node. */
   readonly config?: string | undefined;
+  /** The directory that holds one directory of recordings per node, and each node's limit. */
+  readonly record?: RecordFlags | undefined;
 }
 
 export interface PlannedNode {
@@ -25,6 +28,7 @@ export interface PlannedNode {
   readonly grpcPort: number | undefined;
   readonly config: string | undefined;
   readonly directory: string;
+  readonly record: RecordFlags | undefined;
   /** Ports of all nodes in the cluster, which this node contacts to join. */
   readonly join: readonly number[];
 }
@@ -38,7 +42,7 @@ export async function planNodes(
   dataDir: string,
   count: number,
   first: number,
-  { grpc = false, config }: NodeFlags = {},
+  { grpc = false, config, record }: NodeFlags = {},
 ): Promise<PlannedNode[]> {
   const { readIdentity } = await import('../../../server/host/identity-file.js');
   const directories = Array.from({ length: NODES_MAX }, (_, i) => join(dataDir, String(i + 1)));
@@ -55,15 +59,19 @@ export async function planNodes(
     grpcPort: grpc ? port + GRPC_PORT_OFFSET : undefined,
     config,
     directory: directories[i]!,
+    record: record && { ...record, directory: join(record.directory, String(i + 1)) },
     join: ports,
   }));
 }
 
 /** The command line that runs a node. */
-export function serveArgs({ id, port, grpcPort, config, directory, join }: PlannedNode): string[] {
+export function serveArgs(node: PlannedNode): string[] {
+  const { id, port, grpcPort, config, directory, record, join } = node;
   const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
   if (grpcPort !== undefined) own.push(`--grpc-port=${grpcPort}`);
   if (config !== undefined) own.push(`--config=${config}`);
+  if (record !== undefined) own.push(`--record=${record.directory}`);
+  if (record?.limit !== undefined) own.push(`--record-limit=${record.limit}`);
   return ['serve', ...own, `--bootstrap-expect=${join.length}`, joinFlag(join)];
 }
 

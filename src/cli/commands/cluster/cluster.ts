@@ -13,6 +13,7 @@ import { formatFlag } from '../../files/scenario-file';
 import { loadNodeColors, printLine } from '../../terminal/terminal';
 import type { ClusterSettings } from '../../../server/config/settings';
 import { loadSettings } from '../../flags/config-file';
+import { parseRecordFlags, withRecordFlags } from '../../flags/record-flags';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 
 const PORT_MAX = 65_535;
@@ -22,7 +23,7 @@ export const cluster = command({
   words: '[nodes]',
   describe: 'Run a multi-node cluster on this machine',
   flags: clusterFlags,
-  run: async ({ nodes: given, port, dataDir, grpc, proxy, config, _: rest }) => {
+  run: async ({ nodes: given, port, dataDir, grpc, proxy, config, _: rest, ...flags }) => {
     const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the cluster command takes one argument, the number of nodes');
@@ -30,7 +31,8 @@ export const cluster = command({
     const portMax = PORT_MAX - (grpc ? GRPC_PORT_OFFSET : 0);
     const first = parseIntegerFlag('--port', port, proxy ? 2 : 1, portMax + 1 - count);
     const settings = await loadSettings(config);
-    const plan = await planNodes(dataDir, count, first, { grpc, config });
+    const record = parseRecordFlags(flags);
+    const plan = await planNodes(dataDir, count, first, { grpc, config, record });
     for (const each of plan.flatMap((node) => [node.port, node.grpcPort ?? []].flat()))
       await requireFreePort(each);
     const proxyPort = proxy ? first - 1 : undefined;
@@ -49,6 +51,8 @@ export const cluster = command({
       ...(grpc ? ['--grpc'] : []),
       ...(proxy ? ['--proxy'] : []),
       ...(config === undefined ? [] : [formatFlag('config', config)]),
+      ...(record === undefined ? [] : [formatFlag('record', record.directory)]),
+      ...(record?.limit === undefined ? [] : [formatFlag('record-limit', record.limit)]),
     ];
     const end = areStopped ? 'All nodes stopped' : 'All nodes have exited';
     printLine(`${end}. To restart them with their data: ${restartCommand.join(' ')}`);
@@ -87,7 +91,7 @@ async function requireFreePort(port: number): Promise<void> {
 }
 
 function clusterFlags(flags: Argv) {
-  return flags
+  return withRecordFlags(flags)
     .positional('nodes', {
       type: 'string',
       default: '3',

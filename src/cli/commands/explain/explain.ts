@@ -2,22 +2,14 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
-import { explainCheck } from '../../../analysis/explain/explain-check';
-import type { RenderedExplanation } from '../../../analysis/explain/types';
-import { explainEvent } from '../../../analysis/explain/explain-event';
 import { replayScenario } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { parseIntegerFlag } from '../../flags/integer-flag';
-import { suggestName } from '../../../common/nearest-word';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { readViewerAsset } from '../../../io/viewer-html';
-import { renderExplanationSvg } from '../../charts/explanation-svg';
 import {
   EVENTS_FILE,
   isSavedRunPath,
@@ -33,22 +25,26 @@ import {
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { printLine, printProse } from '../../terminal/terminal';
-import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { areRecordings, rejectSimulationFlags } from '../recordings/arguments';
+import { MOMENT_FORMS } from '../recordings/moments';
+import { explainRecordings } from './explain-recordings';
+import { type ExplainRequest, parseEventId, printCheck, printEvent } from './print-explanation';
 
 export const explain = command({
   name: 'explain',
-  words: '[run]',
-  describe: 'Explain the cause of an event or a failed check',
+  words: '[runs..]',
+  describe: 'Explain an event, a failed check or a recorded reply',
   flags: (flags: Argv) =>
     withFaultFlags(withPluginFlags(flags))
-      .positional('run', {
+      .positional('runs', {
         type: 'string',
-        describe: 'Directory written by "run --save", or a scenario file',
+        array: true,
+        describe: 'Directory written by "run --save", a scenario file, or recordings',
       } as const)
       .option('event', {
         type: 'string',
@@ -61,6 +57,18 @@ export const explain = command({
         requiresArg: true,
         describe: 'Name of the check to explain',
       } as const)
+      .option('key', {
+        type: 'string',
+        requiresArg: true,
+        conflicts: ['event', 'check'],
+        describe: 'For recordings, explain the last reply for this key, or the one nearest to --at',
+      } as const)
+      .option('at', {
+        type: 'string',
+        requiresArg: true,
+        conflicts: ['event', 'check'],
+        describe: `For recordings, explain the reply nearest to ${MOMENT_FORMS}`,
+      } as const)
       .option('seed', {
         type: 'string',
         requiresArg: true,
@@ -72,12 +80,18 @@ export const explain = command({
         describe: 'Also write a diagram of the explanation to this SVG file',
       } as const)
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
+      .example('$0 explain recordings --key cart', 'Follow a reply through a real cluster')
       .example(
         '$0 explain testcases/read.conf --check viewsAgree',
         'Run a scenario and explain the result of a check',
       ),
-  run: async ({ run: word, _: rest, event, check, seed, svg, ...paths }) => {
-    const given = collectPositionals(word === undefined ? [] : [word], rest, 'explain');
+  run: async ({ runs, _: rest, event, check, key, at, seed, svg, ...paths }) => {
+    const given = collectPositionals(runs, rest, 'explain');
+    if (areRecordings(given, { key, at })) {
+      rejectSimulationFlags({ ...paths, seed });
+      await explainRecordings(given, { event, check, key, at }, svg);
+      return 0;
+    }
     const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
     if (more.length > 0) throw new InputError(PROGRAM, 'the explain command accepts only one run');
@@ -108,7 +122,16 @@ export const explain = command({
         : toSeededScenario(kept);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
-    const request = { seeded, file: file!, again, picture };
+    const request: ExplainRequest = {
+      scenario: seeded.scenario,
+      about: describeRun(seeded),
+      runPasses: (passes, onCrash) => runPasses(seeded, passes, onCrash),
+      printTitle: (what) => {
+        printTitle(what, file!, seeded);
+      },
+      again,
+      picture,
+    };
     try {
       if (event !== undefined) await printEvent(request, parseEventId(event));
       else if (check !== undefined) await printCheck(request, check);
@@ -123,29 +146,6 @@ export const explain = command({
     }
   },
 });
-
-interface ExplainRequest {
-  readonly seeded: SeededScenario;
-  readonly file: string;
-  /** The command line that repeats this `explain` invocation, without `--event` or `--check`. */
-  readonly again: string;
-  /** The `--svg` file, if requested. */
-  readonly picture: SingleOutputFile | undefined;
-}
-
-function writeDiagram(
-  { picture, seeded }: ExplainRequest,
-  told: RenderedExplanation | undefined,
-  what: string,
-): void {
-  if (picture === undefined) return;
-  if (told?.picture === undefined)
-    throw new InputError('--svg', `no diagram is available for ${what}`);
-  const about = `${formatTitle(seeded.scenario)}, seed ${seeded.seed}`;
-  picture.write(renderExplanationSvg(told.picture, about, readViewerAsset('colours.css')));
-  printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
-  printLine('');
-}
 
 function loadScenarioFile(
   file: string,
@@ -185,62 +185,10 @@ function explainFromSavedEvents(
   printLine(`Rerun: ${again} ${flag}`);
 }
 
-function parseEventId(text: string): number {
-  return parseIntegerFlag('--event', text, 1, EXPLAINED_MAX);
+function printTitle(what: string, file: string, seeded: SeededScenario): void {
+  printProse(escapeControlCharacters(`Explaining ${what} of ${file}: ${describeRun(seeded)}`));
 }
 
-async function printEvent(request: ExplainRequest, id: number): Promise<void> {
-  const { seeded, file, again } = request;
-  // The events before a crash can still be explained.
-  let crash: Error | undefined;
-  const found = await runPasses(
-    seeded,
-    explainEvent(seeded.scenario, id),
-    (error) => (crash = error),
-  );
-  if (!('lines' in found)) {
-    throw (
-      crash ??
-      new InputError('--event', `there is no event ${id}: the run has ${found.events} events`)
-    );
-  }
-  printTitle(`event ${id}`, file, seeded);
-  printAll(['', ...found.lines, '']);
-  if (crash !== undefined)
-    printProse(escapeControlCharacters(`The run crashed: ${crash.message.split('\n')[0]!}`));
-  writeDiagram(request, found, `event ${id}`);
-  printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
-}
-
-async function printCheck(request: ExplainRequest, name: string): Promise<void> {
-  const { seeded, file, again } = request;
-  const found = await runPasses(seeded, explainCheck(seeded.scenario, name));
-  if ('names' in found) {
-    const hint = suggestName(name, found.names);
-    throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
-  }
-  printTitle(name, file, seeded);
-  for (const [i, { verdict, lines }] of found.entries()) {
-    if (lines.length > 0) printAll(['', ...lines, '']);
-    const said = formatVerdictLine(verdict, seeded.scenario);
-    if (i < found.length - 1) {
-      printProse(escapeControlCharacters(`${said}.`));
-      continue;
-    }
-    writeDiagram(
-      request,
-      found.find(({ picture }) => picture !== undefined),
-      said,
-    );
-    printProse(escapeControlCharacters(`${said}. Rerun:`), `${again} ${formatFlag('check', name)}`);
-  }
-}
-
-function printTitle(what: string, file: string, { scenario, seed }: SeededScenario): void {
-  const title = `Explaining ${what} of ${file}: ${formatTitle(scenario)}, seed ${seed}`;
-  printProse(escapeControlCharacters(title));
-}
-
-function printAll(lines: readonly string[]): void {
-  for (const line of lines) printLine(line);
+function describeRun({ scenario, seed }: SeededScenario): string {
+  return `${formatTitle(scenario)}, seed ${seed}`;
 }

@@ -1,11 +1,12 @@
 /** The flags of `serve`. */
 
 import type { Argv } from 'yargs';
+import { withRecordFlags } from '../../flags/record-flags';
 import { LOG_FORMATS } from './serve-log';
 
 export function serveFlags(flags: Argv) {
   return withNetworkFlags(
-    flags
+    withRecordFlags(flags)
       .option('node-id', {
         type: 'string',
         demandOption: true,

@@ -8,6 +8,7 @@ import { command } from '../command';
 import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
+import { parseRecordFlags } from '../../flags/record-flags';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
@@ -27,6 +28,7 @@ export const serve = command({
   run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
     const port = parsePort('--port', portText);
     const grpc = parseGrpcOptions(flags.grpcPort);
+    const record = parseRecordFlags(flags);
     const contacts = parseJoinList([...join, ...seed]);
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
@@ -64,6 +66,16 @@ export const serve = command({
         ...access,
         version: VERSION,
         createMetrics,
+        record: record && {
+          ...record,
+          onStart: (file) => {
+            log.write('recording', `recording to ${file}`, { file });
+          },
+          onStop: (problem) => {
+            const text = `recording stopped: ${problem}; the node keeps serving`;
+            log.write('recordingStopped', text, { problem });
+          },
+        },
         log: (event, named) => {
           log.writeEvent(event, named, () => running?.active?.status().ring);
         },

@@ -1,0 +1,27 @@
+/** The arguments of commands that accept recordings as well as other input. */
+
+import { InputError } from '../../../common/input-error';
+import { isRecordingPath } from '../../../io/recording-files';
+import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
+
+type Flags = Readonly<Record<string, unknown>>;
+
+/**
+ * Whether a command's arguments name recordings. Opening them rejects any other argument.
+ * @param flags the flags that apply only to recordings, by name
+ */
+export function areRecordings(paths: readonly string[], flags: Flags = {}): boolean {
+  if (paths.length === 0) rejectFlags(flags, 'needs a directory written by --record');
+  return paths.some(isRecordingPath) || Object.values(flags).some((flag) => flag !== undefined);
+}
+
+/** Throws if one of the flags, listed by name, was given. */
+export function rejectFlags(flags: Flags, why = 'cannot be used with recordings'): void {
+  const given = Object.keys(flags).find((name) => (flags[name] ?? false) !== false);
+  if (given !== undefined) throw new InputError(`--${given}`, `this flag ${why}`);
+}
+
+export function rejectSimulationFlags(flags: Flags): void {
+  const names = ['seed', 'faults', 'beyond', ...PLUGIN_KINDS];
+  rejectFlags(Object.fromEntries(names.map((name) => [name, flags[name]])));
+}

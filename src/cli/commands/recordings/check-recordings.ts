@@ -1,0 +1,54 @@
+/** `check` for recordings: tests the client operations of a real cluster for linearizability. */
+
+import { LinearizableCheck } from '../../../analysis/checks/store/linearizable';
+import { formatTimeline } from '../../../analysis/linearizability/format-conflict';
+import { escapeControlCharacters } from '../../../common/input-error';
+import { exitCodeOf } from '../../../experiment/run-evaluator';
+import { finalizeVerdict } from '../../../history/verdict';
+import { openRecordings } from '../../../io/recording-files';
+import { Playback } from '../../../recording/merge/playback';
+import { formatCommand } from '../../files/scenario-file';
+import { formatJson } from '../../terminal/json';
+import { loadColors, printLine, printProse } from '../../terminal/terminal';
+import { loadHistory, play, printHistory } from './load-history';
+
+const JSON_VERSION = 1;
+const RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
+
+export async function checkRecordings(
+  paths: readonly string[],
+  budget: number | undefined,
+  isJson: boolean,
+): Promise<number> {
+  if (!isJson)
+    printProse(escapeControlCharacters(`Checking ${paths.join(' ')} for linearizability`));
+  const history = await loadHistory(openRecordings(paths), paths);
+  const { scenario, survey, gaps } = history;
+  const check = new LinearizableCheck(scenario, budget === undefined ? {} : { budget });
+  await play(new Playback(history, [check.recorder]));
+  const { verdict, reason, evidence } = finalizeVerdict(check.verdict(), scenario.tickMicros);
+  const operations = survey.operations.count;
+  const unrecordedWrites = survey.unrecordedWrites.length;
+  const exitCode = exitCodeOf([RESULTS[verdict]]);
+  if (isJson) {
+    const recordings = { paths, verdict, reason, evidence, operations, unrecordedWrites, gaps };
+    printLine(formatJson({ version: JSON_VERSION, recordings }));
+    return exitCode;
+  }
+  printHistory(history);
+  if (unrecordedWrites > 0) {
+    const writes = unrecordedWrites === 1 ? '1 write' : `${unrecordedWrites} writes`;
+    printProse(`Reads saw ${writes} that no recorded operation made. The check allows for that.`);
+  }
+  const color = await loadColors();
+  const subject = `The history of ${operations} operation${operations === 1 ? '' : 's'}`;
+  if (verdict === 'pass') printLine(color.green(`${subject} is linearizable.`));
+  else if (verdict === 'unknown')
+    printProse(escapeControlCharacters(`${subject} is undecided: ${reason}.`));
+  else {
+    for (const line of ['', ...formatTimeline(check.timeline()!), '']) printLine(line);
+    printLine(color.red(`${subject} is not linearizable.`));
+    printLine(`To see why: ${formatCommand('explain', ...paths)} --event ${evidence[0]}`);
+  }
+  return exitCode;
+}

@@ -1,0 +1,30 @@
+/** Selects the reply that `explain` follows through the recordings. */
+
+import type { Passes } from '../../../analysis/explain/explain-event';
+import { InputError, quoteInput } from '../../../common/input-error';
+import { isClient } from '../../../node/address';
+import type { EventView } from '../../../node/events';
+import type { StoreAnsweredEvent } from '../../../node/store/events';
+
+/**
+ * Returns the ID of the `answered` event nearest to a tick, or of the last one.
+ * @param key considers only operations on this key
+ * @throws InputError if there is no such reply
+ */
+export function* selectReply(key: string | undefined, at: number | undefined): Passes<number> {
+  let best = { id: 0, distance: Infinity };
+  let isPast = false;
+  const on = ({ id, time, node, data }: EventView) => {
+    const distance = at === undefined ? 0 : Math.abs(time - at);
+    isPast ||= at !== undefined && time - at > best.distance;
+    const own = (data as StoreAnsweredEvent).key;
+    // Only writes from outside the recordings are attributed to a client's own address.
+    const isMatch = !isClient(node) && (key ?? own) === own;
+    if (isMatch && distance <= best.distance) best = { id, distance };
+  };
+  yield { sinks: [{ kinds: ['answered'], on }], isEnough: () => isPast };
+  if (best.id > 0) return best.id;
+  if (key === undefined)
+    throw new InputError('--at', 'the recordings contain no reply to a client');
+  throw new InputError('--key', `the recordings contain no reply for the key ${quoteInput(key)}`);
+}

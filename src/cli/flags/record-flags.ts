@@ -1,0 +1,51 @@
+/** The flags of `serve` and `cluster` that turn on recording. */
+
+import type { Argv } from 'yargs';
+import { InputError, quoteInput } from '../../common/input-error';
+import { parseSize } from '../../scenario/parts/quantities';
+
+const DEFAULT_LIMIT = '1024MiB';
+const LIMIT_BYTES_MIN = 1024 * 1024;
+
+export interface RecordFlags {
+  readonly directory: string;
+  /** The value of `--record-limit`, if it was given. */
+  readonly limit: string | undefined;
+  readonly maxBytes: number;
+}
+
+export function withRecordFlags<Flags>(flags: Argv<Flags>) {
+  return flags
+    .option('record', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'Directory in which to record all inputs for replay, including keys and values; disabled by default',
+    } as const)
+    .option('record-limit', {
+      type: 'string',
+      requiresArg: true,
+      describe: `Size limit for the recordings of one node (default: ${DEFAULT_LIMIT})`,
+    } as const);
+}
+
+/** Returns undefined if recording is off. */
+export function parseRecordFlags({
+  record: directory,
+  recordLimit: limit,
+}: {
+  readonly record: string | undefined;
+  readonly recordLimit: string | undefined;
+}): RecordFlags | undefined {
+  if (directory === '') throw new InputError('--record', 'must be the path of a directory');
+  if (directory === undefined) {
+    if (limit === undefined) return undefined;
+    throw new InputError('--record-limit', 'this flag requires --record');
+  }
+  const maxBytes = parseSize(limit ?? DEFAULT_LIMIT) ?? 0;
+  if (maxBytes >= LIMIT_BYTES_MIN) return { directory, limit, maxBytes };
+  throw new InputError(
+    '--record-limit',
+    `must be a size of at least 1MiB, such as 4096MiB, got ${quoteInput(limit!)}`,
+  );
+}

@@ -1,0 +1,143 @@
+/** Groups the recorded commands into client operations, and finds how each one ended. */
+
+import type { ClientReply } from '../../node/client/client-messages';
+import { FIRST_ROUTER_ID } from '../../node/router/request-router';
+import type { Operation, OperationResponse, RequestId } from '../../node/store/messages';
+import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
+import type { HostCall, Step } from '../recording';
+import type { Boot } from './boots';
+import { type Attempt, attemptOf, type AttemptResult, resultOf } from './client-commands';
+
+/** Request numbers from here on are not used by any client or node. */
+export const FIRST_UNUSED_REQUEST = 0x10_0000_0000_0000;
+
+export interface RecordedOperation {
+  /** The latest attempt that is not a prepare step, if there is one. */
+  attempt: Attempt;
+  /** The ID in the events of the coordinator and the replicas. */
+  id: RequestId;
+  /** The version that a write was given; `NO_VERSION` if that is not known. */
+  version: Version;
+  /** For an operation with retries, the storage IDs in the versions that its attempts chose. */
+  readonly stampedBy: number[] | undefined;
+  /** The first definite reply, or else the last one. */
+  end: (AttemptResult & { readonly boot: Boot; readonly command: number }) | undefined;
+}
+
+interface BootCommands {
+  readonly operations: Map<number, RecordedOperation>;
+  /** The commands that have no reply yet. */
+  readonly open: Map<number, Attempt>;
+  /** The versions of the writes that the node's router has started, by request number. */
+  readonly versions: Map<number, Version>;
+}
+
+/** Shortens the client ID of a node's router to the node's number. */
+export function publicClientId(client: number): number {
+  return client > FIRST_ROUTER_ID ? client - FIRST_ROUTER_ID : client;
+}
+
+/** Whether a write's effect may have been decided in an attempt that was not recorded. */
+export function hasUnrecordedStart({ attempt, stampedBy, version, end }: RecordedOperation) {
+  if (stampedBy === undefined || attempt.operation === 'read') return false;
+  // A retried delete succeeds without writing if its first attempt found no key.
+  if (compareVersions(version, NO_VERSION) === 0) return end?.outcome === 'ok';
+  return !stampedBy.includes(version.storageId);
+}
+
+export class ClientOperations {
+  readonly all: RecordedOperation[] = [];
+  private readonly boots = new Map<Boot, BootCommands>();
+  private readonly retried = new Map<string, RecordedOperation>();
+
+  get count(): number {
+    return this.all.filter(({ attempt }) => attempt.isPrepare !== true).length;
+  }
+
+  /** Returns the operation that a command belongs to. A write that was only prepared is none. */
+  of(boot: Boot, command: number): RecordedOperation | undefined {
+    const operation = this.boots.get(boot)?.operations.get(command);
+    return operation?.attempt.isPrepare === true ? undefined : operation;
+  }
+
+  onStep(boot: Boot, step: Step): void {
+    const { input, calls, wall } = step;
+    const commands = this.commandsOf(boot);
+    const routerId = FIRST_ROUTER_ID + boot.node;
+    let first: Operation | undefined;
+    for (const call of calls) {
+      const routed = routedBy(call);
+      if (routed?.client !== routerId) continue;
+      first ??= routed;
+      if (routed.operation !== 'read' && routed.options !== undefined)
+        commands.versions.set(routed.request, routed.options.version);
+    }
+    const attempt = input?.kind === 'command' ? attemptOf(input, wall) : undefined;
+    if (attempt !== undefined && input?.kind === 'command')
+      this.begin(boot, input.id, attempt, first);
+    for (const { name, args } of calls)
+      if (name === 'reply') this.end(boot, step, args[0] as number, args[1]);
+  }
+
+  private begin(boot: Boot, command: number, attempt: Attempt, first: Operation | undefined): void {
+    const { retryKey } = attempt;
+    const commands = this.commandsOf(boot);
+    let operation = retryKey === undefined ? undefined : this.retried.get(retryKey);
+    if (operation === undefined) {
+      const id = attempt.id ?? {
+        client: boot.node,
+        request: first?.request ?? FIRST_UNUSED_REQUEST + this.all.length,
+      };
+      const version = (first && commands.versions.get(first.request)) ?? NO_VERSION;
+      const stampedBy = retryKey === undefined ? undefined : [];
+      operation = { attempt, id, version, stampedBy, end: undefined };
+      this.all.push(operation);
+      if (retryKey !== undefined) this.retried.set(retryKey, operation);
+    }
+    if (attempt.isPrepare !== true) operation.attempt = attempt;
+    if (attempt.version !== undefined) operation.version = attempt.version;
+    else if (attempt.id === undefined) operation.stampedBy?.push(boot.identity!.storageId);
+    commands.operations.set(command, operation);
+    commands.open.set(command, attempt);
+  }
+
+  private end(boot: Boot, { input }: Step, command: number, reply: unknown): void {
+    const { operations, open, versions } = this.commandsOf(boot);
+    const attempt = open.get(command);
+    if (attempt === undefined) return;
+    open.delete(command);
+    const operation = operations.get(command)!;
+    if (attempt.isPrepare === true) {
+      const { version = NO_VERSION } = reply as Partial<ClientReply>;
+      operation.stampedBy!.push(version.storageId);
+      return;
+    }
+    if ((operation.end?.outcome ?? 'unknown') !== 'unknown') return;
+    // A command may take several requests, such as a read and then a delete. The response to the
+    // last one is the input that causes the reply.
+    const message = input !== undefined && 'message' in input ? input.message : undefined;
+    const answer = message?.kind === 'answer' ? (message as OperationResponse) : undefined;
+    operation.end = { ...resultOf(attempt, reply, answer), boot, command };
+    if (attempt.id !== undefined || answer === undefined) return;
+    const { request } = answer;
+    operation.id = { client: boot.node, request };
+    operation.version = versions.get(request) ?? NO_VERSION;
+    versions.delete(request);
+  }
+
+  private commandsOf(boot: Boot): BootCommands {
+    let commands = this.boots.get(boot);
+    if (commands === undefined) {
+      commands = { operations: new Map(), open: new Map(), versions: new Map() };
+      this.boots.set(boot, commands);
+    }
+    return commands;
+  }
+}
+
+/** Returns the request that a host call forwards to a coordinator, or begins to coordinate. */
+function routedBy({ name, args }: HostCall): Operation | undefined {
+  if (name !== 'record' && name !== 'sendTo') return undefined;
+  const value = args.at(-1) as { readonly kind: string };
+  return value.kind === 'invoked' || value.kind === 'operation' ? (value as Operation) : undefined;
+}
