@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import type { ViewerRun } from '../page/worker/protocol';
 import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
@@ -54,7 +55,7 @@ function withModules(run: ViewerRun): ViewerRun {
  */
 export function renderPlaygroundHtml(home?: string): string {
   const homeLink = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
-  const reader = embedText('reader', readViewerAsset('reader.js'));
+  const reader = embedWorker('reader');
   const editor = [homeLink, readViewerAsset('playground.html'), reader].join('\n');
   return renderPage('playground', { scenarios: readBundledScenarios() }, editor);
 }
@@ -69,7 +70,7 @@ function renderPage(name: string, data: Readonly<Record<string, unknown>>, edito
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
-    simulator: embedText('simulator', readViewerAsset('simulator.js')),
+    simulator: embedWorker('simulator'),
     data: Object.entries(data)
       .map(([id, value]) => embedText(id, scriptSafeJson(value)))
       .join('\n'),
@@ -85,6 +86,11 @@ function renderPage(name: string, data: Readonly<Record<string, unknown>>, edito
 /** Embeds text in an inert script element, for the page's script to read. */
 function embedText(id: string, text: string): string {
   return `<script id="${id}" type="text/plain">${text}</script>`;
+}
+
+/** Embeds the script of a web worker. The workers are most of the page, so they are compressed. */
+function embedWorker(name: string): string {
+  return embedText(name, gzipSync(readViewerAsset(`${name}.js`)).toString('base64'));
 }
 
 /** A Content Security Policy that blocks injected scripts and all network requests. */

@@ -35,7 +35,7 @@ export function mountComparison(container: HTMLElement, runs: readonly ViewerRun
     const onFailure = () => {
       status.textContent = 'Cannot compare the runs because one simulation stopped with an error.';
     };
-    simulate(view, run, signal, { show, onFailure });
+    void simulate(view, run, signal, { show, onFailure });
   }
 
   function begin(a: ViewerOutcome, b: ViewerOutcome): void {

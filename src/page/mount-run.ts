@@ -18,7 +18,7 @@ export function mountRun(container: HTMLElement, run: ViewerRun, onEnd?: () => v
   const controls = cloneTemplate('player');
   findPart(view, 'time').append(controls);
   container.replaceChildren(view);
-  simulate(view, run, signal, {
+  void simulate(view, run, signal, {
     show: (outcome, ask) => {
       onEnd?.();
       const player = new Player(controls, run.scenario.tickMicros, signal);

@@ -4,11 +4,10 @@ import { formatDuration } from '../../common/time-format';
 import { byId, element, findPart } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { RunView } from '../run-view';
+import { embeddedScriptUrl } from './embedded-script';
 import type { WorkerResponse, ViewerOutcome, ViewerRun, WorkerRequest } from './protocol';
 
-const simulatorUrl = URL.createObjectURL(
-  new Blob([byId('simulator').textContent], { type: 'text/javascript' }),
-);
+const simulatorUrl = embeddedScriptUrl('simulator');
 
 /** Clones the `<template>` element with the given id. */
 export function cloneTemplate(template: string): HTMLElement {
@@ -28,17 +27,13 @@ export interface RunActions {
  * @param view an instance of the `run-view` template
  * @param signal terminates the worker when aborted
  */
-export function simulate(
+export async function simulate(
   view: HTMLElement,
   run: ViewerRun,
   signal: AbortSignal,
   { show, onFailure }: RunActions,
-): void {
+): Promise<void> {
   const { scenario, seed, given } = run;
-  const simulator = new Worker(simulatorUrl);
-  const request = (what: WorkerRequest) => {
-    simulator.postMessage(what);
-  };
   let shown: RunView | undefined;
   const fail = (problem: string) => {
     onFailure?.();
@@ -54,6 +49,12 @@ export function simulate(
   findPart(view, 'facts').textContent =
     `${name}${origin}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
   findPart(view, 'verdict').textContent = 'Running…';
+  const url = await simulatorUrl;
+  if (signal.aborted) return;
+  const simulator = new Worker(url);
+  const request = (what: WorkerRequest) => {
+    simulator.postMessage(what);
+  };
   simulator.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
     // A terminated worker may still have messages in the queue.
     if (signal.aborted) return;

@@ -123,7 +123,7 @@ test('two of five owners are dead', async () => {
   expect(await redis(2, 'RING', 'STATUS')).toContain('ring_health:blocked');
   expect((await owners()).text).toContain(`owners force-remove node4 node5 --port ${ports.get(1)}`);
   await expectOwners('force-remove node4 --yes', 2, 'node5 is down');
-  await expectOwners('force-remove node4 node5', 2, 'writes and deletes may be lost');
+  await expectOwners('force-remove node4 node5', 2, 'of the key space is at risk');
   expect(await redis(1, 'RING', 'FORCE-REMOVE', 'node4', 'node5')).toContain('PLAN|CONFIRM');
   await expectOwners('force-remove node4 node5 --yes', 0, 'Removed from the ring: node4 node5.');
   expect(copies()).toBe(3);
