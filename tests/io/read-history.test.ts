@@ -121,8 +121,8 @@ test.each([
   [sequential(':f :add :value "1"'), 'h:1: the counter model requires an integer'],
   [sequential(':f :write :value 9007199254740993'), 'h:1: an integer is too large'],
   [sequential(':f :read :value [1 nil] => 3'), 'h:1: a read of key 1 must return [key value]'],
-  [sequential(':f :write :vaule 1'), 'h:1: the entry has no value'],
-  [`${MAPS[7]}\n{:process 3 :type :ok :f :read}`, 'h:2: the entry has no value'],
+  [sequential(':f :write :vaule 1'), 'h:1: the "value" field is missing'],
+  [`${MAPS[7]}\n{:process 3 :type :ok :f :read}`, 'h:2: the "value" field is missing'],
 ])('rejects %j', (text, message) => {
   expect(() => readHistory('h', text)).toThrow(message);
 });

@@ -30,6 +30,6 @@ async function requireIdentity(directory: string): Promise<Identity> {
   if (identity !== undefined) return identity;
   throw new InputError(
     directory,
-    'this is not the data directory of a node, because it has no node.json with a cluster identity; check --data-dir',
+    'not a node data directory: node.json is missing or has no cluster ID; check --data-dir',
   );
 }

@@ -47,7 +47,10 @@ export function pairEntries(file: string, entries: readonly Located[]): Call[] {
       value === undefined &&
       (kind === 'invoke' ? !isRead(nameOf(f)) : kind === 'ok' && isRead(nameOf(f)))
     )
-      throw new InputError(place, 'the entry has no value; use nil or null for an empty value');
+      throw new InputError(
+        place,
+        'the "value" field is missing; set it to nil or null if the operation has no value',
+      );
     if (hasInexactNumber([key, value]))
       throw new InputError(
         place,

@@ -41,7 +41,9 @@ function force(name: string, control: RingControl, { args, protocol, respond }: 
   const takesIds = name === 'force-remove';
   if ((mode !== 'plan' && mode !== 'confirm') || takesIds !== ids.length > 0) {
     const usage = `RING ${name.toUpperCase()} PLAN|CONFIRM${takesIds ? ' id [id ...]' : ''}`;
-    throw new CommandError(`ERR syntax error, use ${usage}; PLAN previews the possible data loss`);
+    throw new CommandError(
+      `ERR syntax error, use ${usage}; run it with PLAN first to see how much data would be lost`,
+    );
   }
   if (mode === 'confirm') {
     control.force(ids, (outcome) => {
