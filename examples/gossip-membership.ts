@@ -15,8 +15,11 @@ import type {
   TimerKind,
 } from 'ringsim';
 
-const entry = fields.struct({ member: fields.address, boot: fields.counter, beat: fields.counter });
-const messages = { table: { number: 224, fields: { entries: fields.listOf(entry, 1000) } } };
+const { address, counter } = fields;
+const entry = fields.struct({ member: address, incarnation: counter, beat: counter });
+// `removed` is the incarnation at which the sender removed the receiver, or 0 if it has not.
+const table = { entries: fields.listOf(entry, 1000), removed: counter };
+const messages = { table: { number: 224, fields: table } };
 type Table = MessageOf<typeof messages>;
 type Entry = Table['entries'][number];
 
@@ -28,6 +31,7 @@ interface Options {
 
 const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };
 const FAN_OUT = 3;
+const INCARNATIONS_PER_BOOT = 65536;
 
 class Gossip implements Membership<Table> {
   readonly view = this;
@@ -36,12 +40,15 @@ class Gossip implements Membership<Table> {
   /** The current members, each with the time at which its newest heartbeat arrived. */
   private readonly heardAt = new Map<Address, number>();
   private beat = 0;
+  private incarnation: number;
 
   constructor(
     private readonly host: Host<Table>,
     private readonly options: Options,
     private readonly listener: MembershipListener,
-  ) {}
+  ) {
+    this.incarnation = host.boot * INCARNATIONS_PER_BOOT;
+  }
 
   start(): void {
     this.onTimer();
@@ -54,7 +61,7 @@ class Gossip implements Membership<Table> {
   onTimer(): void {
     const { host, options } = this;
     host.setTimer(options.periodTicks, GOSSIP);
-    this.merge({ member: host.self, boot: host.boot, beat: ++this.beat });
+    this.merge({ member: host.self, incarnation: this.incarnation, beat: ++this.beat });
     const entries: Entry[] = [];
     for (const [member, heardAt] of this.heardAt) {
       const silence = host.monotonicNow() - heardAt;
@@ -62,10 +69,15 @@ class Gossip implements Membership<Table> {
       if (silence < options.removeTicks / 2) entries.push(this.newest.get(member)!);
       else if (silence >= options.removeTicks) this.remove(member);
     }
-    for (const target of this.pickTargets()) host.send(target, { kind: 'table', entries });
+    for (const target of this.pickTargets()) {
+      const removed = this.heardAt.has(target) ? 0 : (this.newest.get(target)?.incarnation ?? 0);
+      host.send(target, { kind: 'table', entries, removed });
+    }
   }
 
-  onMessage(_from: Address, { entries }: Table): boolean {
+  onMessage(_from: Address, { entries, removed }: Table): boolean {
+    // A node that was removed can rejoin only with a higher incarnation.
+    this.incarnation = Math.max(this.incarnation, removed + 1);
     for (const each of entries) this.merge(each);
     return true;
   }
@@ -88,21 +100,24 @@ class Gossip implements Membership<Table> {
   }
 
   private merge(received: Entry): void {
-    const { member, boot, beat } = received;
+    const { member, incarnation, beat } = received;
     const known = this.newest.get(member);
-    if (known !== undefined && (boot - known.boot || beat - known.beat) <= 0) return;
+    if (known !== undefined && (incarnation - known.incarnation || beat - known.beat) <= 0) return;
     const isMember = this.heardAt.has(member);
+    const isSameIncarnation = incarnation === known?.incarnation;
+    if (isSameIncarnation && !isMember) return;
     this.newest.set(member, received);
     this.heardAt.set(member, this.host.monotonicNow());
-    if (isMember && boot === known?.boot) return;
+    if (isSameIncarnation) return;
     const kind = isMember ? 'returned' : 'joined';
-    this.host.record({ kind, member, incarnation: boot });
-    this.listener[kind](member, boot);
+    this.host.record({ kind, member, incarnation });
+    this.listener[kind](member, incarnation);
   }
 
   private remove(member: Address): void {
     this.heardAt.delete(member);
-    this.host.record({ kind: 'removed', member, incarnation: this.newest.get(member)!.boot });
+    const { incarnation } = this.newest.get(member)!;
+    this.host.record({ kind: 'removed', member, incarnation });
     this.listener.removed(member);
   }
 
