@@ -116,7 +116,7 @@ test.each([
     'h:2: process 0 already has an operation in progress (invoked at h:1)',
   ],
   [`${LOG[0]}\n0 ok`, 'h:2: expected an operation such as'],
-  [sequential(':f :txn :value []'), 'has no operation "txn"'],
+  [sequential(':f :txn :value []'), 'the built-in models have no operation "txn"'],
   [sequential(':f :cas :value 1'), 'h:1: the value of a cas operation must be a pair [old new]'],
   [sequential(':f :add :value "1"'), 'h:1: the counter model requires an integer'],
   [sequential(':f :write :value 9007199254740993'), 'h:1: an integer is too large'],

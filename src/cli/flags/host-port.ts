@@ -14,11 +14,14 @@ export function parsePort(flag: string, text: string): number {
   return parseIntegerFlag(flag, text, 1, 65_535);
 }
 
-/** Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`. */
-export function parseHostPort(flag: string, text: string): HostPort {
+/**
+ * Parses `host:port`. An IPv6 address must be in brackets, as in `[::1]:7001`.
+ * @param form how the error message describes the accepted values
+ */
+export function parseHostPort(flag: string, text: string, form = 'host:port'): HostPort {
   const parts = splitHostPort(text);
   if (parts !== undefined) return { host: parts.host, port: parsePort(flag, parts.port) };
-  throw new InputError(flag, `must be host:port, got ${JSON.stringify(text)}`);
+  throw new InputError(flag, `must be ${form}, got ${JSON.stringify(text)}`);
 }
 
 /** Parses `--metrics-addr`: `host:port`, or a port on localhost. */

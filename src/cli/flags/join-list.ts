@@ -15,7 +15,11 @@ export function parseJoinList(lists: readonly string[]): JoinTarget[] {
 
 function parseTarget(text: string): JoinTarget {
   const [, first = text, last] = /^(.+:[0-9]+)-([0-9]+)$/.exec(text) ?? [];
-  const { host, port } = parseHostPort(FLAG, first);
+  const { host, port } = parseHostPort(
+    FLAG,
+    first,
+    'host:port or a range such as localhost:7001-7003',
+  );
   const target = { host, port, isName: isIP(host) === 0 };
   if (last === undefined) return target;
   const lastPort = parsePort(FLAG, last);

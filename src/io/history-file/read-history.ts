@@ -79,9 +79,13 @@ function chooseModel(calls: readonly Call[], requested: ModelName | undefined): 
       const known = new Set(
         candidates.flatMap((name) => Object.keys(FILE_MODELS[name].operations)),
       );
+      const models =
+        candidates === MODEL_NAMES
+          ? 'the built-in models have'
+          : `the ${formatChoices(candidates)} model has`;
       throw new InputError(
         place,
-        `the ${formatChoices(candidates)} model has no operation ${quoteInput(f)}, only ${formatChoices([...known])}; for other objects, call checkLinearizability with your own model`,
+        `${models} no operation ${quoteInput(f)}, only ${formatChoices([...known])}; for other objects, call checkLinearizability with your own model`,
       );
     }
     candidates = matching;

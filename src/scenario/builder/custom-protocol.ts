@@ -159,6 +159,8 @@ function requireProtocol(given: unknown, origin: string): Catalog {
   const reject: Reject = rejecter(origin);
   const { name, messages, parameters, ...rest } = requireDefinition(given, 'protocol', reject);
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
+  if (rest['noticeTicks'] === undefined)
+    reject('noticeTicks', 'is required in a membership protocol; if this is a store, use --store');
   for (const method of ['noticeTicks', 'create']) {
     if (typeof rest[method] !== 'function') reject(method, 'must be a function');
   }

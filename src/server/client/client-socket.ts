@@ -10,10 +10,11 @@ export interface TlsOptions {
 }
 
 export const CONNECTION_REFUSED = 'connection refused';
+export const CONNECTION_LOST = 'connection lost';
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: CONNECTION_REFUSED,
-  ECONNRESET: 'connection lost',
-  EPIPE: 'connection lost',
+  ECONNRESET: CONNECTION_LOST,
+  EPIPE: CONNECTION_LOST,
   ENOTFOUND: 'host not found',
 };
 

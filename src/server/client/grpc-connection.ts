@@ -26,6 +26,9 @@ type Methods = Readonly<Record<'Get' | 'Put' | 'Delete', Method>>;
 
 const METHOD_NAMES = { read: 'Get', write: 'Put', delete: 'Delete' } as const;
 
+/** The prefix, timestamp and suffix that grpc-js adds to the cause of a connection error. */
+const ERROR_DECORATION = /^.*Last error: (Error: )?| \(\d{4}-[\d:.T-]+Z\)|\. Resolution note.*$/g;
+
 export function grpcConnector(protoFile: string): Connector {
   const services = loadDefinitions([protoFile]);
   const methods = services['ringsim.KVStore'] as unknown as Methods;
@@ -34,7 +37,7 @@ export function grpcConnector(protoFile: string): Connector {
     const connection = new GrpcConnection(server, access, methods);
     const result = await connection.call(internal.Heartbeat, {});
     if (!(result instanceof Error)) return connection;
-    const cause = result.details.replace(/^.*Last error: (Error: )?|\. Resolution note.*$/g, '');
+    const cause = result.details.replace(ERROR_DECORATION, '');
     const problem = connection.isConnected
       ? cause
       : `cannot connect (${cause}); check that this is the node's --grpc-port and that both sides use the same TLS settings`;

@@ -8,7 +8,7 @@ import { InputError } from '../../common/input-error';
 import type { Contact } from '../net/tls';
 import { Queue } from '../resp/queue';
 import { array, bulk, toByteString } from '../resp/reply';
-import { describeSocketError, openSocket } from './client-socket';
+import { CONNECTION_LOST, describeSocketError, openSocket } from './client-socket';
 import { type RespReply, ReplyParser } from './reply-parser';
 
 /**
@@ -18,6 +18,9 @@ import { type RespReply, ReplyParser } from './reply-parser';
 export const REPLY_TIMEOUT_MS = 10_000;
 
 export { CONNECTION_REFUSED } from './client-socket';
+
+const WRONG_PORT_HINT =
+  "; check that this is the node's Redis port and that both sides use the same TLS settings";
 
 export interface ClientCredentials {
   readonly password?: string | undefined;
@@ -37,6 +40,7 @@ export class RespClient {
   private readonly replies = new ReplyParser();
   private readonly pending = new Queue<PendingReply>();
   private lost: ConnectionError | undefined;
+  private isGreeted = false;
   private readonly socket: Socket;
 
   private constructor(
@@ -60,7 +64,7 @@ export class RespClient {
       this.disconnect(describeSocketError(error));
     });
     socket.on('close', () => {
-      this.disconnect('connection lost');
+      this.disconnect(CONNECTION_LOST);
     });
   }
 
@@ -72,6 +76,7 @@ export class RespClient {
     const client = new RespClient(server, ca);
     const greeting = password === undefined ? ['PING'] : ['AUTH', toByteString(password)];
     const { isError, bytes } = await client.send(...greeting);
+    client.isGreeted = true;
     if (isError) client.disconnect(String(bytes));
     if (client.lost !== undefined) throw client.lost;
     return client;
@@ -124,7 +129,8 @@ export class RespClient {
   private disconnect(reason: string): void {
     if (this.lost !== undefined) return;
     const { host, port } = this.server;
-    this.lost = new ConnectionError(`${host}:${port}`, reason);
+    const hint = reason === CONNECTION_LOST && !this.isGreeted ? WRONG_PORT_HINT : '';
+    this.lost = new ConnectionError(`${host}:${port}`, reason + hint);
     while (this.pending.length > 0) this.pending.shift()!.reject(this.lost);
     this.socket.destroy();
   }

@@ -27,6 +27,14 @@ test('matches pipelined replies to their commands', async () => {
   });
 });
 
+test('suggests a wrong port if the server closes the connection before its first reply', async () => {
+  await withStubServer([], async (port) => {
+    await expect(RespClient.connect({ host, port })).rejects.toThrow(
+      "connection lost; check that this is the node's Redis port",
+    );
+  });
+});
+
 test('requests fail once the connection is lost', async () => {
   await withStubServer(['+PONG\r\n'], async (port) => {
     const client = await RespClient.connect({ host, port });

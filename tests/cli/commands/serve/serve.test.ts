@@ -32,7 +32,10 @@ test.each([
   ['--join localhost:7010-7001', '--join: a port range must be ascending'],
   ['--join [::1]:7001-7129', 'have at most 128 ports, got "[::1]:7001-7129"'],
   ['--join localhost:65535-65536', '--join: must be an integer from 1 to 65535, got "65536"'],
-  ['--join localhost:7001-', '--join: must be host:port, got "localhost:7001-"'],
+  [
+    '--join localhost:7001-',
+    '--join: must be host:port or a range such as localhost:7001-7003, got "localhost:7001-"',
+  ],
   ['--password-file empty', '--password-file empty: is empty'],
   ['--password-file nothing', 'nothing:1:1: cannot be read'],
   ['--secret-file short', 'cluster secret: the secret must have at least 16 characters'],
