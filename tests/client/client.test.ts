@@ -171,3 +171,17 @@ test('connect fails if the server refuses, is not a node, or does not reply', as
   await expect(connect(address, { signal })).rejects.toMatchObject({ code: 'ABORTED' });
   silent.close();
 });
+
+test('a cluster with vector clocks rejects the reads of a client that has a cache', async () => {
+  const settings = defaultSettings();
+  const store = { ...settings.store!, clock: 'vector' } as const;
+  await withNode({ settings: { ...settings, store } }, async (address) => {
+    const client = await connect(address, { cache: { policy: 'ttl' } });
+    const error: unknown = await client.get('key').catch((thrown: unknown) => thrown);
+    client.close();
+    expect(error).toMatchObject({
+      code: 'INVALID_ARGUMENT',
+      message: 'cache cannot be used with replication.clock: vector',
+    });
+  });
+});

@@ -4,11 +4,11 @@ import type { PlantedBug } from './planted-bug';
 
 export const CACHE_BUGS: readonly PlantedBug[] = [
   {
-    name: 'tracked too late',
-    effect: 'A node tracks a key that was overwritten during the read, and never invalidates it.',
+    name: 'cached past expiry',
+    effect: "A node reports a value's expiry time as its lifetime, so a cache keeps it too long.",
     scenario: 'testcases/cache.yaml',
     file: 'client/cache/cacheable-reads.ts',
-    right: 'covers(version, stored) && ',
-    wrong: '',
+    right: 'expiresAt - this.host.wallNow()',
+    wrong: 'expiresAt',
   },
 ];
