@@ -196,7 +196,7 @@ export interface OperationSettings {
   /** Number of replicas that must respond, from 1 to N. Overrides R or W. */
   readonly quorum?: number;
   /**
-   * Time to live in ticks (at least 1), for create, update and put. By default, values do not
+   * Time to live in ticks (at least 1), for operations that set a value. By default, values do not
    * expire.
    */
   readonly ttlTicks?: number;
@@ -253,6 +253,35 @@ export class SimulatedNode {
   }
 
   /**
+   * Atomically creates a key through this node in the current tick, so it can serve as a lock. Fails
+   * if the key exists. Needs `replication.atomic`.
+   */
+  setIfAbsent(key: string, value: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('setIfAbsent', key, value, settings);
+  }
+
+  /**
+   * Atomically replaces a key's value through this node in the current tick. Fails unless the value
+   * is `expected`. Needs `replication.atomic`.
+   */
+  compareAndSet(
+    key: string,
+    expected: string,
+    value: string,
+    settings?: OperationSettings,
+  ): OperationHandle {
+    return this.operate('compareAndSet', key, value, settings, expected);
+  }
+
+  /**
+   * Atomically adds an integer to a key through this node in the current tick. A missing key counts
+   * as 0, and the operation's `value` becomes the sum. Needs `replication.atomic`.
+   */
+  increment(key: string, by: number | bigint = 1): OperationHandle {
+    return this.operate('increment', key, String(by));
+  }
+
+  /**
    * Returns the node's members, ring owners and pending ring changes; undefined while it is down.
    */
   status(): NodeStatus | undefined {
@@ -271,6 +300,7 @@ export class SimulatedNode {
     key: string,
     value: string,
     { quorum, ttlTicks, ...others }: OperationSettings = {},
+    expected?: string,
   ): OperationHandle {
     const { cluster } = this.scenario;
     if (cluster.store === undefined) {
@@ -288,6 +318,7 @@ export class SimulatedNode {
     const own = {
       ...(quorum === undefined ? {} : { quorum }),
       ...(ttlTicks === undefined ? {} : { ttlTicks }),
+      ...(expected === undefined ? {} : { expected }),
     };
     const step = { operation, key, value, coordinator: this.address, ...own };
     requireOperation(operation, step, cluster);

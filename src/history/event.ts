@@ -238,7 +238,7 @@ export interface OutcomeEvent extends Omit<InvokedEvent, 'kind'> {
   readonly replaced?: readonly string[];
 }
 
-/** `node` stored a record that another node sent to it for re-replication. */
+/** `node` stored a record that another node sent to it for re-replication or in a round of consensus. */
 export interface CopiedEvent extends NodeEvent {
   readonly kind: 'copied';
   readonly key: string;
@@ -325,6 +325,30 @@ export interface PreparedEvent extends NodeEvent {
   readonly client: number;
   readonly request: number;
   readonly key: string;
+}
+
+/** A replica stored its promise to reject the versions of a key that are below `ballot`. */
+export interface PromisedEvent extends NodeEvent {
+  readonly kind: 'promised';
+  readonly key: string;
+  /** The version that the round of consensus will give the key. */
+  readonly ballot: Version;
+}
+
+/** A quorum promised a ballot, so the key's coordinator applied a batch of operations. */
+export interface ProposedEvent extends Omit<PromisedEvent, 'kind'> {
+  readonly kind: 'proposed';
+  /** The newest version that the quorum had, to which the operations were applied. */
+  readonly base: Version;
+  /** The number of writes that were applied. If it is 0, the ballot only replaces the version. */
+  readonly changes: number;
+}
+
+/** A round of consensus on a key ended at its coordinator. */
+export interface RoundEndedEvent extends Omit<PromisedEvent, 'kind'> {
+  readonly kind: 'roundEnded';
+  /** Why the round failed. Empty if a quorum stored its result. */
+  readonly reason: Reason;
 }
 
 /** `node` stored a hint for a replica that did not acknowledge a write. */
@@ -518,6 +542,9 @@ export type SimulationEvent =
   | HandedOffEvent
   | ReplyForgottenEvent
   | PreparedEvent
+  | PromisedEvent
+  | ProposedEvent
+  | RoundEndedEvent
   | ClockSkewedEvent
   | ClockRecoveredEvent
   | MemoryFullEvent

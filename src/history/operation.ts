@@ -23,11 +23,11 @@ export interface ClientOperation {
    * transID), and each client has its own.
    */
   readonly request: number;
-  /** The type of operation: `create`, `read`, `update`, `delete` or `put`. */
+  /** The type of operation, such as `read`, `put` or `increment`. */
   readonly operation: OperationName;
   /** The key that the operation reads or writes. */
   readonly key: string;
-  /** The value to write or, once a read has completed, the value read. */
+  /** The value to write or, once a read or increment has succeeded, the value that it returned. */
   readonly value: string;
   /** For a successful put, the previous value; undefined if there was none. */
   readonly replaced?: string | undefined;

@@ -415,6 +415,20 @@ export function struct<T extends object>(fields: {
   };
 }
 
+/** A field that may be absent anywhere in a message, at the cost of one byte. */
+export function maybe<T>(field: Field<T>): Field<T | undefined> {
+  const present = optional(field);
+  return {
+    ...present,
+    size: (value) => 1 + present.size(value),
+    write: (value, writer) => {
+      flag.write(value !== undefined, writer);
+      present.write(value, writer);
+    },
+    read: (reader) => (flag.read(reader) ? field.read(reader) : undefined),
+  };
+}
+
 /**
  * An optional field, which must come last in a message. If absent, it adds no bytes and does not
  * affect the digest.

@@ -24,9 +24,17 @@ import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
-import { type LocalKeyPage, Store, type StoreOptions, type StoreStatus } from './store/store';
+import {
+  type LocalKeyPage,
+  Store,
+  type StoreDependencies,
+  type StoreOptions,
+  type StoreStatus,
+} from './store/store';
 import type { StoredRecord, Version } from './store/record';
 import type { ReplicaRuntimeOptions } from './store/replica/replica';
+import type { AtomicStore } from './store/atomic/atomic-store';
+import { atomicEvents, atomicMessages } from './store/atomic/messages';
 import { storeEvents } from './store/events';
 import { type Operation, type OperationOptions, storeMessages } from './store/messages';
 
@@ -42,7 +50,7 @@ export interface NodeStatus {
   readonly clock?: ClockStatus | undefined;
 }
 
-export interface NodeOptions {
+export interface NodeOptions extends Pick<StoreDependencies, 'isConnected' | 'isAtomicEnabled'> {
   readonly membership: MembershipOptions;
   /**
    * The key-value store's settings; undefined for a node that runs only the membership protocol.
@@ -62,6 +70,7 @@ export interface NodeOptions {
 
 export const nodeMessages = Catalog.union(
   ...[heartbeatMessages, swimMessages, phiMessages, ringMessages, storeMessages, clockMessages],
+  atomicMessages,
 );
 export const nodeEvents = Catalog.union(
   membershipEvents,
@@ -69,6 +78,7 @@ export const nodeEvents = Catalog.union(
   storeEvents,
   storageEvents,
   clockEvents,
+  atomicEvents,
 );
 
 const NO_OP_LISTENER: MembershipListener = {
@@ -129,6 +139,8 @@ export class Node implements Program {
         ring: () => ring.current,
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
+        isConnected: options.isConnected,
+        isAtomicEnabled: options.isAtomicEnabled,
         clock: this.clockGuard,
         storage: options.storage,
         rules: settings,
@@ -150,6 +162,11 @@ export class Node implements Program {
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
+  }
+
+  /** The store's linearizable operations; undefined unless `StoreOptions.atomic` is set. */
+  get atomic(): AtomicStore | undefined {
+    return this.store?.atomic;
   }
 
   start(): void {

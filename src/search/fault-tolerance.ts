@@ -161,6 +161,7 @@ export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
  */
 function isStampedOnce({ cluster, workload }: Scenario): boolean {
   const clients = 'clients' in workload ? workload.clients : undefined;
+  if (cluster.store?.atomic === true) return true;
   return clients === undefined || stampsWrites(clients, cluster.store!) || clients.retries === 0;
 }
 

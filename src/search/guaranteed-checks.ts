@@ -3,7 +3,11 @@
  * acknowledged writes survive.
  */
 
-import { assumesSingleValue, type Expectation } from '../scenario/model/expectation';
+import {
+  assumesPlainWrites,
+  assumesSingleValue,
+  type Expectation,
+} from '../scenario/model/expectation';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { mayReadStale } from '../scenario/parts/client-cache';
 
@@ -41,7 +45,8 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   // Each node expires values by its own clock, so a value with a TTL can vanish and then reappear.
   const writes = 'operations' in workload ? [...workload.operations, clients] : [];
   const hasTtls = writes.some((each) => (each?.ttlTicks ?? 0) > 0);
-  if (isMonotonic && hasFullQuorums && !hasTtls) checks.push('linearizable');
+  const isAtomic = store.atomic === true;
+  if (hasFullQuorums && (isAtomic || (isMonotonic && !hasTtls))) checks.push('linearizable');
   if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
     checks.push('oneVersionPerRequest');
   if (clients?.cache !== undefined) checks.push('cacheCoherent');
@@ -49,5 +54,6 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   return checks
     .filter((check) => !excluded.includes(check))
     .filter((check) => store.clock !== 'vector' || !assumesSingleValue(check))
+    .filter((check) => !isAtomic || !assumesPlainWrites(check))
     .map((check) => ({ check }) as Expectation);
 }

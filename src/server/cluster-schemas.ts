@@ -20,6 +20,7 @@ const peer = contact.extend({
   storageId: count.optional(),
   restores: count.optional(),
   hasLeft: z.boolean().optional(),
+  supportsAtomic: z.boolean().optional(),
 });
 const peers = z.array(peer);
 
@@ -28,6 +29,7 @@ const profile = contact.extend({
   session: count,
   storageId: count,
   settings,
+  supportsAtomic: z.boolean().optional(),
   expects: count.optional(),
   member: z
     .object({
@@ -38,6 +40,7 @@ const profile = contact.extend({
       history,
       restores: count,
       isRebuilding: z.boolean(),
+      isAtomic: z.boolean().optional(),
     })
     .optional(),
 });
@@ -101,6 +104,7 @@ export const identitySchema = z.union([
     restores: count,
     address: contact.optional(),
     claimedBy: contact.optional(),
+    isAtomic: z.boolean().optional(),
   }),
   z.object({ id: name, storageId: count, rejoin: z.array(contact) }),
 ]);

@@ -32,5 +32,6 @@ export function libraryHandler(
 
 function operationOf(request: ClientRequestMessage): OperationName | undefined {
   if (request.kind === 'clientRead') return 'read';
-  return 'operation' in request ? request.operation : undefined;
+  if (!('operation' in request)) return undefined;
+  return request.operation === 'change' ? 'put' : request.operation;
 }

@@ -9,6 +9,7 @@ import type { Message } from '../../src/node/message';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
 import { Cluster } from '../support/protocol-cluster';
 import { ringMessages } from '../../src/node/ring/ring-messages';
+import { atomicMessages } from '../../src/node/store/atomic/messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
 import { FakeHost } from '../support/fake-host';
 import { courseRing } from '../support/course-plan';
@@ -46,7 +47,7 @@ describe('node messages and events', () => {
   test('every message kind has a round-trip test', () => {
     const kinds = nodeMessages.kinds().map(({ name }) => name);
     // These catalogs are covered by their own suites.
-    const others = [clockMessages, swimMessages, phiMessages, ringMessages];
+    const others = [clockMessages, swimMessages, phiMessages, ringMessages, atomicMessages];
     const elsewhere = others.flatMap((catalog) => catalog.kinds()).map(({ name }) => name);
     const here = Object.keys({ ...heartbeatMessage, ...storeMessage });
     expect(kinds.sort()).toEqual([...here, ...elsewhere].sort());

@@ -102,7 +102,14 @@ test('a write of the client library begins at its prepare step and survives retr
   const prepare = { ...write, kind: 'clientPrepare', ttlTicks: 0, expiresAt: 0 } as const;
   const { version } = cluster.execute(0, 'library', prepare) as ClientReply;
   cluster.put(1, 'k', 'newer');
-  const commit = { ...write, kind: 'clientCommit', value: 'late', version, expiresAt: 0 } as const;
+  const commit = {
+    ...write,
+    kind: 'clientCommit',
+    value: 'late',
+    version,
+    expiresAt: 0,
+    isRetry: false,
+  } as const;
   for (const node of [1, 2])
     expect(cluster.execute(node, 'library', commit)).toMatchObject({ outcome: 'ok' });
   expect(cluster.get(2, 'k').value).toBe('newer');

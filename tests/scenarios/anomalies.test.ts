@@ -37,6 +37,7 @@ test('the catalog is complete', () => {
     'S22',
     'S23',
     'S24',
+    'S25',
   ]);
 });
 
@@ -49,7 +50,12 @@ describe.each(ANOMALIES)('$name', (anomaly) => {
     const changed = differences({ ...wrong, name: '' }, { ...right, name: '' });
     const { protocol } = wrong.cluster.membership;
     const isOther = protocol !== right.cluster.membership.protocol;
-    const settings = changed.map((path) => path.replace(/\.\d+$/, ''));
+    // An atomic store allows other types of operations.
+    const isOperationType = (path: string) =>
+      right.cluster.store?.atomic === true && /^workload\.operations\.\d+\.operation$/.test(path);
+    const settings = changed
+      .filter((path) => !isOperationType(path))
+      .map((path) => path.replace(/\.\d+$/, ''));
     if (isOther) {
       expect(changed).toContain('cluster.membership.protocol');
       // A different protocol also has different defaults.

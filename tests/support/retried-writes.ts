@@ -22,10 +22,10 @@ const KEYS = ['a', 'b'];
  * messages are lost and duplicated, and one node crashes. Then checks that each request had one
  * version and one reply, and that no late retry has any effect.
  */
-export function checkRetriesUnderFaults(seed: string): void {
+export function checkRetriesUnderFaults(seed: string, atomic: boolean): void {
   const random = new RandomRoot(seed).stream('retries');
   const pick = <T>(items: readonly T[]) => items[random.below(items.length)]!;
-  const sim = new ProductionCluster({ nodes: NODES.length }, seed).wait(3);
+  const sim = new ProductionCluster({ nodes: NODES.length, replication: { atomic } }, seed).wait(3);
   const writes = Array.from({ length: 30 }, (_, i): ClientWrite => {
     const write = put(`1/${i}`, `value ${i}`, pick(KEYS));
     return i % 5 === 4 ? { ...write, operation: 'delete', value: '' } : write;
@@ -72,7 +72,10 @@ export function checkRetriesUnderFaults(seed: string): void {
     recordVersions();
   }
   expect(replies.filter(({ size }) => size !== 1)).toEqual([]);
-  expect(versions.filter(({ size }) => size > 1)).toEqual([]);
+  // Every round of consensus gives the value a new version, but each value is replaced only once.
+  const replaced = replies.flatMap((each) => [...each]).filter(Boolean);
+  if (atomic) expect(replaced).toEqual([...new Set(replaced)]);
+  else expect(versions.filter(({ size }) => size > 1)).toEqual([]);
   for (const key of KEYS) sim.request(pick(up()), 'put', key, 'last');
   for (const write of writes) attempt(sim, pick(up()), write);
   expect(KEYS.map((key) => sim.request(pick(up()), 'read', key))).toEqual(['last', 'last']);

@@ -24,6 +24,7 @@ import { HintTracker } from './hints/hint-tracker';
 import { explainerFor, roundsToKeep } from './select-explainer';
 import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
+import { AtomicOutcomeExplainer } from './operations/atomic-outcome';
 import { CustomStoreExplainer } from './operations/custom-store';
 
 /**
@@ -59,6 +60,8 @@ export function* explainEvent(
   const stale = ledger.staleReads.find((read) => read.event === id);
   if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed'))
     return yield* explainWith(scenario, event, ancestry, new CustomStoreExplainer(event, stale));
+  if (scenario.cluster.store?.atomic && (event.kind === 'answered' || event.kind === 'completed'))
+    return yield* explainWith(scenario, event, ancestry, new AtomicOutcomeExplainer(event));
   const earlier = earlierReads.get(id);
   const wrong = siblings.wrongReads.find((read) => read.event === id);
   const hasSiblings = scenario.cluster.store?.clock === 'vector';

@@ -122,7 +122,7 @@ export class OperationCounter implements EventSink {
 
 function classifyFailure(reason: Reason): FailureKind {
   if (reason === 'no such key') return 'notFound';
-  return reason === 'exists' ? 'alreadyExists' : 'other';
+  return reason === 'exists' || reason === 'mismatch' ? 'alreadyExists' : 'other';
 }
 
 /**

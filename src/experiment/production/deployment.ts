@@ -27,9 +27,11 @@ interface Server {
   program?: ServerProgram;
 }
 
-/** Replaces the fixed `--join` list of every node, to simulate DNS names and port ranges. */
+/** Replaces the flags of every node, to simulate DNS names, port ranges and rolling upgrades. */
 export interface Discovery {
-  readonly flags: (node: Address) => Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect'>;
+  readonly flags: (
+    node: Address,
+  ) => Partial<Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings'>>;
   /** Returns the machines that a name currently resolves to on a node. */
   readonly lookup: (node: Address, name: string) => readonly string[];
 }

@@ -14,6 +14,7 @@ import { firstCacheRequestOf } from '../../node/client/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/cluster/identity';
 import type { Host, Program, TimerKind } from '../../node/host';
 import type { Message } from '../../node/message';
+import { changeOfOperation, endOfChange } from '../../node/store/atomic/operations';
 import type { Operation } from '../../node/store/messages';
 
 /**
@@ -29,6 +30,7 @@ export class LibraryClient implements Program {
   constructor(
     private readonly host: Host,
     seeds: () => readonly Contact[],
+    private readonly isAtomic: boolean,
     cache?: CacheOptions,
   ) {
     let nextRequest = firstCacheRequestOf(host.boot);
@@ -65,7 +67,9 @@ export class LibraryClient implements Program {
 
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
-    const operation = asLibraryOperation(command as Operation);
+    const operation = this.isAtomic
+      ? (command as Operation)
+      : asLibraryOperation(command as Operation);
     this.host.record(askedEvent(operation));
     this.client.submit(operation.request, callOf(operation), CALL_TIMEOUT_TICKS, (result) => {
       this.host.record(answeredEvent(operation, endOf(operation, result)));
@@ -91,7 +95,7 @@ export class LibraryClient implements Program {
   }
 }
 
-/** Turns a create or an update into a put, because the library has no conditional writes. */
+/** Turns a create or an update into a put, because conditional writes need an atomic store. */
 function asLibraryOperation(of: Operation): Operation {
   return of.operation === 'create' || of.operation === 'update' ? { ...of, operation: 'put' } : of;
 }
@@ -100,13 +104,17 @@ function callOf({ operation, key, value, options }: Operation): ClientCall {
   const { ttlTicks = 0, context } = options ?? {};
   if (operation === 'read') return { kind: operation, key };
   if (operation === 'delete') return { kind: operation, key, context };
-  return { kind: 'put', key, value, ttlTicks, expiresAt: 0, context };
+  if (operation === 'put') return { kind: operation, key, value, ttlTicks, expiresAt: 0, context };
+  const change = changeOfOperation({ operation, value, expected: options?.expected });
+  const expiry = ttlTicks === 0 ? undefined : ({ expiry: 'after', time: ttlTicks } as const);
+  return { kind: 'change', key, change: { ...change, ...expiry } };
 }
 
 function endOf(
   asked: Operation,
-  { outcome, reason, value: found, siblings }: CallResult,
+  { outcome, reason, value: found, siblings, changed }: CallResult,
 ): OperationEnd {
+  if (changed !== undefined) return endOfChange(asked, changed);
   const isRead = asked.operation === 'read';
   const value = isRead ? found : asked.value;
   if (outcome === 'missing') return { outcome: 'fail', reason: 'no such key', value, siblings };

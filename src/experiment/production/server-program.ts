@@ -99,10 +99,10 @@ export class ServerProgram implements Program {
     if (known?.answer !== undefined) host.send(from, known.answer);
     if (known !== undefined || active?.node.status().store?.isRecovered !== true) return;
     this.submitted.add(id);
-    const { ttlTicks = 0, version = NO_VERSION, context } = options ?? {};
+    const { ttlTicks = 0, version = NO_VERSION, context, expected } = options ?? {};
     const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
     const stamped = compareVersions(version, NO_VERSION) > 0 ? options : undefined;
-    const routed = { id, operation, key, value, expiresAt, stamped, context };
+    const routed = { id, operation, key, value, expiresAt, stamped, context, expected };
     this.main.requests.execute('route', routed, (result) => {
       id.answer = {
         kind: 'answer',
@@ -110,7 +110,7 @@ export class ServerProgram implements Program {
         request,
         outcome: result.outcome,
         reason: result.reason === 'clock skew' ? 'clock ahead' : result.reason,
-        value: operation === 'read' ? result.value : value,
+        value: operation === 'read' || operation === 'increment' ? result.value : value,
         version: result.version,
         expiresAt: result.expiresAt,
         siblings: result.siblings,

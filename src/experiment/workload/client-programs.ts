@@ -42,6 +42,7 @@ export function clientProgram(
     return new LibraryClient(
       host,
       () => deployment!.seeds(),
+      lone.store.atomic === true,
       cacheOf(clients, clientNumber(host.self)),
     );
   const contacts = {
@@ -60,6 +61,7 @@ export function clientProgram(
     backoffTicks,
     stamps: stampsWrites(clients, lone.store),
     sendsSeenTime: hasHybridTime(lone.store),
+    retriesOnlyReads: lone.store.atomic === true,
     marksRetries: lone.store.clock === 'vector',
     coordinator: coordinator === 'client' ? lone : undefined,
   });

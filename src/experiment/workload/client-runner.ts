@@ -6,13 +6,14 @@
 
 import { type Address, clientAddress, clientNumber } from '../../node/address';
 import { firstRequestOf } from '../../node/client/request-numbers';
-import { operationOptions, withContext } from '../../node/store/operation-options';
+import { operationOptions, withContext, withExpected } from '../../node/store/operation-options';
 import type { StoredRecord } from '../../node/store/record';
 import type { StoreAnsweredEvent } from '../../node/store/events';
-import type { Operation, OperationName } from '../../node/store/messages';
+import { ATOMIC_OPERATIONS, type Operation, type OperationName } from '../../node/store/messages';
 import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
+import { isWithoutValue } from '../../scenario/validate/operations';
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import { type KeyChooser, keyChooser } from './key-chooser';
 
@@ -23,6 +24,8 @@ class Client {
   readonly toCreate: string[] = [];
   /** With vector clocks, the context of the client's last read of each key. */
   readonly contexts = new Map<string, StoredRecord>();
+  /** The last value that the client saw for each key, if it uses `compareAndSet`. */
+  readonly values = new Map<string, string>();
   /** The next request number. */
   request = 1;
   /**
@@ -100,7 +103,8 @@ export class ClientRunner {
 
   private operationOf(client: Client, request: number): Operation {
     const { operation, key } = this.choose(client, request);
-    const isWrite = operation === 'create' || operation === 'update' || operation === 'put';
+    const isWrite = !isWithoutValue(operation);
+    const expected = operation === 'compareAndSet' ? (client.values.get(key) ?? '') : undefined;
     const { ttlTicks } = this.options;
     const context =
       operation === 'put' || operation === 'delete' ? client.contexts.get(key) : undefined;
@@ -110,10 +114,19 @@ export class ClientRunner {
       request,
       operation,
       key,
-      // Values are unique, so a read identifies the write that it saw.
-      value: isWrite ? `v${client.number}.${request}` : '',
-      options: withContext(operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }), context),
+      value: isWrite ? this.valueOf(client, request) : operation === 'increment' ? '1' : '',
+      options: withExpected(
+        withContext(operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }), context),
+        expected,
+      ),
     };
+  }
+
+  /** Values are unique, so a read identifies the write that it saw. */
+  private valueOf({ number }: Client, request: number): string {
+    if ((this.options.mix.increment ?? 0) === 0) return `v${number}.${request}`;
+    // The trailing zeros leave room for increments.
+    return `${request}${String(number).padStart(4, '0')}000`;
   }
 
   private choose(client: Client, request: number): Pick<Operation, 'operation' | 'key'> {
@@ -134,7 +147,11 @@ export class ClientRunner {
     const share = drawOf(this.draws.operation, client, request) / RANDOM_RANGE;
     if (share < read) return 'read';
     if (share < read + update) return 'update';
-    return share < read + update + put ? 'put' : 'delete';
+    let upTo = read + update + put;
+    if (share < upTo) return 'put';
+    return (
+      ATOMIC_OPERATIONS.find((name) => share < (upTo += this.options.mix[name] ?? 0)) ?? 'delete'
+    );
   }
 
   /** Returns a zero-based key index. */
@@ -148,11 +165,14 @@ export class ClientRunner {
     request,
     operation,
     key,
+    value,
     outcome,
     context,
   }: StoreAnsweredEvent): void {
     const client = this.clients[number - 1]!;
     if (context !== undefined) client.contexts.set(key, context);
+    if (outcome === 'ok' && (this.options.mix.compareAndSet ?? 0) > 0)
+      client.values.set(key, value);
     if (operation === 'update' && outcome === 'fail') client.toCreate.push(key);
     if (this.options.loop === 'closed') this.next(client, request);
   }

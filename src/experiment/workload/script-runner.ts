@@ -1,7 +1,7 @@
 /** Runs scripted operations: those that a scenario lists explicitly, with their times. */
 
 import type { Address } from '../../node/address';
-import { operationOptions, withContext } from '../../node/store/operation-options';
+import { operationOptions, withContext, withExpected } from '../../node/store/operation-options';
 import {
   compareTimes,
   NO_VERSION,
@@ -80,7 +80,10 @@ export class ScriptRunner {
     // A write that is based on an unfinished read has seen nothing.
     const context =
       basedOn === undefined ? undefined : (this.contexts.get(basedOn) ?? tombstone(NO_VERSION));
-    const options = withContext(operationOptions({ ...step, seen: this.seen }), context);
+    const options = withExpected(
+      withContext(operationOptions({ ...step, seen: this.seen }), context),
+      step.expected,
+    );
     const command: Operation = {
       kind: 'operation',
       client: CLIENT,

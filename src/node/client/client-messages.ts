@@ -4,9 +4,15 @@
  */
 
 import { CLIENTS_MAX } from '../address';
-import { counter, flag, listOf, oneOf, optional, struct, text, unsigned } from '../fields';
+import { counter, flag, listOf, maybe, oneOf, optional, struct, text, unsigned } from '../fields';
 import { Catalog } from '../message';
 import { type RingSettings, TOKENS_MAX } from '../ring/ring-settings';
+import {
+  type Change,
+  changeField,
+  type ChangeResult,
+  changeResultField,
+} from '../store/atomic/change';
 import {
   type Reason,
   reasonField,
@@ -51,7 +57,7 @@ export interface ClientRead extends RequestHeader {
 /** The first step of a write: asks for a version. It has no effect on the key. */
 export interface ClientPrepare extends RequestHeader {
   readonly kind: 'clientPrepare';
-  readonly operation: 'put' | 'delete';
+  readonly operation: 'put' | 'delete' | 'change';
   readonly key: string;
   /** The value's time to live; 0 if it never expires. */
   readonly ttlTicks: number;
@@ -67,13 +73,15 @@ export interface ClientPrepare extends RequestHeader {
 /** The second step of a write: stores it with the version and expiry time from the first step. */
 export interface ClientCommit extends RequestHeader {
   readonly kind: 'clientCommit';
-  readonly operation: 'put' | 'delete';
+  readonly operation: ClientPrepare['operation'];
   readonly key: string;
   readonly value: string;
   readonly version: Version;
   readonly expiresAt: number;
-  /** Whether this step has been sent before. Present only for vector clocks. */
-  readonly isRetry?: boolean | undefined;
+  /** Present exactly if the operation is `change`. */
+  readonly change?: Change | undefined;
+  /** Whether this step has been sent before. */
+  readonly isRetry: boolean;
   readonly context?: StoredRecord | undefined;
 }
 
@@ -94,7 +102,7 @@ export interface StepResult {
   readonly reason: Reason;
   /** The value that a read found. */
   readonly value: string;
-  /** The version that a prepare assigned, or that a read found. */
+  /** The version that a prepare assigned, that a commit carried, or that a read found. */
   readonly version: Version;
   /** When the value that was read or prepared expires, on the nodes' clocks; 0 if it never does. */
   readonly expiresAt: number;
@@ -102,6 +110,8 @@ export interface StepResult {
   readonly keys: readonly string[];
   /** The cursor of a scan's next page, or the number of keys if the scan asked for that. */
   readonly number: number;
+  /** The result of a change whose outcome is `ok`. */
+  readonly changed?: ChangeResult | undefined;
   /**
    * What a read or prepare found, if the cluster uses vector clocks. A prepare omits the values.
    */
@@ -143,7 +153,7 @@ const short = unsigned(0xffff);
 /** Client ids are limited, because nodes keep a little state for each id that they have seen. */
 const header = { cluster: word, client: unsigned(CLIENTS_MAX), request: counter };
 const context = optional(recordField);
-const write = { ...header, operation: oneOf('put', 'delete'), key: keyField };
+const write = { ...header, operation: oneOf('put', 'delete', 'change'), key: keyField };
 
 export const clientRequestMessages = Catalog.of<ClientRequestMessage>({
   clientRingRequest: { number: 246, fields: {} },
@@ -160,7 +170,8 @@ export const clientRequestMessages = Catalog.of<ClientRequestMessage>({
       value: valueField,
       version: versionField,
       expiresAt: counter,
-      isRetry: optional(flag),
+      change: maybe(changeField),
+      isRetry: flag,
       context,
     },
   },
@@ -183,6 +194,7 @@ export const nodeReplyMessages = Catalog.of<NodeReplyMessage>({
       expiresAt: counter,
       keys: listOf(keyField, 0xffff),
       number: counter,
+      changed: maybe(changeResultField),
       siblings: optional(siblingSetField),
     },
   },
@@ -216,8 +228,9 @@ export function stepResult(
     expiresAt = 0,
     keys = [],
     number = 0,
+    changed,
     siblings,
   }: Partial<StepResult> = {},
 ): StepResult {
-  return { outcome, reason, value, version, expiresAt, keys, number, siblings };
+  return { outcome, reason, value, version, expiresAt, keys, number, changed, siblings };
 }

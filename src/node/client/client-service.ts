@@ -8,6 +8,7 @@ import { murmur3 } from '../ring/placement/murmur3';
 import type { RingSettings } from '../ring/ring-settings';
 import type { ClusterScan } from '../router/cluster-scan';
 import type { ClientRequest, RequestRouter, RoutedResult } from '../router/request-router';
+import { changeOf } from '../store/atomic/change';
 import type { RequestId } from '../store/messages';
 import { blindWriteOptions, operationOptions } from '../store/operation-options';
 import { laterVersion } from '../store/record';
@@ -138,6 +139,12 @@ export class ClientService {
       done(stepResult('failed', 'no quorum'));
       return;
     }
+    // A change reads the key when it is applied, so it needs only a unique version.
+    if (operation === 'change') {
+      if (!node.canStamp()) done(stepResult('failed', 'clock skew'));
+      else done(stepResult('ok', '', { version: node.writeOptions(key, undefined).version }));
+      return;
+    }
     const stamped = operationOptions({ quorum });
     router.submit({ operation: 'read', key, value: '', stamped }, (found) => {
       const isMissing = found.reason === 'no such key';
@@ -165,6 +172,21 @@ export class ClientService {
 
   private commit(step: ClientCommit, done: Done): void {
     const { operation, key, value, version, expiresAt, context, isRetry } = step;
+    if (operation === 'change') {
+      const change = step.change ?? changeOf({});
+      this.view.router.change(
+        { key, change, stamp: version, isRetry },
+        ({ outcome, reason, result }) => {
+          done(
+            stepResult(outcome === 'fail' ? 'failed' : outcome, reason, {
+              version,
+              changed: result,
+            }),
+          );
+        },
+      );
+      return;
+    }
     const stamped = blindWriteOptions(version, expiresAt);
     this.submitOnce(step, { id: step, operation, key, value, stamped, context, isRetry }, done);
   }
@@ -175,11 +197,12 @@ export class ClientService {
       earlier.push(done);
       return;
     }
+    const { stamped } = request;
     const waiting = [done];
     this.waiting.set(id, waiting);
     this.view.router.submit(request, (routed) => {
       this.waiting.delete(id);
-      const result = resultOf(request, routed);
+      const result = { ...resultOf(request, routed), ...(stamped && { version: stamped.version }) };
       for (const each of waiting) each(result, routed);
     });
   }
@@ -232,7 +255,7 @@ function resultOf({ operation }: ClientRequest, routed: RoutedResult): StepResul
   const { outcome, reason, value, expiresAt = 0, siblings } = routed;
   if (outcome === 'ok')
     return stepResult('ok', '', operation === 'read' ? { value, expiresAt, siblings } : {});
-  if (reason === 'no such key' && operation === 'read')
+  if (reason === 'no such key' && outcome === 'fail')
     return stepResult('missing', '', { siblings });
   return stepResult(outcome === 'fail' || operation === 'read' ? 'failed' : 'unknown', reason);
 }

@@ -12,10 +12,11 @@
 
 import type { Host, TimerId, TimerKind } from '../host';
 import type { Reason } from '../store/messages';
-import type { StoredRecord } from '../store/record';
 import type { ClientCacheable } from './cache/cache-messages';
 import type { CacheOptions } from './cache/cache-options';
 import { type CacheableResult, type CacheHost, ReadCache, type ReadCall } from './cache/read-cache';
+import type { Change } from '../store/atomic/change';
+import { isSameVersion, type StoredRecord, type Version } from '../store/record';
 import {
   type ClientReply,
   type ClientRequestMessage,
@@ -50,6 +51,7 @@ export type ClientCall =
       readonly expiresAt: number;
       readonly context?: StoredRecord | undefined;
     }
+  | { readonly kind: 'change'; readonly key: string; readonly change: Change }
   /** See `ClientScan`. */
   | { readonly kind: 'scan'; readonly from: number; readonly count: number };
 
@@ -67,6 +69,8 @@ interface Call {
   step: ClientStep | undefined;
   /** The number of times that the commit step has been sent. */
   commits: number;
+  /** The versions that were rejected as stale and replaced. Late replies about them are ignored. */
+  staleVersions?: readonly Version[];
   /** The reason for the latest rejection. */
   reason: Reason;
 }
@@ -95,6 +99,18 @@ const ACTIVE_BYTES_MAX = 8 * 1024 * 1024;
  * of one connection at a time.
  */
 const SPREAD_CALLS_MIN = 128;
+
+const PERMANENT_REASONS: readonly Reason[] = [
+  'out of memory',
+  'full',
+  'too many siblings',
+  'no vector clocks',
+  'cache with vector clocks',
+  // A retry is stale once the key no longer remembers writes of its age.
+  'stale',
+  'upgrade pending',
+  'not atomic',
+];
 
 const DEADLINE: TimerKind = { name: 'callDeadline', layer: 'store' };
 const ROUND: TimerKind = { name: 'clientRound', layer: 'store' };
@@ -129,7 +145,7 @@ export class ClusterClient {
       timeoutOf: (attempt) => Math.min(attempt * ATTEMPT_TICKS, ATTEMPT_TICKS_MAX),
       send: (call, node) => {
         const step = call.step!;
-        const isRetry = step.kind === 'clientCommit' && ++call.commits > 1 && 'isRetry' in step;
+        const isRetry = step.kind === 'clientCommit' && ++call.commits > 1;
         host.send(node, isRetry ? { ...step, isRetry } : step);
       },
       onFailure: ({ call, contact, number }, reason) => {
@@ -216,10 +232,14 @@ export class ClusterClient {
   }
 
   private activate(state: Call): void {
+    this.activeBytes += bytesOf(state.call);
+    this.beginFirstStep(state);
+  }
+
+  private beginFirstStep(state: Call): void {
     const { request, call } = state;
     const { client } = this;
     const cluster = this.ring?.message.cluster ?? 0;
-    this.activeBytes += valueOf(call).length;
     if (call.kind === 'scan') {
       const { from, count } = call;
       this.begin(state, { kind: 'clientScan', cluster, client, request, from, count });
@@ -227,7 +247,8 @@ export class ClusterClient {
       const { key, cache } = call;
       this.begin(state, { kind: 'clientRead', cluster, client, request, key, cache });
     } else {
-      const { kind: operation, key, context } = call;
+      const { kind: operation, key } = call;
+      const context = call.kind === 'change' ? undefined : call.context;
       const { ttlTicks, expiresAt } = call.kind === 'put' ? call : { ttlTicks: 0, expiresAt: 0 };
       const kind = 'clientPrepare';
       this.begin(state, {
@@ -266,9 +287,10 @@ export class ClusterClient {
     const call = this.calls.get(request);
     const step = call?.step;
     if (call === undefined || step?.kind !== reply.step) return;
+    if (call.staleVersions?.some((stale) => isSameVersion(stale, version)) === true) return;
     if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
-      const value = valueOf(call.call);
+      const value = call.call.kind === 'put' ? call.call.value : '';
       const kind = 'clientCommit';
       this.begin(call, {
         kind,
@@ -280,10 +302,17 @@ export class ClusterClient {
         value,
         version,
         expiresAt,
-        ...((reply.siblings ?? context) && { isRetry: false, context }),
+        change: call.call.kind === 'change' ? call.call.change : undefined,
+        isRetry: false,
+        context,
       });
     } else if (outcome === 'ok' || outcome === 'missing') this.end(call, reply);
-    else if (!isPermanent(reason, step)) this.retries.onRejected(request, from, reason);
+    else if (outcome === 'failed' && reason === 'stale' && call.commits === 1) {
+      // The only commit had no effect, so the write can start over with a higher version.
+      call.staleVersions = [...(call.staleVersions ?? []), version];
+      call.commits = 0;
+      this.beginFirstStep(call);
+    } else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
     // A rejected retry has an unknown outcome, because an earlier attempt may have been applied.
     else this.end(call, call.commits > 1 ? stepResult('unknown', reason) : reply);
   }
@@ -292,7 +321,7 @@ export class ClusterClient {
     this.host.cancel(call.deadline);
     this.retries.end(call.request);
     this.calls.delete(call.request);
-    if (!this.queued.delete(call)) this.activeBytes -= valueOf(call.call).length;
+    if (!this.queued.delete(call)) this.activeBytes -= bytesOf(call.call);
     while (this.queued.size > 0 && this.hasRoom) {
       const next = this.queueHead.next().value!;
       this.queued.delete(next);
@@ -348,14 +377,12 @@ export class ClusterClient {
   }
 }
 
-function valueOf(call: ClientCall): string {
-  return call.kind === 'put' ? call.value : '';
+function bytesOf(call: ClientCall): number {
+  if (call.kind === 'change') return call.change.expected.length + call.change.operand.length;
+  return call.kind === 'put' ? call.value.length : 0;
 }
 
 /** Whether the replicas rejected a write for a reason that a retry would meet again. */
-function isPermanent(reason: Reason, step: ClientStep): boolean {
-  // With vector clocks, a retry is stale once the key no longer remembers writes of its age.
-  if (reason === 'cache with vector clocks') return true;
-  if (reason === 'stale') return 'isRetry' in step;
-  return ['out of memory', 'full', 'too many siblings', 'no vector clocks'].includes(reason);
+function isPermanent(reason: Reason): boolean {
+  return PERMANENT_REASONS.includes(reason);
 }

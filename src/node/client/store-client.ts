@@ -7,7 +7,7 @@
 import type { Address } from '../address';
 import type { Host, Program, TimerKind } from '../host';
 import type { Message } from '../message';
-import { asRetry, operationOptions, withContext } from '../store/operation-options';
+import { asRetry, operationOptions, withContext, withExpected } from '../store/operation-options';
 import {
   compareTimes,
   NO_VERSION,
@@ -47,6 +47,8 @@ export interface ClientOptions {
   readonly sendsSeenTime: boolean;
   /** Whether retried writes are marked as such, which a store with vector clocks needs. */
   readonly marksRetries?: boolean;
+  /** Whether only reads are retried, because a retried write could be applied twice. */
+  readonly retriesOnlyReads?: boolean;
   /**
    * Settings of the embedded coordinator. Set only for a smart client, which contacts replicas
    * directly.
@@ -84,7 +86,8 @@ export class StoreClient implements Program {
         else host.send(node, operation);
       },
       onFailure: ({ call, number }, reason) => {
-        if (number <= retries) return backoffTicks * (1 << (number - 1));
+        const mayRetry = call.operation === 'read' || options.retriesOnlyReads !== true;
+        if (mayRetry && number <= retries) return backoffTicks * (1 << (number - 1));
         this.end(call, { outcome: 'unknown', value: call.value, reason });
         return undefined;
       },
@@ -165,12 +168,20 @@ export class StoreClient implements Program {
     const { stamps, sendsSeenTime } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = sendsSeenTime ? this.seen : NO_VERSION;
-    const { quorum, ttlTicks, context } = options ?? {};
+    const { quorum, ttlTicks, context, expected } = options ?? {};
     const clientOptions = withContext(
       operationOptions({ quorum, ttlTicks, seen, version }),
       context,
     );
-    return { kind, client, request, operation, key, value, options: clientOptions };
+    return {
+      kind,
+      client,
+      request,
+      operation,
+      key,
+      value,
+      options: withExpected(clientOptions, expected),
+    };
   }
 
   private stamp({ client, request }: Operation): Version {

@@ -62,10 +62,13 @@ export class ActiveNode {
     const isLegacyPeer = (peer: Address) =>
       peers.isConnected(peer) && peers.get(peer)!.storageId === undefined;
     this.readers = new ReaderTable(host);
+    const isConnected = (peer: Address) => peers.isConnected(peer);
     const node = new Node(host, {
       ...settings,
       readers: this.readers,
       isLegacyPeer,
+      isConnected,
+      isAtomicEnabled: () => identityStore.isAtomic,
       // Use the known peers as gossip seeds, and this node itself only if there are none. A node
       // that is not a seed keeps resending its join request until a peer responds.
       membership: {
@@ -78,7 +81,6 @@ export class ActiveNode {
         reportsHealth: true,
       },
     });
-    const isConnected = (peer: Address) => peers.isConnected(peer);
     const owners = () => node.status().ring!.owners;
     this.host = host;
     this.node = node;

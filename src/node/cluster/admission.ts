@@ -95,6 +95,7 @@ export class Admission {
       this.decide();
       return;
     }
+    this.enableAtomicIfReady(false);
     const missing = peers.present.filter(({ number }) => !peers.isConnected(number));
     // Dial the disconnected peers. Also dial the --join addresses, because a peer may have moved to
     // one of them.
@@ -180,6 +181,7 @@ export class Admission {
       ...this.identityStore.durable,
       restores,
       isRebuilding,
+      isAtomic: this.identityStore.isAtomic || undefined,
     };
     return { ...this.session.profile(storageId), member };
   }
@@ -214,6 +216,8 @@ export class Admission {
         return `${holder.id} already has node number ${member.number}; restart ${id} with an empty data directory`;
       }
     }
+    if (identity.isAtomic === true && sender.supportsAtomic !== true)
+      return `the cluster uses atomic operations, which ${id} does not support; upgrade ${id}, and do not set replication.atomic to false`;
     return this.session.settingsMismatch(sender);
   }
 
@@ -242,10 +246,18 @@ export class Admission {
         this.identityStore.change({ restores: member.restores });
       if (member.state === 'active' && !this.isStale(member))
         this.peers.admit(peerOf(sender, member), sender.session);
+      if (member.isAtomic === true) this.enableAtomicIfReady(true);
     }
     if (this.peers.named(id) !== undefined)
       this.heard.set(id, { profile: sender, at: this.session.now });
     return true;
+  }
+
+  private enableAtomicIfReady(isEnabledByPeer: boolean): void {
+    // Tell the peers at once, because they make no promises until they have enabled it too.
+    this.identityStore.enableAtomicIfReady(isEnabledByPeer, () => {
+      this.session.greet(this.peers.present, this.profile, false);
+    });
   }
 
   private onOwnId(sender: Profile): void {
@@ -366,6 +378,7 @@ export class Admission {
 
   private activate(): void {
     this.state = 'activating';
+    this.enableAtomicIfReady(false);
     // Choose a boot number above any that peers have seen. After a restore from backup, they may
     // remember request ids and incarnations from boots that the backup does not contain.
     const last = Math.max(

@@ -272,8 +272,16 @@ export class Bootstrap {
   private create(founders: readonly Profile[]): void {
     const { session } = this;
     const peers: Peer[] = [];
-    for (const { id, host, port, storageId } of founders) {
-      peers.push({ number: numberFor(id, peers)!, id, host, port, storageId, boot: 0 });
+    for (const { id, host, port, storageId, supportsAtomic } of founders) {
+      peers.push({
+        number: numberFor(id, peers)!,
+        id,
+        host,
+        port,
+        storageId,
+        supportsAtomic,
+        boot: 0,
+      });
     }
     peers.sort((a, b) => a.number - b.number);
     const cluster = [1, 2, 3].map(() => randomId(session.host.random).toString(16)).join('-');

@@ -9,7 +9,8 @@ import type { ForceCommand, RingCommand } from '../ring/ring-messages';
 import type { ClientWrite, TimestampedWrite, WriteResult } from '../router/blind-writes';
 import type { KeyPage } from '../router/cluster-scan';
 import { type ChangesPage, type ChangesRequest, localChanges } from '../router/local-changes';
-import type { ClientRequest, RoutedResult } from '../router/request-router';
+import type { ChangeRequest, ClientRequest, RoutedResult } from '../router/request-router';
+import type { ChangeResponse } from '../store/atomic/messages';
 import type { ActiveNode } from './active-node';
 
 /** Executes a command. Calls `reply` exactly once, possibly before it returns. */
@@ -22,6 +23,9 @@ function command<A, R>(handler: Handler<A, R> & RequirePlain<A | R>): Handler<A,
 const COMMANDS = {
   route: command<ClientRequest, RoutedResult>(({ router }, request, reply) => {
     router.submit(request, reply);
+  }),
+  change: command<ChangeRequest, ChangeResponse>(({ router }, request, reply) => {
+    router.change(request, reply);
   }),
   write: command<ClientWrite, WriteResult>(({ writes }, write, reply) => {
     writes.submit(write, reply);

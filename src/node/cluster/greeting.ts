@@ -21,6 +21,8 @@ export interface Profile extends Contact {
   /** Identifies the node's data directory. Undefined if the node runs version 0.2. */
   readonly storageId?: number | undefined;
   readonly settings: SharedSettings;
+  /** Whether the node can take part in atomic operations. */
+  readonly supportsAtomic?: boolean | undefined;
   /**
    * The node's `--bootstrap-expect` value. Undefined if the flag is not set or the node has already
    * found a cluster.
@@ -41,6 +43,8 @@ export interface MemberProfile {
   readonly history: readonly Boot[];
   readonly restores: number;
   readonly isRebuilding: boolean;
+  /** See `Identity.isAtomic`. */
+  readonly isAtomic?: boolean | undefined;
 }
 
 export interface Greeting {
@@ -82,6 +86,6 @@ export interface GreetingReply {
 }
 
 export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {
-  const { id, host, port, storageId } = profile;
-  return { number, id, host, port, storageId, restores, ...history.at(-1), boot };
+  const { id, host, port, storageId, supportsAtomic } = profile;
+  return { number, id, host, port, storageId, supportsAtomic, restores, ...history.at(-1), boot };
 }

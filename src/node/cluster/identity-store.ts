@@ -19,6 +19,8 @@ export class IdentityStore {
    * peers.
    */
   durable: Pick<Identity, 'boot' | 'history'>;
+  /** Whether `Identity.isAtomic` is known to be set on disk. */
+  isAtomic: boolean;
   /**
    * Whether the node has passed its startup checks. Nothing is saved before that, so a data
    * directory that fails them stays unchanged.
@@ -31,6 +33,7 @@ export class IdentityStore {
     public identity: Identity,
   ) {
     this.durable = { boot: identity.boot, history: identity.history };
+    this.isAtomic = identity.isAtomic === true;
     this.peers = new PeerTable(
       identity.peers,
       () => session.now,
@@ -45,14 +48,31 @@ export class IdentityStore {
     if (this.hasBooted) this.session.save(this.identity, then);
   }
 
+  /**
+   * Enables atomic operations for good, if every node supports them or a peer has enabled them.
+   * @param then called once the change is on disk, unless the node has not booted yet
+   */
+  enableAtomicIfReady(isEnabledByPeer: boolean, then?: () => void): void {
+    const { identity, peers, session } = this;
+    if (identity.isAtomic === true || session.supportsAtomic !== true) return;
+    if (!isEnabledByPeer && peers.present.some((peer) => peer.supportsAtomic !== true)) return;
+    peers.expelUnsupported();
+    this.change({ isAtomic: true }, () => {
+      this.isAtomic = true;
+      then?.();
+    });
+  }
+
   beginBoot(boot: number, then: () => void): void {
     invariant(!this.hasBooted, 'a session begins at most one boot');
     const { id, settings } = this.session;
     const history = [...this.identity.history, { boot, session: id, checkpoint: 0 }].slice(
       -HISTORY_MAX,
     );
+    const { isAtomic } = this.identity;
     this.hasBooted = true;
     this.change({ boot, history, settings: permanentSettings(settings) }, () => {
+      this.isAtomic = isAtomic === true;
       this.durable = { boot, history };
       then();
     });

@@ -46,6 +46,8 @@ export interface Peer extends Contact {
    * This node does not try to reconnect to such a peer.
    */
   readonly hasLeft?: boolean | undefined;
+  /** Whether the peer's latest known boot can take part in atomic operations. */
+  readonly supportsAtomic?: boolean | undefined;
 }
 
 /** A node that has no data and belongs to no cluster yet. */
@@ -94,6 +96,11 @@ export interface Identity {
    * then created a separate cluster by mistake.
    */
   readonly claimedBy?: Contact | undefined;
+  /**
+   * Whether the cluster has enabled atomic operations, which it does once every node supports them.
+   * From then on it refuses nodes that do not, because they would ignore promises.
+   */
+  readonly isAtomic?: boolean | undefined;
 }
 
 export type StoredIdentity = Candidate | Identity;

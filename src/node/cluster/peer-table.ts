@@ -97,6 +97,12 @@ export class PeerTable {
     if (peer !== undefined) this.put({ ...peer, hasLeft: true });
   }
 
+  /** Stops exchanging messages with the peers that do not support atomic operations. */
+  expelUnsupported(): void {
+    for (const { number, supportsAtomic } of this.records.values())
+      if (supportsAtomic !== true) this.links.delete(number);
+  }
+
   private put(peer: Peer): void {
     const known = this.records.get(peer.number);
     this.records.set(peer.number, peer);

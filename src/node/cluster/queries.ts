@@ -55,7 +55,8 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     isUp: (number) => node.isUp(number),
     isAdmitted: (peer, given) => peers.admitted(peer)?.session === given,
     foreignNodes: () => active.foreignNodes(),
-    evictedRequestIds: () => active.deduplicator.votes.evictions,
+    evictedRequestIds: () =>
+      active.deduplicator.votes.evictions + (node.atomic?.acceptor.requests.evictions ?? 0),
     cacheReaders: () => active.readers.status(),
   };
 }

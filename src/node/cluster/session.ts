@@ -42,13 +42,18 @@ export class NodeSession {
     this.seeds = new SeedList(host, options.join);
   }
 
+  get supportsAtomic(): true | undefined {
+    return this.options.settings.store?.atomic === true || undefined;
+  }
+
   get now(): number {
     return this.host.monotonicNow();
   }
 
   profile(storageId: number): Profile {
     const { id, address } = this.options;
-    return { id, ...contactOf(address), session: this.id, storageId, settings: this.settings };
+    const { settings, supportsAtomic } = this;
+    return { id, ...contactOf(address), session: this.id, storageId, settings, supportsAtomic };
   }
 
   /** Saves the identity. Calls `then` once this identity or a later one is durable. */

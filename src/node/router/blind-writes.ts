@@ -6,6 +6,7 @@
 import { Digest } from '../fields';
 import type { Host } from '../host';
 import type { Node } from '../node';
+import { changeOf } from '../store/atomic/change';
 import { blindWriteOptions } from '../store/operation-options';
 import {
   compareVersions,
@@ -67,10 +68,14 @@ export class BlindWrites {
   ) {}
 
   /**
-   * Executes a write and reports the key's previous value. Concurrent writes to a key may report the
-   * same previous value. Calls `done` exactly once, and never synchronously.
+   * Executes a write and reports the key's previous value. Without atomic operations, concurrent
+   * writes to a key may report the same previous value. Calls `done` exactly once, and never synchronously.
    */
   submit(write: ClientWrite, done: Done): void {
+    if (this.router.isAtomic) {
+      this.submitAtomically(write, done);
+      return;
+    }
     const { id, key, operation, ttlTicks } = write;
     const execute = (plan: WritePlan | undefined, isRetry = false) => {
       if (plan === undefined) done({ outcome: 'fail', reason: 'no quorum' });
@@ -111,6 +116,18 @@ export class BlindWrites {
     else if (isPastGrace(version, { graceTicks: graceTicks / 2 }, now))
       done({ outcome: 'fail', reason: 'too old' });
     else this.execute(write, { version, expiresAt, previous: [] }, done);
+  }
+
+  private submitAtomically({ id, key, operation, value, ttlTicks }: ClientWrite, done: Done): void {
+    const expiry = ttlTicks === 0 ? 'never' : 'after';
+    const change = changeOf(
+      operation === 'delete'
+        ? { action: 'delete' }
+        : { action: 'set', operand: value, expiry, time: ttlTicks, returns: 'previous' },
+    );
+    this.router.change({ key, change, id }, ({ outcome, reason, result }) => {
+      done({ outcome, reason, previous: result?.existed === true ? result.previous : undefined });
+    });
   }
 
   /**

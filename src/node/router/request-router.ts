@@ -2,8 +2,11 @@
 
 import type { Address } from '../address';
 import { firstRequestOf } from '../client/request-numbers';
+import { DelayedActions } from '../delayed-actions';
 import type { Host, TimerKind } from '../host';
 import type { Node } from '../node';
+import { type Change, digestOfChange } from '../store/atomic/change';
+import { type ChangeResponse, failure } from '../store/atomic/messages';
 import { RequestMap } from '../store/request-map';
 import type { ClockOptions } from '../store/hybrid-clock';
 import { asRetry, withContext } from '../store/operation-options';
@@ -33,6 +36,22 @@ export interface ClientRequest {
   /** With vector clocks, the context of the read that the write is based on. */
   readonly context?: StoredRecord | undefined;
   /** Whether the client has sent this write before, with the same version. */
+  readonly isRetry?: boolean | undefined;
+  /** The value that a `compareAndSet` requires. */
+  readonly expected?: string | undefined;
+}
+
+export interface ChangeRequest {
+  readonly key: string;
+  readonly change: Change;
+  /**
+   * The client's ID for the request, of up to 100 bytes. Requests with the same ID, key and change
+   * are attempts of one request.
+   */
+  readonly id?: string | undefined;
+  /** A version that identifies the request instead, if the client keeps one for its retries. */
+  readonly stamp?: Version | undefined;
+  /** Whether the client has sent the request with this stamp before. */
   readonly isRetry?: boolean | undefined;
 }
 
@@ -77,8 +96,7 @@ const BACKOFF: TimerKind = { name: 'routerBackoff', layer: 'store' };
 
 export class RequestRouter {
   private readonly inFlight = new RequestMap<Pending>();
-  private readonly delayed = new Map<number, () => void>();
-  private delays = 0;
+  private readonly delayed: DelayedActions;
   private nextRequest: number;
 
   constructor(
@@ -86,16 +104,42 @@ export class RequestRouter {
     private readonly options: ClockOptions & { readonly operationTimeoutTicks: number },
     private readonly node: Pick<
       Node,
-      'writerOf' | 'writeOptions' | 'canStamp' | 'isCheckingClock' | 'onMessage'
+      'writerOf' | 'writeOptions' | 'canStamp' | 'isCheckingClock' | 'onMessage' | 'atomic'
     >,
     private readonly isConnected: (peer: Address) => boolean,
   ) {
+    this.delayed = new DelayedActions(host, BACKOFF);
     this.nextRequest = firstRequestOf(host.boot);
   }
 
-  /** Executes a client request. Calls `done` exactly once, and never synchronously. */
+  /** Executes a client request. Calls `done` exactly once, and synchronously only for a repeated write. */
   submit(request: ClientRequest, done: Done): void {
-    this.submitWhenReady(request, done, this.options.operationTimeoutTicks);
+    this.whenReady(() => {
+      this.route(request, done);
+    });
+  }
+
+  /**
+   * Executes an atomic change at most once. Calls `done` exactly once, and synchronously only for a
+   * repeated `stamp`.
+   */
+  change(request: ChangeRequest, done: (response: ChangeResponse) => void): void {
+    const { key, change, stamp, isRetry } = request;
+    const operations = this.node.atomic?.operations;
+    if (operations === undefined) {
+      this.delayed.after(0, done.bind(undefined, failure('fail', 'not atomic', NO_VERSION)));
+      return;
+    }
+    const id =
+      request.id === undefined ? undefined : `${request.id}/${digestOfChange(key, change)}`;
+    this.whenReady(() => {
+      operations.submit({ type: 'change', key, change, id, stamp, isRetry }, done);
+    });
+  }
+
+  /** Whether `change` can succeed: the settings allow it, and all nodes support it. */
+  get isAtomic(): boolean {
+    return this.node.atomic?.operations.handles({ operation: 'put' }) === true;
   }
 
   onAnswer(from: Address, answer: OperationResponse): void {
@@ -104,8 +148,9 @@ export class RequestRouter {
     this.inFlight.delete(answer);
     const { request, done, retries, mayBeApplied } = pending;
     if (retries < RETRIES_MAX && isRetryable(pending, answer)) {
-      this.after(BACKOFF_TICKS << retries, () => {
-        if (answer.outcome === 'unknown') this.resend(pending, this.coordinatorFor(request));
+      this.delayed.after(BACKOFF_TICKS << retries, () => {
+        if (this.isAtomic && !isWrite(request)) this.route(request, done);
+        else if (answer.outcome === 'unknown') this.resend(pending, this.coordinatorFor(request));
         else this.begin({ ...request, id: undefined }, done, retries + 1, answer.version);
       });
     } else if (mayBeApplied && answer.outcome === 'fail') done({ ...answer, outcome: 'unknown' });
@@ -113,6 +158,7 @@ export class RequestRouter {
   }
 
   onDisconnected(peer: Address): void {
+    this.node.atomic?.router.onDisconnected(peer);
     for (const pending of [...this.inFlight.values()]) {
       if (pending.coordinator === peer) this.failOver(pending);
     }
@@ -133,22 +179,25 @@ export class RequestRouter {
 
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, delay: number): boolean {
-    if (kind !== BACKOFF) return false;
-    const action = this.delayed.get(delay)!;
-    this.delayed.delete(delay);
-    action();
-    return true;
+    return this.delayed.onTimer(kind, delay);
   }
 
   /**
-   * Submits a request. If the node has just started and is still checking its clock against its
-   * peers, delays the request by up to `ticksLeft` ticks.
+   * Runs an action. If the node has just started and is still checking its clock against its
+   * peers, delays the action by up to `ticksLeft` ticks.
    */
-  private submitWhenReady(request: ClientRequest, done: Done, ticksLeft: number): void {
+  private whenReady(action: () => void, ticksLeft = this.options.operationTimeoutTicks): void {
     if (ticksLeft > 0 && this.node.isCheckingClock()) {
-      this.after(HOLD_TICKS, () => {
-        this.submitWhenReady(request, done, ticksLeft - HOLD_TICKS);
+      this.delayed.after(HOLD_TICKS, () => {
+        this.whenReady(action, ticksLeft - HOLD_TICKS);
       });
+    } else action();
+  }
+
+  private route(request: ClientRequest, done: Done): void {
+    const operations = this.node.atomic?.operations;
+    if (request.context === undefined && operations?.handles(request) === true) {
+      operations.execute(request.id ?? this.nextId(), request, done);
       return;
     }
     if (request.operation !== 'delete' || request.stamped?.isBlind === true) {
@@ -170,11 +219,11 @@ export class RequestRouter {
    * write gets a higher one
    */
   private begin(request: ClientRequest, done: Done, retries: number, above?: Version): void {
-    const { operation, key, value, id, context } = request;
+    const { operation, key, value, context } = request;
     const isUnsupported = context !== undefined && this.options.clock !== 'vector';
     if (isUnsupported || (isWrite(request) && !this.node.canStamp())) {
       const reason = isUnsupported ? 'no vector clocks' : 'clock skew';
-      this.after(0, () => {
+      this.delayed.after(0, () => {
         done({ outcome: 'fail', reason, value, version: NO_VERSION });
       });
       return;
@@ -184,10 +233,11 @@ export class RequestRouter {
       (isWrite(request)
         ? this.node.writeOptions(key, request.expiresAt, above ?? context?.version)
         : undefined);
+    const id = request.id ?? this.nextId();
     const message: Operation = {
       kind: 'operation',
-      client: id?.client ?? FIRST_ROUTER_ID + this.host.self,
-      request: id?.request ?? this.nextRequest++,
+      client: id.client,
+      request: id.request,
       operation,
       key,
       value,
@@ -195,6 +245,10 @@ export class RequestRouter {
     };
     const coordinator = this.coordinatorFor(request);
     this.send({ request, done, message, coordinator, sentAt: 0, retries, mayBeApplied: false });
+  }
+
+  private nextId(): RequestId {
+    return { client: FIRST_ROUTER_ID + this.host.self, request: this.nextRequest++ };
   }
 
   private coordinatorFor(request: ClientRequest): Address {
@@ -230,11 +284,6 @@ export class RequestRouter {
     if (coordinator === this.host.self) this.node.onMessage(coordinator, message);
     else this.host.send(coordinator, message);
   }
-
-  private after(ticks: number, action: () => void): void {
-    this.delayed.set(++this.delays, action);
-    this.host.setTimer(ticks, BACKOFF, this.delays);
-  }
 }
 
 function isWrite({ operation }: ClientRequest): boolean {
@@ -250,6 +299,6 @@ function isRetryable(
   { request, mayBeApplied }: Pending,
   { outcome, reason }: OperationResponse,
 ): boolean {
-  if (outcome === 'unknown') return reason === 'wrong epoch';
+  if (outcome === 'unknown') return reason === 'wrong epoch' || reason === 'contended';
   return reason === 'stale' && isWrite(request) && !mayBeApplied && request.stamped === undefined;
 }

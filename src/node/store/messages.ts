@@ -9,19 +9,27 @@ import {
   keyField,
   recordField,
   type HybridTime,
+  storageKeyField,
   type StoredRecord,
   valueField,
   type Version,
   versionField,
 } from './record';
 
+export const ATOMIC_OPERATIONS = ['setIfAbsent', 'compareAndSet', 'increment'] as const;
 export const OPERATIONS = ['create', 'read', 'update', 'delete', 'put'] as const;
+export const ALL_OPERATIONS = [...OPERATIONS, ...ATOMIC_OPERATIONS] as const;
 /**
  * An operation type. `put` writes whether or not the key exists. `create` is rejected by each
  * replica that already has a value. It cannot serve as a lock: a replica that missed one `create`
  * accepts a second one. The second value is newer, so repair eventually spreads it to all replicas.
+ * `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.
  */
-export type OperationName = (typeof OPERATIONS)[number];
+export type OperationName = (typeof ALL_OPERATIONS)[number];
+
+export function isAtomicOperation(operation: OperationName): boolean {
+  return ATOMIC_OPERATIONS.some((name) => name === operation);
+}
 
 /** Identifies a client operation. Retries use the same id. */
 export interface RequestId {
@@ -75,9 +83,14 @@ export interface OperationOptions {
    */
   readonly isRetry?: boolean | undefined;
   /**
+   * The value that a `compareAndSet` requires. The wire format requires `isRetry` to be present
+   * whenever this field is.
+   */
+  readonly expected?: string | undefined;
+  /**
    * The context of the read that the write is based on. With vector clocks, the write replaces
    * exactly the values of that read; without a context, it replaces all older values that it finds.
-   * The wire format requires `isRetry` to be present whenever this field is.
+   * The wire format requires `expected` to be present whenever this field is.
    */
   readonly context?: StoredRecord | undefined;
 }
@@ -187,6 +200,11 @@ export interface SiblingSet {
  * - `cache with vector clocks`: the client has a read cache, which cannot hold siblings.
  * - `too many siblings`: the write would exceed the limit on the number or size of a key's siblings.
  * - `no vector clocks`: the write has a context, but the cluster uses last-write-wins.
+ * - `contended`: other writes to the key hide the result.
+ * - `upgrade pending`: some node does not support atomic operations yet.
+ * - `not atomic`: the cluster's settings rule out atomic operations.
+ * - `mismatch`: the value is not the one that a `compareAndSet` expects.
+ * - `not an integer`: an `increment` involves a value or sum that is not a 64-bit integer.
  */
 export type Reason =
   | ''
@@ -199,9 +217,14 @@ export type Reason =
   | 'clock ahead'
   | 'clock skew'
   | 'out of memory'
-  | 'cache with vector clocks'
   | 'too many siblings'
-  | 'no vector clocks';
+  | 'cache with vector clocks'
+  | 'no vector clocks'
+  | 'contended'
+  | 'upgrade pending'
+  | 'not atomic'
+  | 'mismatch'
+  | 'not an integer';
 
 /** Whether a retry of the same request may succeed. */
 export function isTransient(reason: Reason): boolean {
@@ -278,7 +301,12 @@ export type StabilizationMessage =
   | { readonly kind: 'want'; readonly keys: readonly string[] }
   | { readonly kind: 'copy'; readonly key: string; readonly record: StoredRecord }
   /** Acknowledges that the sender has stored these versions, or newer ones. */
-  | { readonly kind: 'held'; readonly entries: readonly KeyVersion[] };
+  | {
+      readonly kind: 'held';
+      readonly entries: readonly KeyVersion[];
+      /** Set if the sender takes part in consensus, so that a read cannot count on these versions. */
+      readonly mayHavePromised?: boolean | undefined;
+    };
 
 export type TombstoneMessage =
   /** Phase 1 of tombstone GC: the recipient must store these tombstones and acknowledge them. */
@@ -362,7 +390,7 @@ export const SUBRANGES_MAX = 16;
 /** The maximum number of entries in a list. `maxMessageBytes` may allow fewer. */
 export const LIST_MAX = 4096;
 
-export const operationField = oneOf<OperationName>(...OPERATIONS);
+export const operationField = oneOf<OperationName>(...ALL_OPERATIONS);
 export const reasonField = oneOf<Reason>(
   '',
   'no such key',
@@ -377,6 +405,11 @@ export const reasonField = oneOf<Reason>(
   'too many siblings',
   'cache with vector clocks',
   'no vector clocks',
+  'contended',
+  'upgrade pending',
+  'not atomic',
+  'mismatch',
+  'not an integer',
 );
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);
@@ -391,6 +424,7 @@ export const operationOptionsField = optional(
     expiresAt: optional(counter),
     isBlind: optional(flag),
     isRetry: optional(flag),
+    expected: optional(valueField),
     context: optional(recordField),
   }),
 );
@@ -431,7 +465,8 @@ const streamList = struct<StreamList>({
   first: word,
   last: word,
   sum: word,
-  entries: keyVersions,
+  // A stream also lists the system records of promises.
+  entries: listOf(struct<KeyVersion>({ key: storageKeyField, version: versionField }), LIST_MAX),
 });
 
 const dottedWrite = struct<DottedWrite>({
@@ -511,7 +546,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
   offer: { number: 19, fields: { entries: keyVersions } },
   want: { number: 20, fields: { keys: listOf(keyField, LIST_MAX) } },
   copy: { number: 21, isDivisible: true, fields: { key: keyField, record: recordField } },
-  held: { number: 22, fields: { entries: keyVersions } },
+  held: { number: 22, fields: { entries: keyVersions, mayHavePromised: optional(flag) } },
   tombstones: { number: 29, fields: { entries: keyVersions } },
   forget: { number: 30, fields: { entries: keyVersions } },
   forgotten: { number: 31, fields: { entries: keyVersions } },

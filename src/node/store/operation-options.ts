@@ -26,6 +26,14 @@ export function withContext(
   return context === undefined ? options : { ...withAllFields(options), context };
 }
 
+/** Adds the value that a `compareAndSet` requires, if there is one. */
+export function withExpected(
+  options: OperationOptions | undefined,
+  expected: string | undefined,
+): OperationOptions | undefined {
+  return expected === undefined ? options : { ...withAllFields(options), expected };
+}
+
 /** Marks a write of which an earlier attempt may have been applied. Returns a read unchanged. */
 export function asRetry(attempt: Operation): Operation {
   if (attempt.operation === 'read') return attempt;
@@ -36,7 +44,19 @@ export function asRetry(attempt: Operation): Operation {
 function withAllFields(options: OperationOptions | undefined): OperationOptions {
   const { quorum = 0, ttlTicks = 0, seen = 0, version = NO_VERSION, context } = options ?? {};
   const { seenLogical = 0, expiresAt = 0, isBlind = false, isRetry = false } = options ?? {};
-  return { quorum, ttlTicks, seen, version, seenLogical, expiresAt, isBlind, isRetry, context };
+  const { expected = '' } = options ?? {};
+  return {
+    quorum,
+    ttlTicks,
+    seen,
+    version,
+    seenLogical,
+    expiresAt,
+    isBlind,
+    isRetry,
+    expected,
+    context,
+  };
 }
 
 /**
@@ -44,7 +64,12 @@ function withAllFields(options: OperationOptions | undefined): OperationOptions 
  * @param expiresAt the expiry time on the wall clock; 0 if the value never expires
  */
 export function blindWriteOptions(version: Version, expiresAt: number): OperationOptions {
+  return { ...stampedWriteOptions(version, expiresAt), isBlind: true };
+}
+
+/** Builds the options of a write with a fixed version and expiry time, or 0 for none. */
+export function stampedWriteOptions(version: Version, expiresAt: number): OperationOptions {
   // `expiresAt` is ignored if `ttlTicks` is 0.
   const ttlTicks = expiresAt === 0 ? 0 : Math.max(1, expiresAt - version.timestamp);
-  return { quorum: 0, ttlTicks, seen: 0, seenLogical: 0, version, expiresAt, isBlind: true };
+  return { quorum: 0, ttlTicks, seen: 0, seenLogical: 0, version, expiresAt };
 }

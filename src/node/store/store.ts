@@ -4,7 +4,7 @@
  * and dispatches messages and timers to them.
  */
 
-import type { Address } from '../address';
+import { type Address, isClient } from '../address';
 import type { DiskResult, DiskToken, Host, TimerKind } from '../host';
 import type { Message } from '../message';
 import {
@@ -20,6 +20,8 @@ import type { RingVersion } from '../ring/ring-version';
 import { makeStorage } from '../storage/make-storage';
 import type { Storage } from '../storage/storage';
 import { MEMORY, type StorageOptions } from '../storage/storage-options';
+import { AtomicStore } from './atomic/atomic-store';
+import { promisedKeyOf } from './atomic/promises';
 import { AntiEntropy, type AntiEntropyOptions } from './repair/anti-entropy';
 import { Coordinator, type CoordinatorOptions } from './coordinator/coordinator';
 import { RecordExchange } from './repair/record-exchange';
@@ -68,6 +70,8 @@ export interface StoreOptions
   readonly hints?: HintOptions;
   /** Anti-entropy settings; disabled by default. */
   readonly antiEntropy?: AntiEntropyOptions;
+  /** Whether every operation is linearizable, which atomic operations need; false by default. */
+  readonly atomic?: boolean;
 }
 
 /** Starts the rebuild after a loss of storage. */
@@ -120,6 +124,10 @@ export interface StoreDependencies {
   ringNamed?(name: string): RingVersion | undefined;
   /** Whether the failure detector considers the node up. */
   isUp?(node: Address): boolean;
+  /** Whether there is a connection to the node, whose loss reveals a crash early. */
+  readonly isConnected?: ((node: Address) => boolean) | undefined;
+  /** Whether all nodes are known to support atomic operations; true by default. */
+  readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */
   readonly clock?: StoreClock | undefined;
   readonly storage?: StorageOptions | undefined;
@@ -150,6 +158,8 @@ export interface StoreDependencies {
 }
 
 export class Store {
+  /** Undefined unless `StoreOptions.atomic` is set. */
+  readonly atomic: AtomicStore | undefined;
   private readonly storage: Storage;
   private readonly systemRecords: SystemRecords;
   private readonly ringRecord: RingRecord;
@@ -202,7 +212,7 @@ export class Store {
     if (options.clock === 'vector')
       this.dots = new DotIssuer(host, options, this.replica, this.clock.wall);
     this.index = new KeyIndex(dependencies.ring().current.space);
-    const exchange = new RecordExchange(host, options, this.replica);
+    const exchange = new RecordExchange(host, options, this.replica, () => this.isAtomic);
     const listed = { replica: this.replica, index: this.index, exchange };
     this.offers = new Offers(host, options.offerRetryTicks, this.replica, exchange, isUp);
     const stabilized = { ...listed, offers: this.offers };
@@ -224,6 +234,7 @@ export class Store {
     this.streams = new StreamSessions(host, options.offerRetryTicks, listed, {
       epoch: () => dependencies.ring().epoch,
       compareWith: (node) => dependencies.onRingMismatch?.(node),
+      promises: () => this.atomic?.acceptor.promises,
       isIntact: (ranges) => intersectRanges(mergeRanges(ranges), this.missingRanges).length === 0,
     });
     this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {
@@ -250,6 +261,7 @@ export class Store {
         host.send(to, answer);
       },
     });
+    if (options.atomic === true) this.atomic = this.makeAtomicStore(isUp);
   }
 
   start(): void {
@@ -264,6 +276,7 @@ export class Store {
     this.streams.onRing();
     this.tombstones.onRing();
     this.hints?.onRing();
+    this.atomic?.onRing();
     this.recordRebuiltIfDone();
   }
 
@@ -292,8 +305,14 @@ export class Store {
     this.replica.onClockTrusted();
   }
 
-  onOperation(operation: Operation): void {
-    this.coordinator.onOperation(operation);
+  /** @param requester the recipient of the response; undefined if submitted on this node */
+  onOperation(operation: Operation, requester?: Address): void {
+    const operations = this.atomic?.operations;
+    // Another node forwards an operation only while it does not use consensus yet.
+    const isForwarded = requester !== undefined && !isClient(requester);
+    if (!isForwarded && operations?.handles(operation) === true)
+      operations.onOperation(operation, requester);
+    else this.coordinator.onOperation(operation, requester);
   }
 
   /** Handles a store message. Returns false if the message belongs to another component. */
@@ -304,7 +323,7 @@ export class Store {
         this.onRequest(from, message);
         return true;
       case 'operation':
-        this.coordinator.onOperation(message, from);
+        this.onOperation(message, from);
         return true;
       case 'replicaReply':
         this.coordinator.onReply(from, message);
@@ -328,7 +347,7 @@ export class Store {
         return true;
       case 'held':
         this.stabilizer.onHeld(from, message.entries);
-        this.coordinator.onHeld(from, message.entries);
+        this.coordinator.onHeld(from, message.entries, message.mayHavePromised);
         this.hints?.onHeld(from, message.entries);
         this.tombstones.onHeld(from, message.entries);
         return true;
@@ -355,7 +374,7 @@ export class Store {
           this.antiEntropy?.onKeys(from, this.filterListsOwnedBy(message.lists, from));
         return true;
       default:
-        return false;
+        return this.atomic?.onMessage(from, received) ?? false;
     }
   }
 
@@ -367,6 +386,7 @@ export class Store {
     const isTaken =
       this.coordinator.onTimer(kind, data) ||
       this.replica.onTimer(kind, data) ||
+      this.atomic?.onTimer(kind, data) === true ||
       this.storage.onTimer(kind) ||
       this.identity.onTimer(kind) ||
       this.hints?.onTimer(kind) === true ||
@@ -590,7 +610,11 @@ export class Store {
       this.clock.observe(record.version);
       if (this.identity.onRecovered(name, record)) continue;
       if (this.ringRecord.onRecovered(name, record)) continue;
-      if (this.hints?.onRecovered(name, record) !== true) this.replica.loadRecord(name, record);
+      const promised = promisedKeyOf(name);
+      if (promised !== undefined)
+        this.atomic?.acceptor.promises.onRecovered(promised, record.version);
+      else if (this.hints?.onRecovered(name, record) !== true)
+        this.replica.loadRecord(name, record);
     }
   }
 
@@ -685,6 +709,8 @@ export class Store {
       graceEnded: (key) => {
         this.tombstones.onGraceEnded(key);
       },
+      isPromised: (key) => this.atomic?.acceptor.promises.openOf(key) !== undefined,
+      conflictOf: (write) => this.atomic?.acceptor.conflictOf(write),
       dropped: (record) => this.dots?.onDropped(record),
       changed: (key, record) => {
         this.onChanged(key, record);
@@ -703,6 +729,29 @@ export class Store {
       this.index.remove(key);
       this.stabilizer.untrack(key);
     }
+  }
+
+  private get isAtomic(): boolean {
+    return this.options.atomic === true && (this.dependencies.isAtomicEnabled?.() ?? true);
+  }
+
+  private makeAtomicStore(isUp: (node: Address) => boolean): AtomicStore {
+    const { host, options, clock, replica, coordinator, systemRecords, dependencies } = this;
+    return new AtomicStore({
+      host,
+      options,
+      clock,
+      replica,
+      coordinator,
+      systemRecords,
+      ring: () => dependencies.ring(),
+      isEnabled: () => this.isAtomic,
+      servesRing: (tag) => this.servesRing(tag),
+      isIntact: (key) => !replica.recovering && !this.isRebuildingKey(key),
+      replicasOf: (key) => this.replicasOf(key, options.replicas),
+      isReachable: (node) => isUp(node) && (dependencies.isConnected?.(node) ?? true),
+      onRingMismatch: (node) => dependencies.onRingMismatch?.(node),
+    });
   }
 
   private makeHints(

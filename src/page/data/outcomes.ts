@@ -22,5 +22,5 @@ export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
 export function classifyOutcome(outcome: Outcome, reason: Reason): OutcomeClass {
   if (outcome !== 'fail') return outcome;
   if (reason === 'no such key') return 'notFound';
-  return reason === 'exists' ? 'exists' : 'fail';
+  return reason === 'exists' || reason === 'mismatch' ? 'exists' : 'fail';
 }

@@ -63,9 +63,11 @@ function libraryAttemptOf(step: CommandArgument<'library'>, wall: number): Attem
     case 'clientRead':
       return { ...common, operation: 'read' };
     case 'clientPrepare':
+      if (step.operation === 'change') return undefined;
       return { ...common, operation: step.operation, isPrepare: true };
     case 'clientCommit': {
       const { operation, value, version, expiresAt } = step;
+      if (operation === 'change') return undefined;
       return { ...common, operation, value, version, ttlTicks: ttlUntil(expiresAt, wall) };
     }
     default:
@@ -86,7 +88,7 @@ type Reply = RoutedResult | CommandReply<'write'> | CommandReply<'library'>;
 export function resultOf(
   attempt: Attempt,
   reply: unknown,
-  answer: OperationResponse | undefined,
+  answer: Pick<OperationResponse, 'value' | 'siblings'> | undefined,
 ): AttemptResult {
   const given = reply as Reply;
   const { operation, value, retryKey } = attempt;

@@ -2,6 +2,7 @@
 
 import type { ClientReply } from '../../node/client/client-messages';
 import { FIRST_ROUTER_ID } from '../../node/router/request-router';
+import type { StoreCompletedEvent } from '../../node/store/events';
 import type { Operation, OperationResponse, RequestId } from '../../node/store/messages';
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type { HostCall, Step } from '../recording';
@@ -23,6 +24,8 @@ export interface RecordedOperation {
   /** The first definite reply, or else the last one. */
   end: (AttemptResult & { readonly boot: Boot; readonly command: number }) | undefined;
 }
+
+type Completion = Omit<StoreCompletedEvent, 'siblings'>;
 
 interface BootCommands {
   readonly operations: Map<number, RecordedOperation>;
@@ -75,8 +78,12 @@ export class ClientOperations {
     const attempt = input?.kind === 'command' ? attemptOf(input, wall) : undefined;
     if (attempt !== undefined && input?.kind === 'command')
       this.begin(boot, input.id, attempt, first);
-    for (const { name, args } of calls)
-      if (name === 'reply') this.end(boot, step, args[0] as number, args[1]);
+    let completed: Completion | undefined;
+    for (const { name, args } of calls) {
+      if (name === 'reply') this.end(boot, step, args[0] as number, args[1], completed);
+      const event = name === 'record' ? (args.at(-1) as Completion) : undefined;
+      completed = event?.kind === 'completed' ? event : undefined;
+    }
   }
 
   private begin(boot: Boot, command: number, attempt: Attempt, first: Operation | undefined): void {
@@ -101,7 +108,14 @@ export class ClientOperations {
     commands.open.set(command, attempt);
   }
 
-  private end(boot: Boot, { input }: Step, command: number, reply: unknown): void {
+  /** @param completed the event just before the reply, with which an atomic store ends a request */
+  private end(
+    boot: Boot,
+    { input }: Step,
+    command: number,
+    reply: unknown,
+    completed: Completion | undefined,
+  ): void {
     const { operations, open, versions } = this.commandsOf(boot);
     const attempt = open.get(command);
     if (attempt === undefined) return;
@@ -116,12 +130,13 @@ export class ClientOperations {
     // A command may take several requests, such as a read and then a delete. The response to the
     // last one is the input that causes the reply.
     const message = input !== undefined && 'message' in input ? input.message : undefined;
-    const answer = message?.kind === 'answer' ? (message as OperationResponse) : undefined;
+    const answer = message?.kind === 'answer' ? (message as OperationResponse) : completed;
     operation.end = { ...resultOf(attempt, reply, answer), boot, command };
     if (attempt.id !== undefined || answer === undefined) return;
     const { request } = answer;
     operation.id = { client: boot.node, request };
-    operation.version = versions.get(request) ?? NO_VERSION;
+    operation.version =
+      answer === completed ? answer.version : (versions.get(request) ?? NO_VERSION);
     versions.delete(request);
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { Kinded } from '../../node/message';
+import type { AtomicEvent } from '../../node/store/atomic/messages';
 import type { StoreEvent } from '../../node/store/events';
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type { RecordedOperation } from './client-operations';
@@ -26,9 +27,13 @@ interface Observation {
 
 export class UnrecordedWrites {
   private readonly observed = new Map<string, Map<string, Observation>>();
+  /** For each round of consensus that changed nothing, the version of the write that it kept. */
+  private readonly kept = new Map<string, Version>();
 
   onEvent(recorded: Kinded): void {
-    const event = recorded as StoreEvent;
+    const event = recorded as StoreEvent | AtomicEvent;
+    if (event.kind === 'proposed' && event.changes === 0)
+      this.kept.set(nameOf(event.ballot, true), this.originOf(event.base));
     // A purged tombstone explains later reads that find no version at all.
     if (event.kind === 'purged') this.observe(event.key, event.version, undefined);
     if (event.kind !== 'completed' || event.operation !== 'read') return;
@@ -45,7 +50,9 @@ export class UnrecordedWrites {
         oldestWritten.set(key, version);
       if (compareVersions(version, NO_VERSION) === 0) continue;
       const observed = this.observed.get(key);
-      observed?.delete(nameOf(version, true));
+      // The writes of one round of consensus share a version, and only the last value is stored.
+      const name = nameOf(version, true);
+      if (observed?.get(name)?.value === attempt.value) observed.delete(name);
       if (operation === 'delete' || ttlTicks !== undefined)
         observed?.delete(nameOf(version, false));
     }
@@ -59,10 +66,16 @@ export class UnrecordedWrites {
       });
     });
     this.observed.clear();
+    this.kept.clear();
     return writes;
   }
 
-  private observe(key: string, version: Version, value: string | undefined): void {
+  private originOf(version: Version): Version {
+    return this.kept.get(nameOf(version, true)) ?? version;
+  }
+
+  private observe(key: string, found: Version, value: string | undefined): void {
+    const version = this.originOf(found);
     const observed = this.observed.get(key) ?? new Map<string, Observation>();
     this.observed.set(key, observed.set(nameOf(version, value !== undefined), { version, value }));
   }

@@ -18,6 +18,7 @@ import {
 } from '../model/expectation';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
+import { requireAtomicChecks, requireAtomicSettings } from '../validate/atomic';
 import { membershipOptions, requireMembership } from './membership';
 import { requireOwnerChanges } from '../validate/owner-changes';
 import {
@@ -215,6 +216,8 @@ export function validateScenario(scenario: Scenario): void {
   if (built.store !== undefined) requireStore(built.store);
   requireStorage(built);
   requireRing(built);
+  requireAtomicSettings(built);
+  requireAtomicChecks(scenario);
   requireCoordinator(scenario);
   requireNetwork(network, built.membership);
   requireFields('disk', disk, fields);

@@ -85,6 +85,13 @@ export interface ReplicationWords {
    */
   readonly clock?: 'wall' | 'hybrid' | 'vector';
   /**
+   * Make every operation linearizable by running consensus on a key when needed, and allow
+   * `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock:
+   * hybrid`, and the `ring` settings of the production preset. Default: false, but in `serve`
+   * true if the other settings allow it.
+   */
+  readonly atomic?: boolean;
+  /**
    * With `clock: vector`, a write fails with `too many siblings` if it would leave its key with
    * more siblings than this. Default: 32.
    */
@@ -280,13 +287,22 @@ export interface OperationWords {
   /**
    * Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if
    * the key does not exist. `put` creates or updates the key. Do not use `create` as a lock,
-   * because concurrent creates of one key can overwrite each other.
+   * because concurrent creates of one key can overwrite each other. `setIfAbsent`,
+   * `compareAndSet` and `increment` are atomic, and need `replication.atomic`.
    */
-  readonly operation: 'create' | 'read' | 'update' | 'delete' | 'put';
+  readonly operation: 'create' | 'read' | 'update' | 'delete' | 'put' | 'setIfAbsent' | 'compareAndSet' | 'increment';
   /** Key, 1 to 1024 bytes of UTF-8. */
   readonly key: string;
-  /** Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked. */
+  /**
+   * Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked.
+   * For `increment`, it is the integer to add.
+   */
   readonly value?: string;
+  /**
+   * Value that the key must have for a `compareAndSet` to succeed. Default: required for
+   * `compareAndSet`.
+   */
+  readonly expected?: string;
   /** Node that receives the request. Default: a random live node. */
   readonly coordinator?: NodeWord;
   /** Quorum for this operation, at most `n`. Default: `r` or `w`. */
@@ -313,8 +329,8 @@ export interface WorkloadWords {
   readonly clients?: Count;
   /**
    * Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They
-   * ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts.
-   * Needs `preset: production`. Default: 0.
+   * ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts
+   * unless `replication.atomic` is set. Needs `preset: production`. Default: 0.
    */
   readonly libraryClients?: Count;
   /** Read cache of each of the `libraryClients`. Default: no cache. */
@@ -369,12 +385,25 @@ export interface WorkloadWords {
     readonly delete?: Percentage;
     /** Share of puts (create or update). Default: 0%. */
     readonly put?: Percentage;
+    /** Share of atomic creates. Needs `replication.atomic`. Default: 0%. */
+    readonly setIfAbsent?: Percentage;
+    /**
+     * Share of atomic updates that expect the last value that the client saw. Needs
+     * `replication.atomic`. Default: 0%.
+     */
+    readonly compareAndSet?: Percentage;
+    /**
+     * Share of atomic increments by 1. With increments, all written values are integers. Needs
+     * `replication.atomic`. Default: 0%.
+     */
+    readonly increment?: Percentage;
   };
   /** Time to live of written values. Default: no expiry. */
   readonly ttl?: Duration;
   /**
    * Which side assigns the version of a write. With `coordinator`, each retry gets a new
-   * version. With `client`, all attempts use the same version. Default: `coordinator`, but
+   * version. With `client`, all attempts use the same version. It has no effect with
+   * `replication.atomic`, where only library clients retry writes. Default: `coordinator`, but
    * `client` with vector clocks and retries.
    */
   readonly stamp?: 'coordinator' | 'client';
@@ -785,7 +814,8 @@ export interface CheckWords {
   readonly linearizable: {
     /**
      * Also require that `create`, `update` and `delete` test atomically whether the key exists.
-     * Otherwise they count as unconditional writes. Default: false.
+     * Otherwise they count as unconditional writes. With `replication.atomic`, this is always
+     * required. Default: false.
      */
     readonly conditions?: boolean;
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */

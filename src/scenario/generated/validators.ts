@@ -56,6 +56,7 @@ export const store: FieldsOf<StoreOptions> = {
     everyTicks: whole(1),
   })),
   clock: optional(oneOf('wall', 'hybrid', 'vector')),
+  atomic: optional(flag),
   maxSiblings: optional(whole(1, 256)),
   maxClockOffsetTicks: optional(whole(1)),
   clockGuard: optional(flag),
@@ -106,6 +107,9 @@ export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> =
     update: between(0, 1),
     delete: between(0, 1),
     put: optional(between(0, 1)),
+    setIfAbsent: optional(between(0, 1)),
+    compareAndSet: optional(between(0, 1)),
+    increment: optional(between(0, 1)),
   }),
   ttlTicks: optional(whole(1)),
   stamp: optional(oneOf('coordinator', 'client')),
@@ -118,9 +122,10 @@ export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> =
 
 export const operation: FieldsOf<OperationStep> = {
   at: natural,
-  operation: oneOf('create', 'read', 'update', 'delete', 'put'),
+  operation: oneOf('create', 'read', 'update', 'delete', 'put', 'setIfAbsent', 'compareAndSet', 'increment'),
   key: text,
   value: text,
+  expected: optional(text),
   coordinator: optional(address),
   quorum: optional(whole(1, 255)),
   ttlTicks: optional(whole(1)),
@@ -547,7 +552,8 @@ export interface CheckOptions {
   readonly linearizable: {
     /**
      * Also require that `create`, `update` and `delete` test atomically whether the key exists.
-     * Otherwise they count as unconditional writes. Default: false.
+     * Otherwise they count as unconditional writes. With `replication.atomic`, this is always
+     * required. Default: false.
      */
     readonly conditions?: boolean;
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */

@@ -23,6 +23,20 @@ export function needsStore(check: Expectation['check']): boolean {
   return LOOKS_AT[check] === 'store';
 }
 
+/** True if a check relies on each write storing its own value in one round trip. */
+export function assumesPlainWrites(check: Expectation['check']): boolean {
+  const checks: readonly Expectation['check'][] = [
+    'acknowledgedWritesSurvive',
+    'noLostUpdates',
+    'deletesStayDeleted',
+    'readsWereWritten',
+    'writesReachQuorum',
+    'quorumsMeet',
+    'oneVersionPerRequest',
+  ];
+  return checks.includes(check);
+}
+
 /** True if a check does not apply to a store that keeps concurrent writes as siblings. */
 export function assumesSingleValue(check: Expectation['check']): boolean {
   return check === 'linearizable' || check === 'oneVersionPerRequest';

@@ -42,6 +42,9 @@ export interface ClientsOptions {
     readonly update: number;
     readonly delete: number;
     readonly put?: number;
+    readonly setIfAbsent?: number;
+    readonly compareAndSet?: number;
+    readonly increment?: number;
   };
   /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;

@@ -20,6 +20,8 @@ export interface OperationStep {
   readonly key: string;
   /** The value to store. For read and delete, the expected value, which is only logged. */
   readonly value: string;
+  /** The value that a `compareAndSet` requires. */
+  readonly expected?: string;
   /** Node that receives the request. Default: a random live node. */
   readonly coordinator?: Address;
   /** Overrides R or W for this operation. */

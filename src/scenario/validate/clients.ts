@@ -2,6 +2,8 @@ import type { ClientsOptions } from '../parts/clients';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './assertions';
+import { ATOMIC_OPERATIONS } from '../../node/store/messages';
+import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { clients as fields } from '../generated/validators';
 
@@ -25,7 +27,10 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   if (clients.cache !== undefined && scenario.cluster.store.clock === 'vector')
     throw new InputError(fieldAt(place, 'cache'), 'cannot be combined with `clock: vector`');
   const { mix } = clients;
-  const sum = mix.read + mix.update + mix.delete + (mix.put ?? 0);
+  for (const name of ATOMIC_OPERATIONS)
+    if ((mix[name] ?? 0) > 0)
+      requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster.store);
+  const sum = Object.values(mix).reduce((all, share) => all + share, 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
 }

@@ -1,6 +1,8 @@
 /** Validates scripted operations against the scenario's replication settings. */
 
 import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/store/record';
+import { parseInteger } from '../../node/store/atomic/numbers';
+import { isAtomicOperation } from '../../node/store/messages';
 import type { StoreOptions } from '../../node/store/store';
 import { byteLength } from '../../node/value-encoding';
 import { utf8Length } from '../../node/utf8';
@@ -8,6 +10,7 @@ import type { OperationStep } from '../parts/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
 import { NEEDS_STORE, requireNodes, requireInteger } from './assertions';
+import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 
 const TICKS_MAX = 0x7fff_ffff;
@@ -19,12 +22,13 @@ const OPERATIONS = fieldAt('workload', 'operations');
  */
 export type OperationQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
 
-/** True for operations that store no value, and so cannot have a TTL. */
+/** True for operations that store no value of their own, and so cannot have a TTL. */
 export function isWithoutValue(operation: OperationStep['operation']): boolean {
-  return operation === 'read' || operation === 'delete';
+  return operation === 'read' || operation === 'delete' || operation === 'increment';
 }
 
-export const TTL_NOT_APPLICABLE = 'applies only to create, update and put';
+export const TTL_NOT_APPLICABLE =
+  'applies only to create, update, put, setIfAbsent and compareAndSet';
 
 /** @throws InputError for the first operation that the scenario cannot run */
 export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {
@@ -78,10 +82,17 @@ export function requireQuorumIntersection(
 /** @throws InputError if the operation is invalid for the cluster */
 export function requireOperation(
   place: ErrorLocation,
-  { operation, key, value, coordinator, quorum, ttlTicks }: Omit<OperationStep, 'id' | 'at'>,
+  step: Omit<OperationStep, 'id' | 'at'>,
   { store, nodes }: Scenario['cluster'],
 ): void {
+  const { operation, key, value, coordinator, quorum, ttlTicks, expected } = step;
   requireKeyAndValue(place, key, value);
+  if (isAtomicOperation(operation)) requireAtomicStore(place, operation, store!);
+  if (operation === 'increment' && parseInteger(value) === undefined)
+    throw new InputError(place, 'increment needs a 64-bit integer as its `value`, such as "1"');
+  if ((operation === 'compareAndSet') !== (expected !== undefined))
+    throw new InputError(place, '`expected` is required for compareAndSet, and applies only to it');
+  if (expected !== undefined) requireKeyAndValue(place, key, expected);
   if (quorum !== undefined)
     requireOperationQuorum(withDetail(place, 'quorum'), operation, quorum, store!);
   if (ttlTicks !== undefined) {
@@ -100,8 +111,9 @@ function requireOperationQuorum(
   place: ErrorLocation,
   operation: OperationStep['operation'],
   own: number,
-  { replicas, readQuorum, writeQuorum, quorum }: StoreOptions,
+  { replicas, readQuorum, writeQuorum, quorum, atomic }: StoreOptions,
 ): void {
+  if (atomic === true) throw new InputError(place, 'cannot be combined with `replication.atomic`');
   requireInteger(place, own, 1, replicas);
   const other = operation === 'read' ? writeQuorum : readQuorum;
   if (quorum !== 'strict' || own + other > replicas) return;

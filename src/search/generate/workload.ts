@@ -1,5 +1,6 @@
 /** Varies the client workload by seed. */
 
+import { ATOMIC_OPERATIONS } from '../../node/store/messages';
 import { type ClientsOptions, expectedOperationCount } from '../../scenario/parts/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
@@ -61,8 +62,9 @@ function defaultClients({ cluster, durationTicks }: Scenario): { clients?: Clien
   return { clients };
 }
 
-/** Replaces most reads with deletes and writes, if the workload has deletes at all. */
+/** Replaces most reads with deletes and writes, if the workload has deletes and no atomic operations. */
 function mostlyWrites(mix: ClientsOptions['mix']): ClientsOptions['mix'] {
+  if (ATOMIC_OPERATIONS.some((name) => (mix[name] ?? 0) > 0)) return mix;
   if (mix.delete === 0 || mix.read <= FEW_READS) return mix;
   return (mix.put ?? 0) > 0
     ? { read: FEW_READS, update: 0.1, put: 0.4, delete: 0.4 }

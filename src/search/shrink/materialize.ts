@@ -53,7 +53,7 @@ export class ClientRequestRecorder implements EventSink {
   on({ node, time, data }: EventView): void {
     const { client, operation, key, value, options } = data as StoreInvokedEvent;
     if (client === 0) return;
-    const { quorum, ttlTicks } = options ?? {};
+    const { quorum, ttlTicks, expected = '' } = options ?? {};
     this.operations.push({
       id: `asked ${this.operations.length + 1}`,
       at: time,
@@ -63,6 +63,7 @@ export class ClientRequestRecorder implements EventSink {
       ...(isClient(node) ? {} : { coordinator: node }),
       ...(quorum === undefined ? {} : { quorum }),
       ...(ttlTicks === undefined ? {} : { ttlTicks }),
+      ...(operation === 'compareAndSet' ? { expected } : {}),
     });
   }
 }

@@ -47,7 +47,7 @@ export function trivialCauses(check: string, { faults, operations }: Plan): numb
 function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
   const written = new Set<string>();
   return operations.filter(({ operation, key }) => {
-    if (operation === 'create' || operation === 'put') written.add(key);
+    if (['create', 'put', 'setIfAbsent', 'increment'].includes(operation)) written.add(key);
     return !written.has(key);
   }).length;
 }

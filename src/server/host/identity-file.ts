@@ -9,7 +9,12 @@ import { InputError } from '../../common/input-error';
 import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 
 const FILE = 'node.json';
-const FORMAT = 2;
+const FORMAT = 3;
+/**
+ * The format until atomic operations are enabled. Releases that ignore promises can read only this
+ * one, so a node can be downgraded for as long as that is safe.
+ */
+const FORMAT_BEFORE_ATOMIC = 2;
 
 /**
  * Reads `node.json`, or returns undefined if it does not exist.
@@ -69,7 +74,9 @@ function readJson(path: string): unknown {
  */
 export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
   const path = join(directory, FILE);
-  const text = `${JSON.stringify({ format: FORMAT, ...identity }, undefined, 2)}\n`;
+  const format =
+    'cluster' in identity && identity.isAtomic === true ? FORMAT : FORMAT_BEFORE_ATOMIC;
+  const text = `${JSON.stringify({ format, ...identity }, undefined, 2)}\n`;
   try {
     await mkdir(directory, { recursive: true });
     const file = await open(`${path}.new`, 'w');

@@ -152,7 +152,7 @@ test('repeats a commit with the same id and version, and ignores a second versio
   a.disconnect().answer(OK);
   const [commit, retry, ...more] = a.steps.slice(2);
   expect(commit).toMatchObject({ node: SECOND, step: { value: 'v', version: { timestamp: 5 } } });
-  expect(retry).toEqual({ node: THIRD, step: commit!.step });
+  expect(retry).toEqual({ node: THIRD, step: { ...commit!.step, isRetry: true } });
   expect(more).toEqual([]);
   expect(a.results).toMatchObject([{ outcome: 'ok' }]);
 });

@@ -1,22 +1,23 @@
 import type { TimestampedWrite, WriteResult } from '../../../src/node/router/blind-writes';
-import { VoteTable } from '../../../src/node/router/dedupe/vote-table';
 import { type ChangesRequest, localChanges } from '../../../src/node/router/local-changes';
-import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
-import { NO_VERSION } from '../../../src/node/store/record';
+import { ExpiringTable } from '../../../src/node/store/expiring-table';
 import { ProductionCluster } from '../../support/production-cluster';
 import { attempt, checkRetriesUnderFaults, put } from '../../support/retried-writes';
 
 const okAfter = (previous: string | undefined) => ({ outcome: 'ok', reason: '', previous });
 
-function withOldValue(): ProductionCluster {
-  const sim = new ProductionCluster({ nodes: 3, replication: { tombstoneGrace: '4min' } }).wait(3);
+function withOldValue(atomic = false): ProductionCluster {
+  const sim = new ProductionCluster({
+    nodes: 3,
+    replication: { tombstoneGrace: '4min', atomic },
+  }).wait(3);
   sim.request(1, 'put', 'k', 'old');
   return sim;
 }
 
-describe('a retry', () => {
+describe.each([false, true])('with atomic: %s, a retry', (atomic) => {
   test('gets the same reply and has no effect after the first node has crashed or restarted', () => {
-    const sim = withOldValue();
+    const sim = withOldValue(atomic);
     expect(attempt(sim, 1, put('1', 'first'))).toEqual(okAfter('old'));
     sim.request(2, 'put', 'k', 'second');
     sim.inject({ crash: { nodes: [1] }, restartAfter: 2000 });
@@ -27,7 +28,7 @@ describe('a retry', () => {
   });
 
   test.each(['k', 'missing'])('of a delete of key %s does not remove a later value', (key) => {
-    const sim = withOldValue();
+    const sim = withOldValue(atomic);
     const remove = { ...put('1', '', key), operation: 'delete' } as const;
     const reply = okAfter(key === 'k' ? '' : undefined);
     expect([attempt(sim, 1, remove), attempt(sim, 2, remove)]).toEqual([reply, reply]);
@@ -37,7 +38,7 @@ describe('a retry', () => {
   });
 
   test('does not extend the TTL', () => {
-    const sim = withOldValue();
+    const sim = withOldValue(atomic);
     const write = { ...put('1', 'brief'), ttlTicks: 2000 };
     attempt(sim, 1, write);
     expect(attempt(sim.wait(1.5), 2, write)).toEqual(okAfter('old'));
@@ -45,15 +46,15 @@ describe('a retry', () => {
     expect(sim.wait(0.6).request(3, 'read', 'k')).toBe('no such key');
   });
 
-  test('is recognized for 60 seconds', () => {
-    const sim = withOldValue();
+  test('is recognized for 60 seconds after the last attempt', () => {
+    const sim = withOldValue(atomic);
     attempt(sim, 1, put('1', 'first'));
     expect(attempt(sim.wait(59.9), 2, put('1', 'first'))).toEqual(okAfter('old'));
-    expect(attempt(sim.wait(0.5), 2, put('1', 'first'))).toEqual(okAfter('first'));
+    expect(attempt(sim.wait(60.5), 2, put('1', 'first'))).toEqual(okAfter('first'));
   });
 
   test('is applied once under faults', () => {
-    checkRetriesUnderFaults('1');
+    checkRetriesUnderFaults('1', atomic);
   });
 });
 
@@ -70,13 +71,11 @@ test('a write has no effect if the replicas cannot agree on its plan', () => {
   expect(sim.request(2, 'read', 'k')).toBe('old');
 });
 
-test('a full vote table evicts and counts its oldest entries', () => {
-  const table = new VoteTable({ monotonicNow: () => 0 }, { maxMemoryBytes: 1 });
-  const value = { version: NO_VERSION, expiresAt: 0, previous: ['x'.repeat(1_000_000)] };
+test('a full table of request IDs evicts and counts its oldest entries', () => {
+  const table = new ExpiringTable<true>({ monotonicNow: () => 0 }, { maxMemoryBytes: 1 }, 1);
   const ids = ['1', '2', '3', '4', '5', '6'];
-  for (const id of ids)
-    table.set(id, { ...NO_VOTE, accepted: { ballot: NO_VOTE.promised, value } });
-  expect(ids.filter((id) => table.get(id) === NO_VOTE)).toEqual(['1', '2']);
+  for (const id of ids) table.set(id, true, 1_000_000);
+  expect(ids.filter((id) => table.get(id) === undefined)).toEqual(['1', '2']);
   expect(table.evictions).toBe(2);
 });
 

@@ -19,6 +19,7 @@ function submit(operation: OperationName, clock = { isTrusted: true, isChecking:
     host,
     { operationTimeoutTicks: 5000 },
     {
+      atomic: undefined,
       writerOf: () => 2,
       canStamp: () => clock.isTrusted,
       isCheckingClock: () => clock.isChecking,

@@ -3,6 +3,7 @@
  * must find.
  */
 
+import { ATOMIC_BUGS } from './atomic-bugs';
 import { CACHE_BUGS } from './cache-bugs';
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
@@ -21,6 +22,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...VECTOR_BUGS,
   ...MEMBERSHIP_BUGS,
   ...CONSENSUS_BUGS,
+  ...ATOMIC_BUGS,
   {
     name: 'early tombstone ack',
     effect:

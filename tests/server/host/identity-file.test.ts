@@ -1,4 +1,5 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Identity } from '../../../src/node/cluster/identity';
 import {
   readIdentity,
@@ -29,7 +30,18 @@ test('migrates format 1', () => {
 });
 
 test.each([
-  [{ format: 3 }, 'Upgrade ringsim'],
+  [undefined, 2],
+  [true, 3],
+])('an identity with isAtomic: %s is written in format %i', async (isAtomic, format) => {
+  await writeIdentity(a.here.path, { ...IDENTITY, isAtomic });
+  expect(JSON.parse(readFileSync(join(a.here.path, 'node.json'), 'utf8'))).toMatchObject({
+    format,
+  });
+  expect(readIdentity(a.here.path)?.isAtomic).toBe(isAtomic);
+});
+
+test.each([
+  [{ format: 4 }, 'Upgrade ringsim'],
   [{ format: 2, ...IDENTITY, boot: 'four' }, 'is damaged'],
   [null, 'is damaged'],
 ])('rejects invalid contents (%#)', (json, problem) => {

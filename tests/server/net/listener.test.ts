@@ -113,14 +113,23 @@ test('a peer with an invalid proof of the secret receives no cluster information
   await nodes.end();
 });
 
-test('a legacy handshake is accepted', async () => {
-  const socket = await openConnection(open.ports[0]!);
-  socket.write(greeting(HELLO));
-  const [answer] = (await once(socket, 'data')) as [Buffer];
-  socket.destroy();
-  const welcome = JSON.parse(answer.subarray(4).toString()) as object;
-  expect(welcome).toMatchObject({ founder: 1, peers: [{ id: 'node1' }] });
-});
+test.each([
+  [false, { founder: 1, peers: [{ id: 'node1' }] }],
+  [true, { refused: expect.stringContaining('upgrade node7') as unknown }],
+])(
+  'a legacy handshake is accepted only until atomic operations are enabled (%s)',
+  async (atomic, expected) => {
+    const nodes = new RealNodes();
+    const config = Buffer.from(`cluster: { replication: { atomic: ${atomic} } }`);
+    await nodes.start(1, { settings: readSettings('config', config) });
+    const socket = await openConnection(nodes.ports[0]!);
+    socket.write(greeting(HELLO));
+    const [answer] = (await once(socket, 'data')) as [Buffer];
+    socket.destroy();
+    await nodes.end();
+    expect(JSON.parse(answer.subarray(4).toString())).toMatchObject(expected);
+  },
+);
 
 test.each<[string, Buffer]>([
   ['an oversized handshake', Buffer.concat([MAGIC_BYTES, Buffer.alloc(20_000, 1)])],

@@ -17,7 +17,12 @@ import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../
 import type { CheckOptions } from '../../../scenario/generated/validators';
 
 const CHECK = 'availability';
-const KEY_STATE_REASONS: readonly Reason[] = ['no such key', 'exists'];
+const KEY_STATE_REASONS: readonly Reason[] = [
+  'no such key',
+  'exists',
+  'mismatch',
+  'not an integer',
+];
 /**
  * Placeholder coordinator address for operations issued by clients. It matches no node, so a node
  * crash never marks these operations as abandoned.

@@ -31,7 +31,7 @@ export class LinearizableCheck {
     private readonly scenario: Scenario,
     private readonly options: CheckOptions['linearizable'],
   ) {
-    this.recorder = new OperationRecorder(options.conditions === true);
+    this.recorder = new OperationRecorder(this.hasConditions);
   }
 
   verdict(): RawVerdict {
@@ -49,7 +49,7 @@ export class LinearizableCheck {
     const isConditional = ({ input }: RecordedOperation) =>
       input.type !== 'read' && input.type !== 'put';
     const hasConditions = completed.some(isConditional);
-    const checksConditions = hasConditions && this.options.conditions === true;
+    const checksConditions = hasConditions && this.hasConditions;
     if (!checksConditions && !completed.some(({ input }) => input.type === 'read'))
       return nothingToCheck(CHECK, 'reads to check');
     const caveat =
@@ -65,6 +65,12 @@ export class LinearizableCheck {
     return layOutConflict(storeModel, result.conflict, (time) =>
       formatTime(Math.floor(time), tickMicros),
     );
+  }
+
+  private get hasConditions(): boolean {
+    const { store, recorded } = this.scenario.cluster;
+    // The history of a recorded cluster omits the atomic changes that no read has seen.
+    return this.options.conditions === true || (store?.atomic === true && recorded === undefined);
   }
 
   private check() {

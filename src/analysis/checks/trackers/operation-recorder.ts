@@ -71,11 +71,11 @@ export class OperationRecorder implements EventSink {
   private begin({ id, time, node }: EventView, payload: Omit<StoreAskedEvent, 'kind'>): void {
     this.isTruncated ||= this.recorded.size === OPERATIONS_MAX;
     if (this.isTruncated) return;
-    const { operation: type, key, value, options } = payload;
+    const { operation: type, key, options } = payload;
     const operation: RecordedOperation = {
       key,
       client: nodeName(node),
-      input: type === 'read' ? READ : { type, value, isBlind: !this.hasConditions },
+      input: this.inputOf(payload),
       output: undefined,
       invokedAt: this.timeOf(time),
       completedAt: undefined,
@@ -101,6 +101,12 @@ export class OperationRecorder implements EventSink {
     if (payload.outcome === 'fail') this.ttlTicks.delete(operation);
   }
 
+  private inputOf({ operation: type, value, options }: Omit<StoreAskedEvent, 'kind'>): StoreInput {
+    if (type === 'read') return READ;
+    if (type === 'compareAndSet') return { type, value, expected: options?.expected ?? '' };
+    return type === 'increment' ? { type, value } : { type, value, isBlind: !this.hasConditions };
+  }
+
   /** Returns undefined for a failed write that reveals nothing about the key. */
   private outputOf({
     operation,
@@ -109,8 +115,11 @@ export class OperationRecorder implements EventSink {
     value,
   }: StoreAnsweredEvent): StoreOutput | undefined {
     if (operation === 'read') return outcome === 'ok' ? value : null;
-    if (outcome === 'ok') return true;
-    const isConditionUnmet = reason === (operation === 'create' ? 'exists' : 'no such key');
+    if (outcome === 'ok') return operation === 'increment' ? value : true;
+    if (operation === 'compareAndSet')
+      return reason === 'no such key' ? null : reason === 'mismatch' ? false : undefined;
+    const isCreate = operation === 'create' || operation === 'setIfAbsent';
+    const isConditionUnmet = reason === (isCreate ? 'exists' : 'no such key');
     return this.hasConditions && operation !== 'put' && isConditionUnmet ? false : undefined;
   }
 

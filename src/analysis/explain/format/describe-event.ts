@@ -192,6 +192,12 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} evicted its cached reply to request ${event.request} from client ${event.client}`;
     case 'prepared':
       return `${actor} started to replicate a write of ${quoteValue(event.key)} that one replica had stored`;
+    case 'promised':
+      return `${actor} promised to reject older writes of ${quoteValue(event.key)}`;
+    case 'proposed':
+      return `${actor} proposed ${event.changes} change${event.changes === 1 ? '' : 's'} of ${quoteValue(event.key)}`;
+    case 'roundEnded':
+      return `${actor}'s round of consensus on ${quoteValue(event.key)} ${event.reason === '' ? 'succeeded' : `failed (${event.reason})`}`;
     case 'hinted':
       return `${actor} stored ${quoteValue(event.key)} as a hint for ${event.home}`;
     case 'hintDelivered':
@@ -256,7 +262,8 @@ export function describeResult({
   value,
 }: AnsweredEvent | OutcomeEvent): string {
   const isRead = operation === 'read';
-  if (outcome === 'ok') return isRead ? `returned ${quoteValue(value)}` : 'succeeded';
+  if (outcome === 'ok')
+    return isRead || operation === 'increment' ? `returned ${quoteValue(value)}` : 'succeeded';
   if (outcome !== 'fail') return `ended with outcome ${outcome}`;
   return isRead && reason === 'no such key' ? 'found no value' : 'failed';
 }

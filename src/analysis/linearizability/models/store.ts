@@ -1,11 +1,12 @@
 /**
  * The model of one key of ringsim's store. Its state is the key's value, or null if there is none.
  *
- * Each operation is a precondition on the state plus an optional new value, so most new operations
- * need only a case in `effectOf`. One whose new value depends on the old value must have no
- * footprint.
+ * Most operations are a precondition on the state plus an optional new value, and need only a case
+ * in `effectOf`. An increment keeps the TTL of the value that it started from, so its state is the
+ * sum followed by `ORIGIN` and that value.
  */
 
+import { addIntegers } from '../../../node/store/atomic/numbers';
 import type { Model } from '../model';
 import { formatValue } from './values';
 
@@ -16,6 +17,10 @@ export type StoreInput =
   | { readonly type: 'read' }
   | { readonly type: 'put'; readonly value: string }
   | ConditionalInput
+  /** The output is true, or false if the key had another value, or null if it had none. */
+  | { readonly type: 'compareAndSet'; readonly expected: string; readonly value: string }
+  /** Adds the integer `value`. The output is the sum. */
+  | { readonly type: 'increment'; readonly value: string }
   /**
    * The expiry of `value`. List it as an operation with an unknown outcome that is invoked at the
    * earliest time at which the value's TTL can end.
@@ -27,7 +32,8 @@ export type StoreInput =
  * that reason. If `isBlind` is set, the operation is modeled as a write without a precondition.
  */
 type ConditionalInput = { readonly isBlind?: boolean } & (
-  { readonly type: 'create' | 'update'; readonly value: string } | { readonly type: 'delete' }
+  | { readonly type: 'create' | 'setIfAbsent' | 'update'; readonly value: string }
+  | { readonly type: 'delete' }
 );
 
 export type StoreOutput = Value | boolean;
@@ -35,13 +41,17 @@ export type StoreOutput = Value | boolean;
 /** Stands for any value in a precondition. */
 const EXISTS = Symbol('exists');
 
+/** A lone surrogate, which no stored value contains. */
+const ORIGIN = '\ud800';
+
 interface Effect {
   /** The state that the operation needs; undefined if it is legal in every state. */
   readonly needs?: Value | typeof EXISTS | undefined;
   readonly writes?: Value;
 }
 
-function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect {
+/** Returns undefined if the operation is not a precondition plus a fixed new value. */
+function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect | undefined {
   switch (input.type) {
     case 'read':
       return { needs: typeof output === 'string' ? output : null };
@@ -49,10 +59,16 @@ function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect {
       return { writes: input.value };
     case 'expire':
       return { needs: input.value, writes: null };
+    case 'increment':
+      return undefined;
+    case 'compareAndSet':
+      if (output === false) return undefined;
+      return output === null ? { needs: null } : { needs: input.expected, writes: input.value };
     case 'create':
+    case 'setIfAbsent':
     case 'update':
     case 'delete': {
-      const isCreate = input.type === 'create';
+      const isCreate = input.type === 'create' || input.type === 'setIfAbsent';
       if (output === false) return { needs: isCreate ? EXISTS : null };
       const needs = input.isBlind === true ? undefined : isCreate ? null : EXISTS;
       return { needs, writes: input.type === 'delete' ? null : input.value };
@@ -63,19 +79,38 @@ function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect {
 export const storeModel: Model<Value, StoreInput, StoreOutput> = {
   initial: null,
   step(state, input, output) {
-    const { needs = state, writes = state } = effectOf(input, output);
-    return (needs === EXISTS ? state !== null : state === needs) ? writes : undefined;
+    const [value = null, origin = value] = state?.split(ORIGIN) ?? [];
+    if (input.type === 'increment') {
+      const sum = addIntegers(value ?? '0', input.value);
+      if ('error' in sum || (output ?? sum.text) !== sum.text) return undefined;
+      return sum.text + ORIGIN + (origin ?? '');
+    }
+    if (input.type === 'compareAndSet' && output === false)
+      return value !== null && value !== input.expected ? state : undefined;
+    const actual = input.type === 'expire' ? origin : value;
+    const { needs = actual, writes = state } = effectOf(input, output)!;
+    return (needs === EXISTS ? actual !== null : actual === needs) ? writes : undefined;
   },
-  isReadOnly: (input, output) => effectOf(input, output).writes === undefined,
+  isReadOnly: (input, output) =>
+    input.type !== 'increment' && effectOf(input, output)?.writes === undefined,
   footprint(input, output) {
-    const { needs, writes } = effectOf(input, output);
+    const effect = effectOf(input, output);
+    if (effect === undefined) return undefined;
+    const { needs, writes } = effect;
     return needs === EXISTS ? { kind: 'if exists', writes } : { kind: '', requires: needs, writes };
   },
   describe(input, output) {
     if (input.type === 'read')
       return `read returned ${typeof output === 'string' ? formatValue(output) : 'nothing'}`;
+    if (input.type === 'increment')
+      return `increment by ${input.value}${typeof output === 'string' ? ` returned ${output}` : ''}`;
+    if (input.type === 'compareAndSet') {
+      const found =
+        output === null ? ' found nothing' : output === false ? ' found another value' : '';
+      return `compareAndSet ${formatValue(input.expected)} to ${formatValue(input.value)}${found}`;
+    }
     const what = input.type === 'delete' ? 'delete' : `${input.type} ${formatValue(input.value)}`;
     if (output !== false) return what;
-    return `${what} found ${input.type === 'create' ? 'a value' : 'nothing'}`;
+    return `${what} found ${input.type === 'update' || input.type === 'delete' ? 'nothing' : 'a value'}`;
   },
 };

@@ -1,5 +1,7 @@
 /**
  * Chooses one plan for all attempts of a write, even if they run concurrently on different nodes.
+ * It is used only where atomic operations are unavailable, such as with vector clocks.
+ *
  * Each request ID is one instance of Paxos, whose acceptors are the replicas of the key. Votes are
  * not persisted, so the choice holds only while every majority of the key's replicas includes one
  * that still has its vote.
@@ -12,12 +14,13 @@ import {
   afterAccept,
   afterPrepare,
   type Ballot,
+  NO_VOTE,
   Proposer,
   type Vote,
 } from '../../ring/consensus/paxos';
+import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../store/expiring-table';
 import type { StoreOptions } from '../../store/store';
 import type { DedupeMessage, WritePlan } from './messages';
-import { VoteTable } from './vote-table';
 
 interface Attempt {
   readonly id: string;
@@ -45,7 +48,7 @@ const FIRST_RETRY_TICKS = 100;
 const CHARACTERS_PER_TICK = 1_000;
 
 export class Deduplicator {
-  readonly votes: VoteTable;
+  readonly votes: ExpiringTable<Vote<WritePlan>>;
   /** The ballots in progress, by round number. */
   private readonly rounds = new Map<number, Round>();
   /** The highest round number that this node has used or seen. */
@@ -56,7 +59,7 @@ export class Deduplicator {
     private readonly options: StoreOptions,
     private readonly node: Pick<Node, 'replicasOf'>,
   ) {
-    this.votes = new VoteTable(host, options);
+    this.votes = new ExpiringTable(host, options, REQUEST_WINDOW_TICKS);
   }
 
   /**
@@ -72,13 +75,13 @@ export class Deduplicator {
   onMessage(from: Address, message: DedupeMessage): void {
     if (message.kind === 'dedupePrepare') {
       const { id, ballot } = message;
-      const vote = afterPrepare(this.votes.get(id), ballot);
+      const vote = afterPrepare(this.votes.get(id) ?? NO_VOTE, ballot);
       if (this.cast(from, id, ballot, vote))
         this.send(from, { kind: 'dedupePromise', ballot, accepted: vote.accepted });
     } else if (message.kind === 'dedupeAccept') {
       const { id, proposal } = message;
       const { ballot } = proposal;
-      if (this.cast(from, id, ballot, afterAccept(this.votes.get(id), proposal)))
+      if (this.cast(from, id, ballot, afterAccept(this.votes.get(id) ?? NO_VOTE, proposal)))
         this.send(from, { kind: 'dedupeAccepted', ballot });
     } else this.onResponse(from, message);
   }
@@ -108,7 +111,7 @@ export class Deduplicator {
     vote: Vote<WritePlan> | undefined,
   ): vote is Vote<WritePlan> {
     this.lastRound = Math.max(this.lastRound, ballot.round);
-    if (vote !== undefined) this.votes.set(id, vote);
+    if (vote !== undefined) this.votes.set(id, vote, vote.accepted?.value.previous[0]?.length ?? 0);
     else this.send(proposer, { kind: 'dedupeRejected', ballot, round: this.lastRound });
     return vote !== undefined;
   }

@@ -19,8 +19,9 @@ export interface AppliedChange {
 }
 
 /** A new value, undefined for none, and the number to report. */
-type Update = { readonly value: string | undefined; readonly number?: string } | Failure;
-type Failure = { readonly error: ChangeResult['status'] };
+type Update =
+  | { readonly value: string | undefined; readonly number?: string }
+  | { readonly error: ChangeResult['status'] };
 
 /**
  * Applies a change to a key.

@@ -1,6 +1,6 @@
 /** The description of an atomic read-modify-write of one key, its result, and their wire formats. */
 
-import { counter, type Field, flag, oneOf, struct, text } from '../../fields';
+import { counter, Digest, type Field, flag, oneOf, struct, text } from '../../fields';
 import { valueField } from '../record';
 
 const CONDITIONS = [
@@ -105,6 +105,15 @@ export const changeField: Field<Change> = struct<Change>({
   time: counter,
   returns: oneOf('nothing', 'previous', 'token'),
 });
+
+/** A short text that differs between any two changes, except by a 64-bit hash collision. */
+export function digestOfChange(key: string, change: Change): string {
+  const digest = new Digest();
+  digest.reset();
+  digest.addText(key);
+  changeField.digest(change, digest);
+  return [digest.high, digest.low].map((word) => (word >>> 0).toString(36)).join('.');
+}
 
 export const changeResultField: Field<ChangeResult> = struct<ChangeResult>({
   status: oneOf(...STATUSES),

@@ -39,7 +39,7 @@ export function addFloats(a: string, b: string): Sum {
   if (x === 'infinite' || y === 'infinite') return { error: 'not finite' };
   const sum = toLongDouble([x[0] * y[1] + y[0] * x[1], x[1] * y[1]]);
   if (sum === undefined) return { error: 'not finite' };
-  const scaled = roundToEven([sum[0] * 10n ** BigInt(DECIMALS), sum[1]]);
+  const scaled = roundToEven([sum[0] * powerOfTen(DECIMALS), sum[1]]);
   const digits = String(abs(scaled)).padStart(DECIMALS + 1, '0');
   const decimals = digits.slice(-DECIMALS).replace(/0+$/, '');
   const whole = (scaled < 0n ? '-' : '') + digits.slice(0, -DECIMALS);
@@ -56,7 +56,7 @@ function parseFloat(text: string): Fraction | 'infinite' | undefined {
   if (digits === 0n) return [0n, 1n];
   const power = Number(exponent) - decimals.length;
   if (Math.abs(power) > 2 * NUMBER_LENGTH_MAX) return undefined;
-  const scale = 10n ** BigInt(Math.abs(power));
+  const scale = powerOfTen(Math.abs(power));
   return toLongDouble(power < 0 ? [digits, scale] : [digits * scale, 1n]);
 }
 
@@ -82,6 +82,10 @@ function roundToEven([top, bottom]: Fraction): bigint {
   const quotient = top / bottom;
   const excess = 2n * (top % bottom) - bottom;
   return excess > 0n || (excess === 0n && quotient % 2n === 1n) ? quotient + 1n : quotient;
+}
+
+function powerOfTen(exponent: number): bigint {
+  return BigInt('1'.padEnd(exponent + 1, '0'));
 }
 
 function abs(value: bigint): bigint {

@@ -25,7 +25,15 @@ import { type PreparationFailure, WritePreparer } from './write-preparer';
 import { type ReceivedReply, mergeFound, findStaleNodes } from './read-repair';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
-import { compareVersions, covers, isAlive, newest, NO_VERSION, valuesLength } from '../record';
+import {
+  compareVersions,
+  covers,
+  isAlive,
+  isExpired,
+  newest,
+  NO_VERSION,
+  valuesLength,
+} from '../record';
 import type { StoredRecord, Version } from '../record';
 import { recordOf } from '../replica/replica';
 import { type Outcome, siblingFieldsOf, type StoreEvent } from '../events';
@@ -88,10 +96,16 @@ const SPECULATIVE_RETRY_TICKS = 20;
  */
 const OPERATION_OVERHEAD_BYTES = 1_500;
 
+/**
+ * The recipient of a response; undefined if a script submitted the operation on this node. A
+ * callback marks the fast path of an atomic store. Its operations are not recorded in the history,
+ * and end as soon as a round of consensus is needed to complete them.
+ */
+type Requester = Address | ((response: OperationResponse) => void) | undefined;
+
 interface OperationInProgress {
   readonly operation: Operation;
-  /** The recipient of the response; undefined if the operation was submitted on this node. */
-  readonly requester: Address | undefined;
+  readonly requester: Requester;
   /** With vector clocks, it is replaced once the write has been prepared. */
   request: ReplicaRequest;
   readonly quorum: Quorum;
@@ -180,18 +194,18 @@ export class Coordinator {
   /**
    * Starts an operation. A duplicate of an operation in progress is ignored, and a duplicate of one
    * with a final response gets the cached response.
-   * @param requester the recipient of the response; undefined if submitted on this node
    */
-  onOperation(operation: Operation, requester?: Address): void {
+  onOperation(operation: Operation, requester?: Requester): void {
     if (this.inProgress.has(operation)) return;
     const known = this.responses.get(operation);
-    if (requester !== undefined && known !== undefined) {
+    if (typeof requester === 'number' && known !== undefined) {
       this.view.respond(requester, known);
       return;
     }
     const { client, request, key, value, options } = operation;
     const name = operation.operation;
-    this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
+    if (typeof requester !== 'function')
+      this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
     if (!isRead(operation) && !isStamped(operation) && !this.clock.wall.isTrusted()) {
       const end: Completion = { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION };
       this.complete(operation, requester, end);
@@ -261,7 +275,9 @@ export class Coordinator {
       this.retain(progress, valuesLength(record));
       this.clock.observe(record.version);
     }
-    const counts = isRead(operation) ? reply.reason !== 'wrong epoch' : reply.ok;
+    const counts = isRead(operation)
+      ? reply.reason !== 'wrong epoch' && reply.reason !== 'contended'
+      : reply.ok;
     if (counts) acknowledged.push(from);
     if (reply.reason === 'wrong epoch') this.view.onRingMismatch(from);
     if (reply.reason === 'out of memory') this.fullReplicas.add(from);
@@ -275,13 +291,16 @@ export class Coordinator {
   /**
    * Handles a replica's acknowledgment that it has stored records. Completes the blocking read
    * repairs that now have a quorum.
+   * @param mayHavePromised whether the replica takes part in consensus, which this node does not yet
    */
-  onHeld(from: Address, entries: readonly KeyVersion[]): void {
+  onHeld(from: Address, entries: readonly KeyVersion[], mayHavePromised = false): void {
     for (const progress of this.repairs) {
       const { record, lacking } = progress.repair!;
       const held = entries.find(({ key }) => key === progress.operation.key);
       if (held === undefined || !covers(held.version, record.version)) continue;
-      if (!lacking.delete(from)) continue;
+      if (mayHavePromised && progress.outcome === undefined)
+        this.end(progress, 'unknown', 'contended');
+      if (mayHavePromised || !lacking.delete(from)) continue;
       markRepaired(progress, from, record);
       this.endIfRepaired(progress);
     }
@@ -300,6 +319,11 @@ export class Coordinator {
     if (progress.outcome === undefined) this.end(progress, 'unknown');
     this.release(progress);
     return true;
+  }
+
+  /** The nodes that must store a write of the key in the current ring version. */
+  writeQuorumOf(key: string): Quorum {
+    return this.quorumFor({ operation: 'put', key });
   }
 
   /** The number of operations in progress. */
@@ -380,13 +404,35 @@ export class Coordinator {
   /** Completes the operation if the replies so far determine its outcome. */
   private decide(progress: OperationInProgress): void {
     const { operation, quorum, replies, acknowledged } = progress;
-    if (!quorum.isMetBy(acknowledged)) {
+    const obstacle = this.obstacleOf(progress);
+    if (obstacle !== undefined) this.end(progress, 'unknown', obstacle);
+    else if (!quorum.isMetBy(acknowledged)) {
       if (!haveAllReplied(progress) || (isRead(operation) && this.sendToRemaining(progress)))
         return;
       this.end(progress, isRead(operation) || mayBeApplied(progress) ? 'unknown' : 'fail');
     } else if (!isRead(operation)) this.end(progress, 'ok');
-    else if (this.options.readRepair === 'blocking') this.startBlockingRepair(progress);
+    else if (this.options.readRepair === 'blocking' && typeof progress.requester !== 'function')
+      this.startBlockingRepair(progress);
     else this.endRead(progress, mergeFound(this.conflicts, replies));
+  }
+
+  /** Returns the reason, if any, why an operation on the fast path needs a round of consensus. */
+  private obstacleOf(progress: OperationInProgress): Reason | undefined {
+    const { operation, requester, quorum, replies, acknowledged } = progress;
+    if (typeof requester !== 'function') return undefined;
+    if (!quorum.isMetBy(acknowledged)) {
+      const { reason } = replies.at(-1)!.reply;
+      return reason === 'contended' || reason === 'stale' || reason === 'wrong epoch'
+        ? reason
+        : undefined;
+    }
+    const record = isRead(operation) ? mergeFound(this.conflicts, replies) : undefined;
+    if (record === undefined) return undefined;
+    // Repairing a stale replica would not do, because it may have promised to reject the record. An
+    // expiry must be stored too, or a node with a slower clock would return the value again.
+    const stale = findStaleNodes(this.conflicts, replies, record);
+    const isChosen = quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node)));
+    return isChosen && !isExpired(record, this.clock.wall.now()) ? undefined : 'contended';
   }
 
   private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
@@ -542,22 +588,23 @@ export class Coordinator {
     }
   }
 
-  private complete(of: Operation, requester: Address | undefined, end: Completion): void {
+  private complete(of: Operation, requester: Requester, end: Completion): void {
     const { client, request, operation, key } = of;
     const { value, outcome, reason, version, replaced, expiresAt, siblings } = end;
-    this.record({
-      kind: 'completed',
-      client,
-      request,
-      operation,
-      key,
-      value,
-      outcome,
-      reason,
-      version,
-      replaced,
-      ...siblingFieldsOf(siblings),
-    });
+    if (typeof requester !== 'function')
+      this.record({
+        kind: 'completed',
+        client,
+        request,
+        operation,
+        key,
+        value,
+        outcome,
+        reason,
+        version,
+        replaced,
+        ...siblingFieldsOf(siblings),
+      });
     if (requester === undefined) return;
     const answer: OperationResponse = {
       kind: 'answer',
@@ -570,11 +617,15 @@ export class Coordinator {
       expiresAt: siblings === undefined ? expiresAt : (expiresAt ?? 0),
       siblings,
     };
+    if (typeof requester === 'function') {
+      requester(answer);
+      return;
+    }
     if (isFinal(answer)) this.responses.add(answer);
     this.view.respond(requester, answer);
   }
 
-  private quorumFor(operation: Operation): Quorum {
+  private quorumFor(operation: Pick<Operation, 'operation' | 'key' | 'options'>): Quorum {
     const { key, options } = operation;
     const ring = this.view.ring();
     const { replicas } = this.options;
@@ -702,6 +753,8 @@ function reasonOf({ operation, quorum, replies }: OperationInProgress, outcome: 
   // Report transient reasons first, because a retry may succeed.
   const transient = replyMessages.find(({ reason }) => isTransient(reason));
   if (transient !== undefined) return transient.reason;
+  if (replyMessages.some(({ reason }) => reason === 'contended') && outcome === 'unknown')
+    return 'contended';
   if (replyMessages.some(({ reason }) => reason === 'out of memory')) return 'out of memory';
   if (outcome === 'unknown') {
     // Report `exists` if most replicas rejected the create for that reason. The outcome is still
@@ -749,6 +802,6 @@ function isStamped({ options }: Operation): boolean {
   return options !== undefined && compareVersions(options.version, NO_VERSION) > 0;
 }
 
-function isRead(operation: Operation): boolean {
+function isRead(operation: Pick<Operation, 'operation'>): boolean {
   return operation.operation === 'read';
 }

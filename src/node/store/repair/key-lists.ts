@@ -14,7 +14,7 @@ export interface KeyListDependencies {
   readonly exchange: RecordExchange;
 }
 
-interface TokenEntry {
+export interface TokenEntry {
   readonly point: number;
   readonly entry: KeyVersion;
 }
@@ -44,14 +44,18 @@ export function entriesIn(
  * Splits a token range into subranges whose keys each fit in a message. Keys with the same token
  * cannot be separated by range, so they span several lists if they exceed one message.
  * @param headerBytes the size of a message before the first entry of its first list
+ * @param others entries to list in addition to the replica's keys; any outside the range are ignored
  */
 export function listRange(
   state: KeyListDependencies,
   range: TokenRange,
   headerBytes: number,
+  others: readonly TokenEntry[] = [],
 ): RangeListing[] {
   const { exchange } = state;
-  const groups = exchange.splitIntoMessages(groupsIn(state, range), bytesOfGroup, headerBytes);
+  const inRange = others.filter(({ point }) => point >= range.first && point <= range.last);
+  const byToken = groupByToken([...entriesIn(state, range), ...inRange]);
+  const groups = exchange.splitIntoMessages(byToken, bytesOfGroup, headerBytes);
   if (groups.length === 0) return [{ ...range, lists: [[]] }];
   let { first } = range;
   return groups.map((group, i) => {
@@ -88,10 +92,10 @@ export function checksumKeys(keys: Iterable<string>): number {
   return sum;
 }
 
-/** The keys in a range, grouped by token in ascending order. */
-function groupsIn(state: KeyListDependencies, range: TokenRange): TokenEntry[][] {
+/** Groups entries by token, in ascending order. */
+function groupByToken(entries: TokenEntry[]): TokenEntry[][] {
   const groups: TokenEntry[][] = [];
-  for (const placed of entriesIn(state, range).sort((a, b) => a.point - b.point)) {
+  for (const placed of entries.sort((a, b) => a.point - b.point)) {
     if (groups.at(-1)?.[0]!.point === placed.point) groups.at(-1)!.push(placed);
     else groups.push([placed]);
   }

@@ -38,6 +38,7 @@ export class RecordExchange {
     private readonly host: Host,
     private readonly options: ExchangeOptions,
     private readonly replica: Replica,
+    private readonly mayHavePromised: () => boolean = () => false,
   ) {}
 
   sendOffer(to: Address, entries: readonly KeyVersion[]): void {
@@ -47,8 +48,10 @@ export class RecordExchange {
   }
 
   sendHeld(to: Address, entries: readonly KeyVersion[]): void {
-    for (const part of this.splitIntoMessages(entries, bytesOfEntry)) {
-      this.send(to, { kind: 'held', entries: part });
+    const mayHavePromised = this.mayHavePromised() || undefined;
+    const headerBytes = LIST_HEADER_BYTES + (mayHavePromised ? 1 : 0);
+    for (const part of this.splitIntoMessages(entries, bytesOfEntry, headerBytes)) {
+      this.send(to, { kind: 'held', entries: part, mayHavePromised });
     }
   }
 

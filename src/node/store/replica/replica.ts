@@ -74,6 +74,7 @@ type WriteOrigin =
       readonly before: StoredRecord | undefined;
     }
   | { readonly kind: 'copy'; readonly from: Address; readonly done?: (stored: boolean) => void }
+  | { readonly kind: 'accept'; readonly from: Address; readonly done: (stored: boolean) => void }
   | { readonly kind: 'expiry' };
 
 /** A cached reply, which is resent if a duplicate of the request arrives. */
@@ -121,6 +122,10 @@ export interface ReplicaListener {
   recovered(): void;
   /** The grace period of the key's tombstone or expired value has ended. */
   graceEnded(key: string): void;
+  /** Whether this replica has promised a round of consensus to reject the key's stored version. */
+  isPromised?(key: string): boolean;
+  /** Returns the version of a promise or record that forbids a write, if there is one. */
+  conflictOf?(write: ReplicaRequest): Version | undefined;
   /** A key that this node no longer owns is being dropped. */
   dropped?(record: StoredRecord): void;
   /** The record that `get` returns for the key has changed; undefined if the key was removed. */
@@ -229,6 +234,11 @@ export class Replica {
   /** Stores a record that this node has built, and reports whether that succeeded. */
   commit(key: string, record: StoredRecord, done: (stored: boolean) => void): void {
     this.write(key, record, { kind: 'copy', from: this.host.self, done });
+  }
+
+  /** Stores the record of a round of consensus, and reports whether that succeeded. */
+  accept(from: Address, key: string, record: StoredRecord, done: (stored: boolean) => void): void {
+    this.write(key, record, { kind: 'accept', from, done });
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {
@@ -351,14 +361,18 @@ export class Replica {
       const isPurged = this.removing.get(key)?.purged !== undefined;
       const stored = isPurged ? this.records.get(key) : this.get(key);
       const purgedVersion = stored === undefined ? this.purged.get(key) : undefined;
-      const reason = isAlive(stored, now) ? '' : 'no such key';
+      const found = isAlive(stored, now) ? '' : 'no such key';
+      const reason = this.listener.isPromised?.(key) === true ? 'contended' : found;
       this.reply(coordinators, request, reason, stored, purgedVersion && tombstone(purgedVersion));
       return;
     }
     const latest = this.latest(key);
     const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
     const decision = this.conflicts.decide(request, { latest, now, isLate });
+    const conflict = this.listener.conflictOf?.(request);
     if (this.isTooFarAhead(version, latest)) this.reply(coordinators, request, 'clock ahead');
+    else if (conflict !== undefined)
+      this.reply(coordinators, request, 'stale', tombstone(conflict));
     else if (decision === 'exists' || decision === 'no such key') {
       this.rejectPrecondition(coordinators, request, decision);
     } else if (decision === 'stale') {
@@ -411,6 +425,7 @@ export class Replica {
     // Ignore the request if the write is older than the tombstone grace period. The key may have
     // been deleted and its tombstone purged, so storing the write again could resurrect it.
     if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
+    if (this.listener.conflictOf?.(request) !== undefined) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
     this.write(request.key, record!, purpose);
@@ -445,7 +460,8 @@ export class Replica {
     const coming = this.accepted.get(key);
     if (coming !== undefined && !this.conflicts.adds(record, coming.record)) {
       coming.then.push((stored) => {
-        if (stored) this.endWrite(key, purpose, true);
+        // An accept is not tried again, because a higher ballot may have been promised meanwhile.
+        if (stored || purpose.kind === 'accept') this.endWrite(key, purpose, stored);
         else if (purpose.kind !== 'request') this.write(key, record, purpose);
         else this.execute(this.takeWaiting(purpose.request), purpose.request);
       });
@@ -509,7 +525,7 @@ export class Replica {
       if (stored) {
         const { version } = this.records.get(key)!;
         this.record({ kind: 'copied', key, from: purpose.from, version });
-        this.listener.copyStored(key, purpose.from);
+        if (purpose.kind === 'copy') this.listener.copyStored(key, purpose.from);
       }
       purpose.done?.(stored);
     }

@@ -9,11 +9,13 @@ import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import { invariant } from '../../invariant';
 import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placement/token-range';
+import { promisedKeyOf, type Promises } from '../atomic/promises';
 import {
   bytesOfEntries,
   listRange,
   type KeyListDependencies,
   checksumKeys,
+  type TokenEntry,
 } from '../repair/key-lists';
 import { covers, type Version } from '../record';
 import {
@@ -67,6 +69,11 @@ export interface StreamsView {
    * rebuilt.
    */
   isIntact(ranges: readonly TokenRange[]): boolean;
+  /**
+   * This node's promises, if it supports consensus. They are streamed with the keys, because the
+   * receiver takes the place of a replica that may have made them.
+   */
+  promises?(): Promises | undefined;
 }
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
@@ -191,7 +198,12 @@ export class StreamSessions {
     stream.listedCount += entries.length;
     const missingEntries = entries.filter(({ key, version }) => !this.hasVersion(key, version));
     for (const { key, version } of missingEntries) stream.missing.set(key, version);
-    const wanted = missingEntries.map(({ key }) => key);
+    const wanted: string[] = [];
+    for (const { key: name, version } of missingEntries) {
+      const key = promisedKeyOf(name);
+      if (key === undefined) wanted.push(name);
+      else this.view.promises?.()?.add(key, version, this.onCopyStored.bind(this, name));
+    }
     this.state.exchange.sendWant(from, wanted);
     this.advance();
   }
@@ -245,7 +257,7 @@ export class StreamSessions {
    */
   private relistMissing(stream: StreamSession): void {
     if (stream.missing.size === 0) return;
-    const points = [...stream.missing.keys()].map((key) => this.state.index.tokenOf(key));
+    const points = [...stream.missing.keys()].map((name) => this.tokenOf(name));
     stream.remaining = mergeRanges([
       ...stream.remaining,
       ...points.map((at) => ({ first: at, last: at })),
@@ -257,10 +269,12 @@ export class StreamSessions {
   /** Lists the local keys in the token ranges, stopping after about `KEYS_PER_PAGE` keys. */
   private listPage(ranges: readonly TokenRange[]): StreamList[] {
     const lists: StreamList[] = [];
+    const promised = this.view.promises?.()?.list() ?? [];
+    const promises = promised.map((entry) => ({ point: this.tokenOf(entry.key), entry }));
     let room = KEYS_PER_PAGE;
     for (let left = ranges; left.length > 0 && room > 0;) {
       const { first, rest } = this.state.index.splitRanges(left, room);
-      for (const list of first.flatMap((range) => this.listsOf(range))) {
+      for (const list of first.flatMap((range) => this.listsOf(range, promises))) {
         lists.push(list);
         room -= list.entries.length;
       }
@@ -269,15 +283,21 @@ export class StreamSessions {
     return lists;
   }
 
-  private listsOf(range: TokenRange): StreamList[] {
+  private listsOf(range: TokenRange, promises: readonly TokenEntry[]): StreamList[] {
     const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
-    return listRange(this.state, range, headerBytes).flatMap(({ first, last, lists }) => {
+    return listRange(this.state, range, headerBytes, promises).flatMap(({ first, last, lists }) => {
       const sum = checksumKeys(lists.flat().map(({ key }) => key));
       return lists.map((entries) => ({ first, last, sum, entries }));
     });
   }
 
+  private tokenOf(name: string): number {
+    return this.state.index.tokenOf(promisedKeyOf(name) ?? name);
+  }
+
   private hasVersion(key: string, version: Version): boolean {
+    const promised = promisedKeyOf(key);
+    if (promised !== undefined) return this.view.promises?.()?.isStored(promised, version) ?? true;
     const stored = this.state.replica.get(key);
     return stored !== undefined && covers(stored.version, version);
   }

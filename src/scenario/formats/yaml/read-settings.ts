@@ -15,6 +15,7 @@ import { ring } from '../../schema/keys/ring';
 import { storage } from '../../schema/keys/storage';
 import { membershipOptions, requireMembership } from '../../builder/membership';
 import { PRODUCTION } from '../../model/production-preset';
+import { requireAtomicSettings } from '../../validate/atomic';
 import { requireRing } from '../../validate/ring';
 import { COURSE_STORE, requireStore } from '../../validate/store';
 import { ringSettings } from '../../parts/ring-options';
@@ -133,5 +134,6 @@ function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
   requireStore(settings.store);
   requireStorage(settings);
   requireRing({ ...settings, nodes: NODES_MAX, later: [] });
+  requireAtomicSettings(settings);
   return settings;
 }

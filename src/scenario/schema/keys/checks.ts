@@ -172,7 +172,7 @@ export const CHECKS = {
     {},
     {
       conditions: flag(
-        'Also require that `create`, `update` and `delete` test atomically whether the key exists. Otherwise they count as unconditional writes.',
+        'Also require that `create`, `update` and `delete` test atomically whether the key exists. Otherwise they count as unconditional writes. With `replication.atomic`, this is always required.',
       ),
       budget: count('Search steps after which the check is undecided.', {
         min: 1,

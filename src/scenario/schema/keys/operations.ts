@@ -1,7 +1,7 @@
 /** The scripted parts of a workload: `workload.operations` and `workload.announcements`. */
 
 import { KEY_BYTES_MAX } from '../../../node/store/record';
-import { OPERATIONS } from '../../../node/store/messages';
+import { ALL_OPERATIONS } from '../../../node/store/messages';
 import { quoteInput } from '../../../common/input-error';
 import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../validate/operations';
 import { REPLICAS_MAX } from '../../validate/store';
@@ -16,16 +16,19 @@ export const operation = map(
   {
     at: moment('Time at which the operation starts.'),
     operation: word(
-      'Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if the key does not exist. `put` creates or updates the key. Do not use `create` as a lock, because concurrent creates of one key can overwrite each other.',
-      OPERATIONS,
+      'Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if the key does not exist. `put` creates or updates the key. Do not use `create` as a lock, because concurrent creates of one key can overwrite each other. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
+      ALL_OPERATIONS,
     ),
     key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
   },
   {
     value: text(
-      'Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked.',
+      'Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked. For `increment`, it is the integer to add.',
       { default: '' },
     ),
+    expected: text('Value that the key must have for a `compareAndSet` to succeed.', {
+      implicitDefault: 'required for `compareAndSet`',
+    }),
     coordinator: node('Node that receives the request.', { implicitDefault: 'a random live node' }),
     quorum: count('Quorum for this operation, at most `n`.', {
       min: 1,

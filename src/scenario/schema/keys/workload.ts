@@ -48,6 +48,17 @@ const shares = map(
     update: share('Share of updates.', { default: '0%' }),
     delete: share('Share of deletes.', { default: '0%' }),
     put: share('Share of puts (create or update).', { implicitDefault: '0%' }),
+    setIfAbsent: share('Share of atomic creates. Needs `replication.atomic`.', {
+      implicitDefault: '0%',
+    }),
+    compareAndSet: share(
+      'Share of atomic updates that expect the last value that the client saw. Needs `replication.atomic`.',
+      { implicitDefault: '0%' },
+    ),
+    increment: share(
+      'Share of atomic increments by 1. With increments, all written values are integers. Needs `replication.atomic`.',
+      { implicitDefault: '0%' },
+    ),
   },
   { builderDefault: '{ read: 50%, update: 50% }' },
 );
@@ -69,7 +80,7 @@ const mix: typeof shares = {
 
 const clientKeys = {
   libraryClients: count(
-    'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts. Needs `preset: production`.',
+    'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
   cache,
@@ -92,7 +103,7 @@ const clientKeys = {
     field: 'ttlTicks',
   }),
   stamp: word(
-    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version.',
+    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version. It has no effect with `replication.atomic`, where only library clients retry writes.',
     ['coordinator', 'client'],
     { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
   ),

@@ -30,7 +30,11 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
     return;
   }
   store.submitUnordered<NodeReplyMessage>(
-    request.kind === 'clientCommit' ? request.value.length : undefined,
+    request.kind === 'clientCommit'
+      ? request.value.length +
+          (request.change?.operand.length ?? 0) +
+          (request.change?.expected.length ?? 0)
+      : undefined,
     (ended) => {
       execute(request, (reply) => {
         if (request.kind === 'clientRead' && 'value' in reply) store.observeRead(bytesRead(reply));

@@ -86,7 +86,7 @@ describe('a real node', () => {
     const valid: ClientRequestMessage[] = [
       read(3, 'k'),
       { kind: 'clientPrepare', ...header(4), ...write, ttlTicks: Number.MAX_SAFE_INTEGER },
-      { kind: 'clientCommit', ...header(5), ...write, value: 'v', version },
+      { kind: 'clientCommit', ...header(5), ...write, value: 'v', version, isRetry: false },
       { kind: 'clientScan', ...header(6), from: 0, count: 0xffff },
     ];
     const damaged = fc

@@ -1,0 +1,123 @@
+/**
+ * Explains the end of an operation in an atomic store. Operations share rounds of consensus, so the
+ * explanation covers everything that happened to the key while the operation was in progress.
+ */
+
+import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
+import { toSimulationEvent } from '../../../history/event';
+import type { EventView } from '../../../node/events';
+import { isBallot } from '../../../node/store/atomic/ballot';
+import type { Reason } from '../../../node/store/messages';
+import type { Version } from '../../../node/store/record';
+import { describeEventWithTime } from '../format/describe-event';
+import { describeConditions } from '../format/node-condition';
+import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
+import { MessageTracker } from '../trace/message-tracker';
+import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+
+/** The fields by which a message or event refers to a key, or a reply to its request. */
+interface References {
+  readonly kind?: string;
+  readonly key?: string;
+  readonly client?: number;
+  readonly request?: number;
+  readonly stamp?: Version;
+  readonly ballot?: Version;
+}
+
+/** Maximum number of lines in a section. */
+const LISTED_MAX = 12;
+const LABELS: Readonly<Record<string, string>> = {
+  invoked: 'request',
+  served: 'served',
+  promised: 'promise',
+  proposed: 'propose',
+  copied: 'stored',
+  roundEnded: 'round ends',
+};
+const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
+  'no such key': 'The key had no value when the operation took effect.',
+  exists: 'The key had a value when the operation took effect.',
+  mismatch: 'The key had another value than the expected one when the operation took effect.',
+  'not an integer': 'The value or the sum was not a 64-bit integer.',
+  'no quorum': "A majority of the key's replicas did not respond in time.",
+  stale: 'A newer write replaced the evidence of whether an earlier attempt had taken effect.',
+  'clock skew': 'A node did not trust its clock.',
+  'clock ahead': "The operation's timestamp was too far ahead of the replicas' clocks.",
+  full: 'The disks of too many replicas were full.',
+  'out of memory': 'A replica was at its memory limit.',
+  'upgrade pending': 'Not every node was known to support atomic operations yet.',
+};
+
+export class AtomicOutcomeExplainer implements Explainer {
+  private readonly messages = new MessageTracker();
+  private readonly steps: SimulationEvent[] = [];
+  /** Identifies the requests about the key, by which their replies are recognized. */
+  private readonly requests = new Set<string>();
+  /** The end of the operation on the node that received it. */
+  private end: OutcomeEvent | undefined;
+  private hasBegun = false;
+
+  constructor(private readonly event: AnsweredEvent | OutcomeEvent) {}
+
+  on(view: EventView, sendOrder: () => number): void {
+    const { kind, id } = view;
+    const data = (view.data ?? {}) as References;
+    const isOwn = data.client === this.event.client && data.request === this.event.request;
+    this.hasBegun ||= isOwn && (kind === 'asked' || kind === 'invoked');
+    if (!this.hasBegun || id > this.event.id) return;
+    const isOnKey = data.key === this.event.key;
+    if (kind === 'sent') {
+      if (isOnKey) this.requests.add(requestOf(data));
+      if (isOnKey || this.requests.has(requestOf(data))) this.messages.track(view, sendOrder());
+    } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
+      this.messages.recordFate(view);
+    else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view) as OutcomeEvent;
+    else if (isOnKey && kind in LABELS) this.steps.push(toSimulationEvent(view));
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const { event, steps } = this;
+    const messages = [...this.messages.all.values()];
+    const lost = messages.filter(({ fate }) => fate !== 'arrived' && fate !== 'under way');
+    const nodes = [...new Set([event.node, ...messages.flatMap(({ from, to }) => [from, to])])];
+    const stepLines = steps.map((step) => `${describeEventWithTime(step, context)}.`);
+    const lostLines = lost.map(
+      (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
+    );
+    return {
+      why: this.reason(),
+      parts: [
+        { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
+        { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
+        {
+          title: 'State of the nodes:',
+          lines: nodes.flatMap((node) => describeConditions(node, event.id, context)),
+        },
+      ],
+      marks: [
+        { time: event.time, node: event.node, text: `=${event.outcome}`, weight: 4 },
+        ...steps.map(({ time, node, kind }): DiagramMark => {
+          return { time, node: node!, text: LABELS[kind]!, weight: 3 };
+        }),
+        ...marksOf(messages, { arrived: 1, failed: 2 }),
+        ...faultMarksOf(messages, context),
+      ],
+      nodes,
+    };
+  }
+
+  private reason(): string {
+    const { event, end } = this;
+    if (event.reason !== '') return CAUSES[event.reason] ?? '';
+    if (event.outcome !== 'ok') return 'The client timed out waiting for a response.';
+    if (event.operation === 'read') return 'A majority of the replicas had stored this value.';
+    return event.operation === 'put' && end !== undefined && !isBallot(end.version)
+      ? 'A majority of the replicas stored the value in one round trip.'
+      : 'A majority of the replicas promised a round of consensus and stored its result.';
+  }
+}
+
+function requestOf({ client, request, stamp, ballot = stamp }: References): string {
+  return ballot === undefined ? `${client} ${request}` : `${ballot.storageId}.${ballot.counter}`;
+}

@@ -1,0 +1,42 @@
+/** Validates `replication.atomic` against the rest of a scenario. */
+
+import { type ErrorLocation, fieldAt } from '../../common/field-location';
+import { InputError } from '../../common/input-error';
+import { missingForAtomic } from '../../node/store/atomic/requirements';
+import type { StoreOptions } from '../../node/store/store';
+import { assumesPlainWrites } from '../model/expectation';
+import type { Scenario } from '../model/scenario';
+
+const ATOMIC = fieldAt('store', 'atomic');
+
+/** @throws InputError if the store is atomic, but another setting rules that out */
+export function requireAtomicSettings({
+  store,
+  ring,
+  coordinator = 'node',
+}: Pick<Scenario['cluster'], 'store' | 'ring' | 'coordinator'>): void {
+  if (store?.atomic !== true) return;
+  const missing = coordinator === 'node' ? missingForAtomic(store, ring) : '`coordinator: node`';
+  if (missing !== undefined) throw new InputError(ATOMIC, `needs ${missing}`);
+}
+
+/** @throws InputError if the store is atomic, and a check cannot follow its writes */
+export function requireAtomicChecks(scenario: Scenario): void {
+  if (scenario.cluster.store?.atomic !== true) return;
+  for (const place of ['expect', 'expectFailure'] as const) {
+    const unsupported = scenario[place].find(({ check }) => assumesPlainWrites(check));
+    if (unsupported === undefined) continue;
+    const why = 'cannot be combined with `replication.atomic`; use linearizable, which is stricter';
+    throw new InputError(place, `${unsupported.check} ${why}`);
+  }
+}
+
+/** @throws InputError unless the store can run the named atomic operation */
+export function requireAtomicStore(place: ErrorLocation, name: string, store: StoreOptions): void {
+  if (store.atomic === true) return;
+  const problem =
+    store.clock === 'vector'
+      ? 'cannot be combined with `clock: vector`, which keeps concurrent writes as siblings'
+      : 'needs `atomic: true` under `replication`';
+  throw new InputError(place, `${name} ${problem}`);
+}

@@ -1,0 +1,214 @@
+import { cluster } from '../../../../src/experiment/cluster';
+import type { Address } from '../../../../src/node/address';
+import { type Change, changeOf } from '../../../../src/node/store/atomic/change';
+import type { ChangeResponse } from '../../../../src/node/store/atomic/messages';
+import type { Action } from '../../../../src/scenario/model/fault-plan';
+import { ProductionCluster } from '../../../support/production-cluster';
+
+const INCREMENT = changeOf({ action: 'increment', operand: '1' });
+const lose = (...messages: string[]): Action => ({ link: { loss: 1 }, messages, for: 400 });
+
+function start(nodes = 3): ProductionCluster {
+  return new ProductionCluster({ nodes, replication: { atomic: true } }).wait(3);
+}
+
+function change(sim: ProductionCluster, node: Address, what: Change): ChangeResponse {
+  return sim.await((done) => {
+    sim.active(node)!.router.change({ key: 'k', change: what }, done);
+  });
+}
+
+/** Starts an increment without waiting for it. The returned list receives its response. */
+function beginIncrement(sim: ProductionCluster, node: Address): ChangeResponse[] {
+  const responses: ChangeResponse[] = [];
+  sim.await<undefined>((done) => {
+    sim.active(node)!.router.change({ key: 'k', change: INCREMENT }, (r) => responses.push(r));
+    done(undefined);
+  });
+  return responses;
+}
+
+const replicasOf = (sim: ProductionCluster) =>
+  sim.active(1)!.node.replicasOf('k', 3) as [Address, Address, Address];
+const acceptorOf = (sim: ProductionCluster, node: Address) =>
+  sim.active(node)!.node.atomic!.acceptor;
+
+test('uncontended puts and reads need no round of consensus', () => {
+  const sim = start().inject({ link: { loss: 1 }, messages: ['keyPrepare'] });
+  for (const node of [1, 2, 3]) {
+    expect(sim.request(node, 'put', 'k', `v${node}`)).toBe(`v${node}`);
+    expect(sim.request((node % 3) + 1, 'read', 'k')).toBe(`v${node}`);
+  }
+});
+
+test('increments of one key from all nodes are batched, and each gets its own sum', () => {
+  const sim = start();
+  const responses = sim.await<ChangeResponse[]>((done) => {
+    const all: ChangeResponse[] = [];
+    for (let i = 0; i < 600; i++)
+      sim.active((i % 3) + 1)!.router.change({ key: 'k', change: INCREMENT }, (response) => {
+        if (all.push(response) === 600) done(all);
+      });
+  });
+  const sums = responses.map(({ result }) => Number(result?.number)).sort((a, b) => a - b);
+  expect(sums).toEqual(Array.from({ length: 600 }, (_, i) => i + 1));
+  expect(new Set(responses.map(({ version }) => version.counter)).size).toBeLessThan(6);
+});
+
+test.each([1, 2, 3])('contention causes no errors with skewed clocks and n%i down', (down) => {
+  const sim = start(4)
+    .inject({ clock: { nodes: [4] }, stepTicks: -2_000 }, { crash: { nodes: [down] } })
+    .wait(4);
+  const nodes = [1, 2, 3, 4].filter((node) => node !== down);
+  const problems = sim.await<string[]>((done) => {
+    const found: string[] = [];
+    let left = 400;
+    const next = (i: number) => {
+      const { router } = sim.active(nodes[i % 3]!)!;
+      const onEnd = ({ reason }: { readonly reason: string }) => {
+        if (reason !== '' && reason !== 'no such key') found.push(reason);
+        if (--left === 0) done(found);
+        else if (i + 8 < 400) next(i + 8);
+      };
+      const operation = (['put', 'read', 'put', 'delete', 'put', 'increment', 'put'] as const)[
+        i % 7
+      ]!;
+      router.submit({ operation, key: 'k', value: '1' }, onEnd);
+    };
+    for (let i = 0; i < 8; i++) next(i);
+  });
+  expect(problems).toEqual([]);
+});
+
+test('an increment is applied once if its coordinator crashes before it responds', () => {
+  const sim = start();
+  const [primary, second] = replicasOf(sim);
+  const responses = beginIncrement(sim.inject(lose('keyResponse')), second);
+  sim
+    .wait(0.1)
+    .inject({ crash: { nodes: [primary] } })
+    .wait(4);
+  expect(responses.map(({ result }) => result?.number)).toEqual(['1']);
+  expect(sim.request(second, 'read', 'k')).toBe('1');
+});
+
+test('a retry ends as unknown once a put has replaced its receipt', () => {
+  const sim = start();
+  const [primary, second] = replicasOf(sim);
+  const responses = beginIncrement(sim.inject({ ...lose('keyResponse'), for: 50 }), second);
+  sim.wait(0.1).request(primary, 'put', 'k', '10');
+  expect(sim.wait(3).request(second, 'read', 'k')).toBe('10');
+  expect(responses).toMatchObject([{ outcome: 'unknown', reason: 'stale' }]);
+});
+
+describe('the promise of an abandoned round', () => {
+  function withPromise(nodes?: number) {
+    const sim = start(nodes);
+    const [primary, second, third] = replicasOf(sim);
+    sim.request(primary, 'put', 'k', '5');
+    // No accept arrives, so the promise stays open until this fault ends.
+    sim.inject({ ...lose('keyAccept'), for: 30_000 });
+    beginIncrement(sim, primary);
+    return { sim: sim.wait(0.1), primary, second, third };
+  }
+  const isOpen = (sim: ProductionCluster, node: Address) =>
+    acceptorOf(sim, node).promises.openOf('k') !== undefined;
+  /** Keeps the replicas from making new promises. */
+  const NO_PREPARES = { ...lose('keyPrepare'), for: 29_000 };
+
+  test('survives a restart, and is removed with all other state once a round succeeds', () => {
+    const { sim, primary, second } = withPromise();
+    sim.inject(NO_PREPARES, { crash: { nodes: [primary, second] }, restartAfter: 100 }).wait(4);
+    expect(isOpen(sim, second)).toBe(true);
+    sim.wait(60);
+    expect([1, 2, 3].map((node) => acceptorOf(sim, node).isIdle)).toEqual([true, true, true]);
+    expect(sim.request(second, 'read', 'k')).toBe('5');
+  });
+
+  test('is rebuilt after the loss of a disk', () => {
+    const { sim, second } = withPromise();
+    sim.inject(NO_PREPARES, { crash: { nodes: [second] }, restartAfter: 100, wipe: true }).wait(20);
+    expect(isOpen(sim, second)).toBe(true);
+  });
+
+  test('is streamed to a new replica', () => {
+    const { sim, third } = withPromise(4);
+    const before = replicasOf(sim);
+    sim.inject(NO_PREPARES, { removeOwner: third }).wait(4);
+    expect(
+      replicasOf(sim).filter((node) => !before.includes(node) && isOpen(sim, node)),
+    ).toHaveLength(1);
+  });
+});
+
+test('a key that a fast clock has seen expire does not reappear', () => {
+  const sim = start(4);
+  const spare = [1, 2, 3, 4].find((node) => !replicasOf(sim).includes(node))!;
+  const [primary] = replicasOf(sim);
+  change(sim, primary, changeOf({ action: 'set', operand: 'v', expiry: 'after', time: 2_000 }));
+  sim.inject({ clock: { nodes: [spare] }, stepTicks: 3_000 });
+  const reads = [spare, primary].map((node) => sim.request(node, 'read', 'k'));
+  expect(reads).not.toEqual(['no such key', 'v']);
+  expect(sim.wait(2).request(spare, 'read', 'k')).toBe('no such key');
+});
+
+test('fencing tokens grow across deletions, nodes and clock skew', () => {
+  const sim = start();
+  const lock = changeOf({ condition: 'absent', action: 'set', operand: 'me', returns: 'token' });
+  const tokens = replicasOf(sim).map((node, i) => {
+    sim.inject({ clock: { nodes: [node] }, stepTicks: -2_000 * i });
+    const token = BigInt(change(sim, node, lock).result!.number);
+    expect(change(sim, node, lock).result).toMatchObject({ status: 'unmet', number: '' });
+    sim.request(node, 'delete', 'k');
+    return token;
+  });
+  expect([tokens[0]! < tokens[1]!, tokens[1]! < tokens[2]!]).toEqual([true, true]);
+});
+
+test('a change of a missing key that does nothing leaves no tombstone', () => {
+  const sim = start();
+  expect(change(sim, 1, changeOf({ condition: 'present' })).result?.status).toBe('unmet');
+  expect(sim.wait(1).active(1)!.node.recordOf('k')).toBeUndefined();
+});
+
+test('at the memory limit, only changes that add data fail', () => {
+  const replication = { atomic: true, maxMemory: '4KiB' } as const;
+  const sim = new ProductionCluster({ nodes: 3, replication }).wait(3);
+  const append = changeOf({ action: 'append', operand: 'x'.repeat(1_000) });
+  const reasons = Array.from({ length: 5 }, () => change(sim, 1, append).reason);
+  expect([reasons[0], reasons[4]]).toEqual(['', 'out of memory']);
+  expect(change(sim, 1, changeOf({ action: 'delete' })).result?.existed).toBe(true);
+});
+
+test('changes are refused if the settings rule them out', () => {
+  const sim = new ProductionCluster({ nodes: 3 }).wait(3);
+  expect(change(sim, 1, INCREMENT)).toMatchObject({ outcome: 'fail', reason: 'not atomic' });
+});
+
+test('a rolling upgrade enables changes after the last node, and then refuses old nodes', () => {
+  const old = new Set([1, 2, 3]);
+  const { cluster: settings } = cluster({ nodes: 3, preset: 'production' });
+  const sim = new ProductionCluster({ nodes: 3, replication: { atomic: true } }, '1', {
+    flags: (node) => (old.has(node) ? { settings } : {}),
+    lookup: () => [],
+  }).wait(3);
+  const restart = (node: Address) =>
+    sim.inject({ crash: { nodes: [node] }, restartAfter: 100 }).wait(6);
+  for (const node of [1, 2]) {
+    old.delete(node);
+    restart(node);
+    expect(change(sim, node, INCREMENT).reason).toBe('upgrade pending');
+    expect(sim.request(node, 'put', 'k', String(node))).toBe(String(node));
+  }
+  old.delete(3);
+  restart(3);
+  expect([1, 2, 3].map((node) => change(sim, node, INCREMENT).result?.number)).toEqual([
+    '3',
+    '4',
+    '5',
+  ]);
+  old.add(3);
+  restart(3);
+  expect(sim.active(1)!.identityStore.peers.isConnected(3)).toBe(false);
+  expect(change(sim, 1, INCREMENT).result?.number).toBe('6');
+});

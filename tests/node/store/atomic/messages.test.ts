@@ -1,0 +1,42 @@
+import { changeOf } from '../../../../src/node/store/atomic/change';
+import { type AtomicMessage, atomicMessages } from '../../../../src/node/store/atomic/messages';
+
+const ballot = { timestamp: 5, logical: 2, storageId: 7, counter: 2 ** 52 + 1 };
+const result = { status: 'applied', existed: true, previous: '\xff', number: '-1' } as const;
+const receipts = { since: ballot, list: [{ stamp: ballot, id: '1/2', result }] };
+const record = { version: ballot, deleted: false, value: 'v', expiresAt: 9 };
+const change = changeOf({ condition: 'equal', expected: 'a', expiry: 'after', time: 3 });
+const key = 'k';
+
+const MESSAGES: readonly AtomicMessage[] = [
+  { kind: 'keyCommand', stamp: ballot, key, type: 'change', change, id: '', isRetry: true },
+  {
+    kind: 'keyResponse',
+    stamp: ballot,
+    outcome: 'ok',
+    reason: '',
+    version: ballot,
+    expiresAt: 0,
+    result,
+  },
+  { kind: 'keyPrepare', key, ring: 1, ballot, growth: 8, ids: ['1/2'] },
+  {
+    kind: 'keyPromise',
+    ballot,
+    isFull: false,
+    requests: [{ firstBallot: ballot, results: [result] }],
+    receipts,
+    record,
+  },
+  { kind: 'keyAccept', key, ring: 1, record, receipts },
+  { kind: 'keyAccepted', ballot },
+  { kind: 'keyRefusal', ballot, refused: 'keyAccept', reason: 'stale', conflict: ballot },
+  { kind: 'keyLearn', receipts: receipts.list },
+];
+
+test('every message of per-key consensus round-trips', () => {
+  expect(MESSAGES.map(({ kind }) => kind)).toEqual(atomicMessages.kinds().map(({ name }) => name));
+  expect(MESSAGES.map((each) => atomicMessages.decode(atomicMessages.encode(each)))).toEqual(
+    MESSAGES,
+  );
+});
