@@ -161,7 +161,7 @@ test.each<[Omit<ClusterOptions, 'nodes'> & { nodes?: number }, string]>([
   ],
   [
     { store: { clock: 'sundial' as never } },
-    'store.clock: cannot be "sundial": expected wall or hybrid',
+    'store.clock: cannot be "sundial": expected wall, hybrid or vector',
   ],
   [{ store: { ties: 'coin' as never } }, 'store.ties: cannot be "coin": expected actor or arrival'],
   [{ store: { dedupe: 0 as never } }, 'store.dedupe: cannot be 0: expected true or false'],
