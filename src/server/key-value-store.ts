@@ -4,6 +4,7 @@
  */
 
 import type { KeyPage } from '../node/router/cluster-scan';
+import type { Change, ChangeResult } from '../node/store/atomic/change';
 import type { SiblingSet } from '../node/store/messages';
 import type { StoredRecord } from '../node/store/record';
 import type { Info } from './info';
@@ -21,10 +22,16 @@ export type StoreResult =
     }
   /** The key to read or delete does not exist. */
   | { readonly outcome: 'missing'; readonly siblings?: SiblingSet | undefined }
+  | StoreFailure;
+
+export type StoreFailure =
   /** The operation definitely had no effect. */
   | { readonly outcome: 'failed'; readonly reason: string }
   /** The operation may have taken effect, or may still do so. */
   | { readonly outcome: 'unknown'; readonly reason: string };
+
+/** The outcome is `ok` whenever the change was decided, even if its condition was not met. */
+export type ChangeAnswer = { readonly outcome: 'ok'; readonly result: ChangeResult } | StoreFailure;
 
 /** The largest scan cursor. A cursor is a 32-bit ring token. */
 export const CURSOR_MAX = 0xffff_ffff;
@@ -51,6 +58,8 @@ export interface KeyValueStore {
     context?: StoredRecord,
   ): void;
   remove(key: string, done: (answer: StoreResult) => void): void;
+  /** Reads and modifies a key in one atomic step, at most once. */
+  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void;
   /**
    * Returns a page of about `count` keys, or undefined if too few nodes respond. A key that exists
    * for the whole scan appears in at least one page.

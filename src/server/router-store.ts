@@ -4,8 +4,10 @@
  */
 
 import type { ClientRequest, RoutedResult } from '../node/router/request-router';
+import type { Change } from '../node/store/atomic/change';
+import type { ChangeResponse } from '../node/store/atomic/messages';
 import type { StoredRecord } from '../node/store/record';
-import type { StoreResult, KeyPage, KeyValueStore } from './key-value-store';
+import type { ChangeAnswer, StoreResult, KeyPage, KeyValueStore } from './key-value-store';
 import type { ServingNode } from './serving-node';
 
 type Done = (answer: StoreResult) => void;
@@ -29,6 +31,12 @@ export class RouterStore implements KeyValueStore {
 
   remove(key: string, done: Done): void {
     this.submit({ operation: 'delete', key, value: '' }, done);
+  }
+
+  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
+    this.node.execute('change', { key, change }, (response) => {
+      done(toChangeAnswer(response));
+    });
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
@@ -67,4 +75,9 @@ export function toStoreResult(
   return reason === 'no such key'
     ? { outcome: 'missing', siblings }
     : { outcome: 'failed', reason };
+}
+
+export function toChangeAnswer({ outcome, reason, result }: ChangeResponse): ChangeAnswer {
+  if (outcome === 'ok') return { outcome, result: result! };
+  return { outcome: outcome === 'fail' ? 'failed' : outcome, reason };
 }

@@ -1,9 +1,11 @@
-import type { StoreResult, KeyPage, KeyValueStore } from '../../src/server/key-value-store';
-
-interface Entry {
-  readonly value: string;
-  readonly expiresAt: number | undefined;
-}
+import { applyChange, type Entry } from '../../src/node/store/atomic/apply-change';
+import type { Change } from '../../src/node/store/atomic/change';
+import type {
+  ChangeAnswer,
+  StoreResult,
+  KeyPage,
+  KeyValueStore,
+} from '../../src/server/key-value-store';
 
 /** An in-memory store that responds in a microtask and never fails. */
 export class InMemoryStore implements KeyValueStore {
@@ -33,6 +35,15 @@ export class InMemoryStore implements KeyValueStore {
     this.kept.delete(key);
     queueMicrotask(() => {
       done(wasThere ? { outcome: 'ok', value: '' } : { outcome: 'missing' });
+    });
+  }
+
+  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
+    const { entry, result } = applyChange(change, this.find(key), Date.now());
+    if (entry === undefined) this.kept.delete(key);
+    else this.kept.set(key, entry);
+    queueMicrotask(() => {
+      done({ outcome: 'ok', result });
     });
   }
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as poll } from 'node:timers/promises';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
 import { defaultSettings } from '../../src/server/config/settings';
 import { freePort } from './free-port';
@@ -31,6 +32,14 @@ export class RealNodes {
     this.ports.push(port);
     this.running.push(node);
     return node;
+  }
+
+  /** Starts a cluster, and waits until all of its nodes are healthy ring owners. */
+  async startSettled(count: number): Promise<void> {
+    for (let number = 1; number <= count; number++) await this.start(number);
+    const isReady = (node: RunningNode) =>
+      node.status().ring?.owners.length === count && node.healthProblem() === undefined;
+    while (!this.running.every(isReady)) await poll(20);
   }
 
   /** Stops all nodes but keeps their data directories. */

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from 'node:events';
-import type { StoreResult } from '../../src/server/key-value-store';
+import type { Change } from '../../src/node/store/atomic/change';
+import type { ChangeAnswer, StoreFailure, StoreResult } from '../../src/server/key-value-store';
 import { InMemoryStore } from './in-memory-store';
 
 /**
@@ -24,7 +25,11 @@ export class FailingStore extends InMemoryStore {
     if (!this.fails(key, done)) super.remove(key, done);
   }
 
-  private fails(key: string, done: (answer: StoreResult) => void): boolean {
+  override change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
+    if (!this.fails(key, done)) super.change(key, change, done);
+  }
+
+  private fails(key: string, done: (answer: StoreFailure) => void): boolean {
     const outcome = (['failed', 'unknown'] as const).find((word) => key.startsWith(word));
     if (outcome === undefined) return false;
     queueMicrotask(() => {

@@ -1,8 +1,9 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
+import type { Change } from '../../node/store/atomic/change';
 import type { StoredRecord } from '../../node/store/record';
 import { type Info, mergeInfo } from '../info';
-import type { StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
+import type { ChangeAnswer, StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
 
 export const OPERATIONS = ['read', 'put', 'delete'] as const;
 export type OperationName = (typeof OPERATIONS)[number];
@@ -48,6 +49,10 @@ export class InstrumentedStore implements KeyValueStore {
     this.store.remove(key, this.instrument('delete', done));
   }
 
+  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
+    this.store.change(key, change, this.instrument('put', done));
+  }
+
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
     this.store.scan(from, count, done);
   }
@@ -68,10 +73,10 @@ export class InstrumentedStore implements KeyValueStore {
   }
 
   /** Starts timing an operation. Returns a callback that counts its result and then calls `done`. */
-  instrument(
+  instrument<Answer extends Pick<StoreResult, 'outcome'>>(
     operation: OperationName,
-    done: (answer: StoreResult) => void,
-  ): (answer: StoreResult) => void {
+    done: (answer: Answer) => void,
+  ): (answer: Answer) => void {
     const startMs = this.observer === undefined ? 0 : performance.now();
     return (answer) => {
       this.observer?.observeLatency(operation, (performance.now() - startMs) / 1000);

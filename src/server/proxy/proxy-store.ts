@@ -6,10 +6,17 @@ import {
   type CallResult,
   type ClientCall,
 } from '../../node/client/cluster-client';
+import type { Change } from '../../node/store/atomic/change';
 import type { StoredRecord } from '../../node/store/record';
 import type { SocketHost } from '../client/socket-host';
 import type { Info } from '../info';
-import type { KeyPage, KeyValueStore, StoreResult } from '../key-value-store';
+import type {
+  ChangeAnswer,
+  KeyPage,
+  KeyValueStore,
+  StoreFailure,
+  StoreResult,
+} from '../key-value-store';
 
 type Done = (answer: StoreResult) => void;
 
@@ -33,6 +40,12 @@ export class ProxyStore implements KeyValueStore {
 
   remove(key: string, done: Done): void {
     this.submit({ kind: 'delete', key }, done);
+  }
+
+  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
+    this.host.submit({ kind: 'change', key, change }, CALL_TIMEOUT_TICKS, (result) => {
+      done(result.changed ? { outcome: 'ok', result: result.changed } : toFailure(result));
+    });
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
@@ -72,9 +85,15 @@ function cacheInfo({ wastedPrefetches, ...others }: CacheStats): Info[string] {
   return Object.fromEntries(fields.map(([name, value]) => [`cache_${name}`, value]));
 }
 
-function toStoreResult({ outcome, reason, value, expiresAt, siblings }: CallResult): StoreResult {
+function toStoreResult(result: CallResult): StoreResult {
+  const { outcome, value, expiresAt, siblings } = result;
   if (outcome === 'ok') return { outcome, value, expiresAt: expiresAt || undefined, siblings };
-  return outcome === 'missing'
-    ? { outcome, siblings }
-    : { outcome, reason: reason || 'no node responded' };
+  return outcome === 'missing' ? { outcome, siblings } : toFailure(result);
+}
+
+function toFailure({ outcome, reason }: CallResult): StoreFailure {
+  return {
+    outcome: outcome === 'failed' ? outcome : 'unknown',
+    reason: reason || 'no node responded',
+  };
 }

@@ -1,6 +1,6 @@
 /** Checks a request's authentication, transaction state and arity, then runs its command. */
 
-import { type CommandCall, CommandError, arityError } from './commands/command';
+import { type CommandCall, CommandError, arityError, SHOWN_MAX } from './commands/command';
 import { COMMANDS } from './commands/command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './reply';
@@ -9,11 +9,6 @@ import { transactionReply } from './commands/transactions';
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
   'ERR the last SELECT failed: only database 0 exists; remove the database number from the client URL or send SELECT 0';
-/**
- * Maximum number of bytes of the command name, and of its arguments, that an "unknown command"
- * error repeats.
- */
-const SHOWN_MAX = 128;
 
 /**
  * Replies to the request, either immediately or when its command completes.

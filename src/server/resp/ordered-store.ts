@@ -1,9 +1,18 @@
+import type { Change } from '../../node/store/atomic/change';
 import type { StoredRecord } from '../../node/store/record';
-import { bytesRead, type StoreResult, type KeyPage, type KeyValueStore } from '../key-value-store';
+import {
+  bytesRead,
+  type ChangeAnswer,
+  type StoreResult,
+  type KeyPage,
+  type KeyValueStore,
+} from '../key-value-store';
 import type { AdmissionControl, AdmittedOperation } from './admission-control';
 import { Queue } from './queue';
 
 type Done<Result> = (result: Result) => void;
+/** `failed` means that too few nodes responded. */
+type ScanEnd = 'complete' | 'stopped' | 'failed';
 
 /** Maximum number of unfinished store operations per connection. */
 const OPERATIONS_MAX = 128;
@@ -29,6 +38,9 @@ export class OrderedStore {
    * tries to continue it. It is called whenever an operation on a key finishes.
    */
   private resume: (() => void) | undefined;
+  /** Whether `scanAll` is in progress, which blocks later commands even between its pages. */
+  private isScanning = false;
+  private isCanceled = false;
 
   constructor(
     private readonly store: KeyValueStore,
@@ -36,7 +48,7 @@ export class OrderedStore {
   ) {}
 
   get isFull(): boolean {
-    return this.resume !== undefined || !this.hasCapacity;
+    return this.resume !== undefined || this.isScanning || !this.hasCapacity;
   }
 
   read(key: string, done: Done<StoreResult>): void {
@@ -64,6 +76,52 @@ export class OrderedStore {
     this.submitInKeyOrder(key, undefined, done, (ended) => {
       this.store.remove(key, ended);
     });
+  }
+
+  /** Deletes keys concurrently. `done` receives the results in the order of the keys. */
+  removeEach(keys: readonly string[], done: Done<readonly StoreResult[]>): void {
+    if (keys.length === 0) done([]);
+    else this.forEach(keys, this.remove.bind(this), done);
+  }
+
+  change(key: string, change: Change, done: Done<ChangeAnswer>): void {
+    // A change reads and rewrites the whole value, however small its operand is.
+    const bytes = change.operand.length + change.expected.length + this.admission.costOf(undefined);
+    this.submitInKeyOrder(key, bytes, done, (ended) => {
+      this.store.change(key, change, (answer) => {
+        if (answer.outcome === 'ok' && change.returns === 'previous')
+          this.observeRead(answer.result.previous.length);
+        ended(answer);
+      });
+    });
+  }
+
+  /**
+   * Scans all keys in pages of about `count` keys.
+   * @param visit handles a page, and then calls `proceed` with whether to continue
+   */
+  scanAll(
+    count: number,
+    visit: (keys: readonly string[], proceed: Done<boolean>) => void,
+    done: Done<ScanEnd>,
+  ): void {
+    const end = (how: ScanEnd) => {
+      this.isScanning = false;
+      done(how);
+    };
+    const onPage = (page: KeyPage | undefined) => {
+      if (page === undefined || this.isCanceled) {
+        end('failed');
+        return;
+      }
+      visit(page.keys, (continues) => {
+        if (!continues || this.isCanceled) end('stopped');
+        else if (page.next === 0) end('complete');
+        else this.scan(page.next, count, onPage);
+      });
+    };
+    this.isScanning = true;
+    this.scan(0, count, onPage);
   }
 
   scan(from: number, count: number, done: Done<KeyPage | undefined>): void {
@@ -122,6 +180,7 @@ export class OrderedStore {
 
   /** Drops the operations that have not started. Nothing may be submitted afterwards. */
   cancel(): void {
+    this.isCanceled = true;
     this.resume = undefined;
     this.keys.clear();
     this.admission.cancel(this.awaitingAdmission);
@@ -144,16 +203,19 @@ export class OrderedStore {
       });
     };
     this.resume = () => {
-      if (this.unfinished === 0) this.admission.submit({ bytes, start }, this.awaitingAdmission);
+      if (this.unfinished > 0) return;
+      // The operation whose callback submitted this barrier is about to call `resume` again.
+      this.resume = () => undefined;
+      this.admission.submit({ bytes, start }, this.awaitingAdmission);
     };
     this.resume();
   }
 
-  private submitInKeyOrder(
+  private submitInKeyOrder<Result>(
     key: string,
     bytes: AdmittedOperation['bytes'],
-    done: Done<StoreResult>,
-    run: (ended: Done<StoreResult>) => void,
+    done: Done<Result>,
+    run: (ended: Done<Result>) => void,
   ): void {
     const operation = this.track(bytes, run, (answer) => {
       this.submitNextOf(key);

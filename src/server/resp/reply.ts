@@ -28,7 +28,7 @@ export function error(text: string): string {
   return `-${toByteString(text.replace(/[\r\n]/g, ' '))}\r\n`;
 }
 
-export function integer(number: number): string {
+export function integer(number: number | bigint): string {
   return `:${number}\r\n`;
 }
 

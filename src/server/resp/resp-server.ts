@@ -6,6 +6,7 @@ import type { KeyValueStore } from '../key-value-store';
 import type { LibraryHandler } from '../library-handler';
 import type { RingControl } from '../admin/ring-control';
 import { TrafficCounter } from '../net/traffic-counter';
+import { VALUE_BYTES_MAX } from './request-parser';
 import { AdmissionControl } from './admission-control';
 import { ClientMemory } from './client-memory';
 import { Connection } from './connection';
@@ -80,6 +81,7 @@ export class RespServer {
     settings: () => ({
       databases: '1',
       maxclients: String(this.connectionsMax),
+      'proto-max-bulk-len': String(VALUE_BYTES_MAX),
       // Report AOF and RDB persistence as off, because this server writes neither Redis file
       // format.
       appendonly: 'no',

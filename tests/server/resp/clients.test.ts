@@ -47,7 +47,7 @@ describe('ioredis', () => {
         .pipeline()
         .set('a', 1)
         .get('a')
-        .incr('a')
+        .lpush('a', 1)
         .set('a', 2)
         .get('a')
         .exec();
@@ -98,7 +98,7 @@ describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
           expect(found).toEqual(['a', 'b', 'c']);
           await expect(client.multi().set('d', '1').exec()).rejects.toThrow();
           expect(await client.exists('d')).toBe(0);
-          await expect(client.incr('b')).rejects.toThrow('ERR INCR is not supported');
+          expect(await client.incr('b')).toBe(2);
         } finally {
           await client.close();
         }

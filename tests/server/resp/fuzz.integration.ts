@@ -3,10 +3,8 @@
  * process, so an uncaught exception in any of them fails the test.
  */
 
-import { setTimeout as poll } from 'node:timers/promises';
 import type { RespCommand } from '../../../src/server/resp/commands/command';
 import { COMMANDS } from '../../../src/server/resp/commands/command-table';
-import type { RunningNode } from '../../../src/server/running-node';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
 import { exchange, request } from '../../support/resp-servers';
@@ -27,9 +25,13 @@ const BOUNDARIES: readonly Word[] = [
 ];
 const LARGEST = [1_048_576, 1_048_577].map((length) => Buffer.alloc(length, 0xff));
 
+/** FLUSHDB and FLUSHALL take no data, and would delete the key that shows the store to be intact. */
+const FUZZED = [...COMMANDS.values()].filter(({ name }) => !name.startsWith('flush'));
+
 /** Options and subcommands, which the command table does not describe. */
 const OPTIONS: Readonly<Record<string, readonly string[]>> = {
-  set: ['k v EX 100', 'k v PX 1', 'k v EXAT 4102444800', 'k v PXAT 1'],
+  set: ['k v EX 100', 'k v PX 1', 'k v EXAT 4102444800', 'k v PXAT 1', 'k v IFEQ v GET PX 100'],
+  getex: ['1 EX 100'],
   mset: ['k v l w'],
   scan: ['0 MATCH * COUNT 10 TYPE string'],
   hello: ['3 AUTH default password SETNAME name'],
@@ -61,7 +63,7 @@ function pick<Item>(items: readonly Item[], random: Stream): Item {
 
 /** An example with up to three arguments inserted, replaced or removed. */
 function randomRequest(random: Stream): Word[] {
-  const command = pick([...COMMANDS.values()], random);
+  const command = pick(FUZZED, random);
   const words: Word[] = pick(examplesOf(command), random);
   for (let edits = random.below(4); edits > 0; edits--) {
     const word = pick(random.below(200) === 0 ? LARGEST : BOUNDARIES, random);
@@ -91,7 +93,6 @@ function countReplies(text: string): number {
 }
 
 const cluster = new RealNodes();
-const nodes: RunningNode[] = [];
 let connections = 0;
 
 function send(bytes: Buffer | string): Promise<string> {
@@ -106,10 +107,7 @@ async function expectOneReplyEach(requests: readonly (readonly Word[])[]): Promi
 }
 
 beforeAll(async () => {
-  for (const number of [1, 2, 3]) nodes.push(await cluster.start(number));
-  const isReady = (node: RunningNode) =>
-    node.status().ring?.owners.length === 3 && node.healthProblem() === undefined;
-  while (!nodes.every(isReady)) await poll(20);
+  await cluster.startSettled(3);
   await send('SET canary intact\r\n');
 });
 
@@ -121,20 +119,17 @@ afterEach(async () => {
 
 afterAll(() => cluster.end());
 
-test.each([...COMMANDS.values()])(
-  '$name with every boundary in every position',
-  async (command) => {
-    for (const example of examplesOf(command)) {
-      const words: Word[] = [command.name, ...example];
-      await expectOneReplyEach([words, [...words, '']]);
-      for (let position = 1; position < words.length; position++) {
-        await expectOneReplyEach(
-          [...BOUNDARIES, ...LARGEST].map((word) => words.with(position, word)),
-        );
-      }
+test.each(FUZZED)('$name with every boundary in every position', async (command) => {
+  for (const example of examplesOf(command)) {
+    const words: Word[] = [command.name, ...example];
+    await expectOneReplyEach([words, [...words, '']]);
+    for (let position = 1; position < words.length; position++) {
+      await expectOneReplyEach(
+        [...BOUNDARIES, ...LARGEST].map((word) => words.with(position, word)),
+      );
     }
-  },
-);
+  }
+});
 
 describe.each(Array.from({ length: scaledTrials(64) }, (_, seed) => seed))('seed %i', (seed) => {
   test('concurrent random pipelines', async () => {

@@ -25,6 +25,7 @@ export function addIntegers(a: string, b: string): Sum {
 type Fraction = readonly [bigint, bigint];
 
 const FLOAT = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
+const HEX_FLOAT = /^([+-]?)0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
 const INFINITY = /^[+-]?inf(?:inity)?$/i;
 /** Redis computes with the x86 long double, which has this precision and range. */
 const SIGNIFICAND_BITS = 64;
@@ -46,17 +47,22 @@ export function addFloats(a: string, b: string): Sum {
   return { text: decimals === '' ? whole : `${whole}.${decimals}` };
 }
 
-/** Returns undefined if the text is not a decimal number within the range of a long double. */
+/** Returns undefined if the text is not a decimal or hexadecimal number within the range of a long double. */
 function parseFloat(text: string): Fraction | 'infinite' | undefined {
   if (INFINITY.test(text)) return 'infinite';
-  const match = text.length < NUMBER_LENGTH_MAX ? FLOAT.exec(text) : null;
+  if (text.length >= NUMBER_LENGTH_MAX) return undefined;
+  const hex = HEX_FLOAT.exec(text);
+  const match = hex ?? FLOAT.exec(text);
   if (match === null) return undefined;
-  const [, sign, whole, decimals = '', exponent = '0'] = match;
-  const digits = BigInt(`${sign}${whole}${decimals}`);
-  if (digits === 0n) return [0n, 1n];
-  const power = Number(exponent) - decimals.length;
-  if (Math.abs(power) > 2 * NUMBER_LENGTH_MAX) return undefined;
-  const scale = powerOfTen(Math.abs(power));
+  const [, sign, whole, fraction = '', exponent = '0'] = match;
+  const magnitude = BigInt(`${hex ? '0x' : ''}${whole}${fraction}`);
+  if (magnitude === 0n) return [0n, 1n];
+  const digits = sign === '-' ? -magnitude : magnitude;
+  // The exponent of a hexadecimal number is a power of two, and each of its digits has four bits.
+  const perDigit = hex ? 4 : 1;
+  const power = Number(exponent) - perDigit * fraction.length;
+  if (Math.abs(power) > 2 * perDigit * NUMBER_LENGTH_MAX) return undefined;
+  const scale = hex ? 1n << BigInt(Math.abs(power)) : powerOfTen(Math.abs(power));
   return toLongDouble(power < 0 ? [digits, scale] : [digits * scale, 1n]);
 }
 

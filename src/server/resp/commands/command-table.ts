@@ -1,9 +1,12 @@
 /** All supported commands, keyed by lowercase name. */
 
+import { ATOMIC_COMMANDS } from './atomic-commands';
 import type { RespCommand } from './command';
 import { commandCommand } from './introspection';
 import { CONNECTION_COMMANDS } from './connection-commands';
+import { EXPIRE_COMMANDS } from './expire-commands';
 import { KEY_COMMANDS } from './key-commands';
+import { KEYSPACE_COMMANDS } from './keyspace-commands';
 import { ringCommand } from './ring-command';
 import { ringsimCommand } from './ringsim-command';
 import { SERVER_COMMANDS } from './server-commands';
@@ -12,7 +15,10 @@ import { STRING_COMMANDS } from './string-commands';
 const table = new Map(
   [
     ...STRING_COMMANDS,
+    ...ATOMIC_COMMANDS,
     ...KEY_COMMANDS,
+    ...EXPIRE_COMMANDS,
+    ...KEYSPACE_COMMANDS,
     ...CONNECTION_COMMANDS,
     ...SERVER_COMMANDS,
     ringCommand,

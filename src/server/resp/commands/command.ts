@@ -1,6 +1,7 @@
 /** The command interface, and helpers for parsing arguments. */
 
 import { isUtf8 } from 'node:buffer';
+import { parseInteger as parseDecimal } from '../../../node/store/atomic/numbers';
 import type { OrderedStore } from '../ordered-store';
 import { unsupportedCommandError } from './unsupported-commands';
 import type { RespVersion } from '../reply';
@@ -52,10 +53,13 @@ export interface RespCommand {
 export class CommandError extends Error {}
 
 export const SYNTAX_ERROR = 'ERR syntax error';
+export const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
+export const INT64_MIN = -(2n ** 63n);
+/** The maximum number of bytes of a client's input that an error message repeats. */
+export const SHOWN_MAX = 128;
 
 const KEY_BYTES_MAX = 1024;
 const PATTERN_BYTES_MAX = 4096;
-const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 export function parseKey(arg: Buffer): string {
   if (arg.length === 0) throw new CommandError('ERR invalid key: must not be empty');
@@ -69,16 +73,16 @@ export function parseKey(arg: Buffer): string {
   return arg.toString('utf8');
 }
 
-/**
- * Parses a 64-bit integer argument, as Redis does. The result is rounded beyond 2^53, so callers
- * must check their own range.
- */
+/** Parses a 64-bit integer argument, as Redis does. */
+export function parseInt64(arg: Buffer): bigint {
+  const value = parseDecimal(arg.toString('latin1'));
+  if (value === undefined) throw new CommandError(NOT_AN_INTEGER);
+  return value;
+}
+
+/** Like `parseInt64`, but rounds beyond 2^53, so callers must check their own range. */
 export function parseInteger(arg: Buffer): number {
-  const text = arg.toString('latin1');
-  if (!INTEGER.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) {
-    throw new CommandError('ERR value is not an integer or out of range');
-  }
-  return Number(text);
+  return Number(parseInt64(arg));
 }
 
 /**
@@ -104,6 +108,6 @@ export function arityError(name: string): string {
 export function unknownSubcommandError(command: string, name: string): string {
   return (
     unsupportedCommandError(`${command}|${name}`) ??
-    `ERR unknown subcommand '${name.slice(0, 128)}' of ${command.toUpperCase()}`
+    `ERR unknown subcommand '${name.slice(0, SHOWN_MAX)}' of ${command.toUpperCase()}`
   );
 }

@@ -2,7 +2,7 @@
  * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
  */
 
-import type { StoreResult } from '../../key-value-store';
+import type { StoreFailure, StoreResult } from '../../key-value-store';
 import { error } from '../reply';
 
 const OUT_OF_MEMORY = 'out of memory';
@@ -27,6 +27,9 @@ const ADVICE: Readonly<Record<string, string>> = {
 /** Maximum number of keys named in the error reply to a multi-key write. */
 const NAMED_KEYS_MAX = 1_000;
 
+export const SCAN_FAILED = 'too few nodes responded to cover the whole key space';
+export const KEYS_UNKNOWN = error(`UNAVAILABLE ${SCAN_FAILED}`);
+
 export function withAdvice(reason: string): string {
   const advice = ADVICE[reason];
   return advice === undefined ? reason : `${reason} (${advice})`;
@@ -34,7 +37,12 @@ export function withAdvice(reason: string): string {
 
 /** Whether the same write would fail again, however healthy the cluster is. */
 export function isPreconditionFailure(reason: string): boolean {
-  return reason === 'too many siblings' || reason === 'no vector clocks';
+  return reason === 'too many siblings' || reason === 'no vector clocks' || lacksAtomic(reason);
+}
+
+/** Whether an operation failed because the cluster does not offer atomic operations. */
+export function lacksAtomic(reason: string): boolean {
+  return reason === 'upgrade pending' || reason === 'not atomic';
 }
 
 /**
@@ -97,6 +105,16 @@ export function multiWriteError(
   const certainCode = failed.length === keys.length ? failureCode(problem.reason) : 'PARTIAL';
   const code = unknown.length > 0 ? 'UNKNOWN' : certainCode;
   return error(`${code} ${parts.join('; ')}. Cause: ${withAdvice(problem.reason)}`);
+}
+
+/** The error reply for a FLUSHDB that stopped after it had deleted `deleted` keys. */
+export function flushError({ outcome, reason }: StoreFailure, deleted: number): string {
+  const certainCode = deleted === 0 ? failureCode(reason) : 'PARTIAL';
+  const code = outcome === 'unknown' ? 'UNKNOWN' : certainCode;
+  const count = `${outcome === 'unknown' ? 'at least ' : ''}${deleted}`;
+  return error(
+    `${code} the flush stopped after deleting ${count} of the keys; repeat it to delete the rest. Cause: ${withAdvice(reason)}`,
+  );
 }
 
 function formatKeys(keys: readonly string[]): string {

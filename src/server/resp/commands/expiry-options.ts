@@ -1,24 +1,33 @@
-/** Parses the expiry arguments of SET, SETEX and PSETEX. */
+/** Parses the expiry times of SET, GETEX, EXPIRE and their variants. */
 
-import { CommandError, parseInteger } from './command';
+import type { Change } from '../../../node/store/atomic/change';
+import { CommandError, parseInt64 } from './command';
 
 /** EX and PX are relative (seconds and milliseconds); EXAT and PXAT are Unix timestamps. */
 export type ExpiryOption = 'ex' | 'px' | 'exat' | 'pxat';
 
-export function isExpiryOption(arg: string): arg is ExpiryOption {
-  return arg === 'ex' || arg === 'px' || arg === 'exat' || arg === 'pxat';
-}
+export type Expiry = Pick<Change, 'expiry' | 'time'>;
 
 /**
- * Returns the expiry time in Unix milliseconds.
- * @param command command name for the error message
+ * @param command the command name for the error message
+ * @param minMs the lowest valid time. A negative time becomes 0, which has already passed.
  */
-export function parseExpiry(option: ExpiryOption, arg: Buffer, command: string): number {
+export function parseExpiry(
+  option: ExpiryOption,
+  arg: Buffer,
+  command: string,
+  minMs = 1n,
+): Expiry {
   const isInSeconds = option === 'ex' || option === 'exat';
-  const given = parseInteger(arg) * (isInSeconds ? 1000 : 1);
-  const base = option === 'ex' || option === 'px' ? Date.now() : 0;
-  if (given <= 0 || given > Number.MAX_SAFE_INTEGER - base) {
+  const isRelative = option === 'ex' || option === 'px';
+  const ms = parseInt64(arg) * (isInSeconds ? 1000n : 1n);
+  if (ms < minMs || ms > Number.MAX_SAFE_INTEGER - (isRelative ? Date.now() : 0))
     throw new CommandError(`ERR invalid expire time in '${command}' command`);
-  }
-  return base + given;
+  return { expiry: isRelative ? 'after' : 'at', time: Math.max(Number(ms), 0) };
+}
+
+/** Returns the expiry time in Unix milliseconds, or undefined if there is none. */
+export function expiryTimeOf({ expiry, time }: Expiry): number | undefined {
+  if (expiry === 'after') return Date.now() + time;
+  return expiry === 'at' ? time : undefined;
 }

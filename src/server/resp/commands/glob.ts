@@ -1,3 +1,11 @@
+/** Upper limit on the number of keys in a page multiplied by the length of the pattern. */
+const MATCH_COST_MAX = 16_384;
+
+/** The number of keys to match at a time, which bounds how long matching blocks the event loop. */
+export function affordableKeys(pattern: string): number {
+  return Math.floor(MATCH_COST_MAX / Math.max(pattern.length, 1));
+}
+
 /**
  * Matches a Redis glob pattern: `*`, `?`, `[abc]`, `[^a-c]` and backslash escapes. Backtracks only
  * to the last `*`, which avoids exponential run time.

@@ -11,33 +11,21 @@ import {
   SYNTAX_ERROR,
   parseKeyword,
 } from './command';
-import { matchesGlob } from './glob';
-import { readError, multiWriteError } from './error-replies';
-import { array, bulk, error, integer, simple, toByteString } from '../reply';
+import { affordableKeys, matchesGlob } from './glob';
+import { KEYS_UNKNOWN, readError, multiWriteError } from './error-replies';
+import { array, bulk, integer, simple, toByteString } from '../reply';
 
 const COUNT_DEFAULT = 10;
 /** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */
 const COUNT_MAX = 10_000;
-/**
- * Upper limit on the number of keys in a SCAN page multiplied by the length of the MATCH pattern.
- * It bounds the time spent matching one page.
- */
-const MATCH_COST_MAX = 16_384;
-const KEYS_UNKNOWN = error('UNAVAILABLE too few nodes responded to cover the whole key space');
 const CURSOR = /^[0-9]{1,16}$/;
 
 function remove({ args, store, respond }: CommandCall): void {
   const keys = args.slice(1).map(parseKey);
-  store.forEach<StoreResult>(
-    keys,
-    (key, done) => {
-      store.remove(key, done);
-    },
-    (removed) => {
-      const count = removed.filter(({ outcome }) => outcome === 'ok').length;
-      respond(multiWriteError(keys, removed) ?? integer(count));
-    },
-  );
+  store.removeEach(keys, (removed) => {
+    const count = removed.filter(({ outcome }) => outcome === 'ok').length;
+    respond(multiWriteError(keys, removed) ?? integer(count));
+  });
 }
 
 function exists({ args, store, respond }: CommandCall): void {
@@ -115,8 +103,7 @@ function scan({ args, store, respond }: CommandCall): void {
   if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
     throw new CommandError('ERR invalid cursor');
   const { pattern, type, count } = parseScanOptions(args.slice(2));
-  const affordable = Math.floor(MATCH_COST_MAX / (pattern?.length ?? 1));
-  store.scan(Number(cursor), Math.min(count, affordable), (page) => {
+  store.scan(Number(cursor), Math.min(count, affordableKeys(pattern ?? '')), (page) => {
     if (page === undefined) {
       respond(KEYS_UNKNOWN);
       return;
@@ -159,6 +146,14 @@ export const KEY_COMMANDS: readonly RespCommand[] = [
     name: 'exists',
     arity: -2,
     summary: 'Returns how many of the given keys exist.',
+    group: 'generic',
+    keys: [1, -1, 1],
+    run: exists,
+  },
+  {
+    name: 'touch',
+    arity: -2,
+    summary: 'Returns how many of the given keys exist, like EXISTS; access times are not tracked.',
     group: 'generic',
     keys: [1, -1, 1],
     run: exists,

@@ -9,12 +9,13 @@ import {
   CommandError,
   parseKey,
   SYNTAX_ERROR,
-  parseKeyword,
+  parseInt64,
   arityError,
 } from './command';
-import { type ExpiryOption, isExpiryOption, parseExpiry } from './expiry-options';
+import { type ExpiryOption, expiryTimeOf, parseExpiry } from './expiry-options';
 import { readError, writeError, multiWriteError, withAdvice } from './error-replies';
-import { unsupportedOptionError } from './unsupported-commands';
+import { type ChangeReply, previousValue, runChange } from './run-change';
+import { conditionOf, expiryOf, parseOptions, SET_GRAMMAR } from './set-options';
 import { array, bulk, error, integer, nullReply, OK, type RespVersion } from '../reply';
 
 /** Limit on the total size of the values in one MGET reply. */
@@ -29,7 +30,7 @@ function valueReply(answer: StoreResult, protocol: RespVersion): string {
   return readError(answer) ?? nullReply(protocol);
 }
 
-function get({ args, protocol, store, respond }: CommandCall): void {
+export function get({ args, protocol, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
     respond(valueReply(found, protocol));
   });
@@ -71,6 +72,20 @@ function strlen({ args, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
     const length = found.outcome === 'ok' ? found.value.length : 0;
     respond(readError(found) ?? integer(length));
+  });
+}
+
+function getRange({ args, store, respond }: CommandCall): void {
+  const [start, end] = [parseInt64(args[2]!), parseInt64(args[3]!)];
+  store.read(parseKey(args[1]!), (found) => {
+    const value = found.outcome === 'ok' ? found.value : '';
+    // As in Redis, an offset before the start of the value selects its first byte.
+    const indexOf = (offset: bigint) =>
+      Math.max(Number(offset) + (offset < 0 ? value.length : 0), 0);
+    const isReversed = start < 0 && start > end;
+    respond(
+      readError(found) ?? bulk(isReversed ? '' : value.slice(indexOf(start), indexOf(end) + 1)),
+    );
   });
 }
 
@@ -122,32 +137,35 @@ function write(
 }
 
 function set(call: CommandCall): void {
-  const [, key, value, ...options] = call.args;
-  let expiresAt: number | undefined;
-  let context: StoredRecord | undefined;
-  while (options.length > 0) {
-    const option = parseKeyword(options.shift());
-    const unsupported = unsupportedOptionError(option);
-    if (unsupported !== undefined) throw new CommandError(unsupported);
-    if (option === 'context' && context === undefined && options.length > 0) {
-      context = decodeContext(parseKey(key!), String(options.shift()));
-      if (context === undefined) throw new CommandError(`ERR CONTEXT ${INVALID_CONTEXT}`);
-      continue;
-    }
-    const time = options.shift();
-    if (!isExpiryOption(option) || time === undefined || expiresAt !== undefined) {
-      throw new CommandError(SYNTAX_ERROR);
-    }
-    expiresAt = parseExpiry(option, time, 'set');
+  const [, key, value] = call.args;
+  const options = parseOptions(call.args.slice(3), SET_GRAMMAR);
+  const expiry = expiryOf(options, 'set');
+  const token = options.context?.argument;
+  if ((options.condition ?? options.get) === undefined && expiry.expiry !== 'keep') {
+    write(call, value!, expiryTimeOf(expiry), token && parseContext(parseKey(key!), token));
+    return;
   }
-  write(call, value!, expiresAt, context);
+  if (token !== undefined) throw new CommandError(SYNTAX_ERROR);
+  const operand = value!.toString('latin1');
+  const change = { action: 'set', operand, ...conditionOf(options), ...expiry } as const;
+  if (options.get === undefined) runChange(call, change, okIfApplied);
+  else runChange(call, { ...change, returns: 'previous' }, previousValue);
+}
+
+const okIfApplied: ChangeReply = ({ status }, protocol) =>
+  status === 'applied' ? OK : nullReply(protocol);
+
+function parseContext(key: string, token: Buffer): StoredRecord {
+  const context = decodeContext(key, String(token));
+  if (context === undefined) throw new CommandError(`ERR CONTEXT ${INVALID_CONTEXT}`);
+  return context;
 }
 
 /** Creates the handler for SETEX or PSETEX, which take a key, a TTL and a value. */
 function setWith(option: ExpiryOption): RespCommand['run'] {
   return (call) => {
     const [, , time, value] = call.args;
-    write(call, value!, parseExpiry(option, time!, call.name));
+    write(call, value!, expiryTimeOf(parseExpiry(option, time!, call.name)));
   };
 }
 
@@ -193,7 +211,7 @@ export const STRING_COMMANDS: readonly RespCommand[] = [
   {
     name: 'set',
     arity: -3,
-    summary: 'Sets the value of a key, with an optional expiry (EX, PX, EXAT or PXAT).',
+    summary: 'Sets the value of a key, with an optional condition and expiry time.',
     group: 'string',
     isWrite: true,
     keys: [1, 1, 1],
@@ -233,6 +251,14 @@ export const STRING_COMMANDS: readonly RespCommand[] = [
     isWrite: true,
     keys: [1, -1, 2],
     run: mset,
+  },
+  {
+    name: 'getrange',
+    arity: 4,
+    summary: 'Returns the bytes of a value between two offsets, inclusive.',
+    group: 'string',
+    keys: [1, 1, 1],
+    run: getRange,
   },
   {
     name: 'strlen',

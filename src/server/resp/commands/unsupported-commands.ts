@@ -1,36 +1,39 @@
 /** The Redis commands that this server does not support, with the reason for each. */
 
-const READ_MODIFY_WRITE =
-  'the command requires an atomic read-modify-write, which quorum replication cannot provide';
 const MULTI_KEY_ATOMICITY =
   'keys are stored on different replicas, so multi-key operations cannot be atomic';
 const ONLY_STRINGS = 'only string values are stored, not lists, hashes, sets or streams';
 const CHANNELS = 'this server does not implement Pub/Sub';
-const SCRIPTS = 'scripts must run atomically, which quorum replication cannot provide';
+const SCRIPTS =
+  'this server has no Lua interpreter; for atomic updates of one key, use SET with NX or IFEQ, DELIFEQ or INCR';
 const ADMINISTRATION = 'Redis administration commands do not apply to this server';
 
 /** Lowercase command names, grouped by reason. A subcommand is written `command|subcommand`. */
 const UNSUPPORTED: readonly (readonly [string, string])[] = [
+  [MULTI_KEY_ATOMICITY, 'copy msetex msetnx rename renamenx'],
+  ['there are no transactions; use SET with IFEQ for compare-and-set', 'watch unwatch'],
+  ['only database 0 exists', 'move swapdb'],
+  ['use DEL, or DELIFEQ to compare the value first', 'delex'],
   [
-    READ_MODIFY_WRITE,
-    'append bitfield bitop copy decr decrby delex expire expireat getdel getex getset incr incrby incrbyfloat move msetnx persist ' +
-      'pexpire pexpireat pfadd pfmerge rename renamenx restore setbit setnx setrange',
+    'this server does not implement bitmaps; use GETRANGE and SETRANGE to access bytes',
+    'bitcount bitfield bitfield_ro bitop bitpos getbit setbit',
   ],
-  [MULTI_KEY_ATOMICITY, 'watch unwatch flushall flushdb msetex swapdb'],
+  ['this server does not implement HyperLogLog', 'pfadd pfcount pfdebug pfmerge pfselftest'],
+  ['this server does not use the serialization format of Redis; use GET and SET', 'dump restore'],
   [SCRIPTS, 'eval eval_ro evalsha evalsha_ro fcall fcall_ro function script'],
   [
     ONLY_STRINGS,
     'blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin geoadd geodist geohash geopos georadius ' +
       'georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore hdel hexists hexpire hget hgetall ' +
       'hincrby hincrbyfloat hkeys hlen hmget hmset hpexpire hpttl hrandfield hscan hset hsetnx hstrlen httl hvals ' +
-      'lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim pfcount rpop rpoplpush rpush ' +
+      'lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush ' +
       'rpushx sadd scard sdiff sdiffstore sinter sintercard sinterstore sismember smembers smismember smove sort ' +
       'sort_ro spop srandmember srem sscan sunion sunionstore xack xadd xautoclaim xclaim xdel xgroup xinfo xlen ' +
       'xpending xrange xread xreadgroup xrevrange xsetid xtrim zadd zcard zcount zdiff zdiffstore zincrby zinter ' +
       'zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex zrangebyscore ' +
       'zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex ' +
       'zrevrangebyscore zrevrank zscan zscore zunion zunionstore hexpireat hexpiretime hgetdel ' +
-      'hgetex hpersist hpexpireat hpexpiretime hsetex pfdebug pfselftest xackdel xdelex',
+      'hgetex hpersist hpexpireat hpexpiretime hsetex xackdel xdelex',
   ],
   [
     CHANNELS,
@@ -42,12 +45,9 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
       'role save shutdown slaveof slowlog sync wait waitaof replconf client|kill client|pause client|unblock ' +
       'client|unpause config|resetstat config|rewrite config|set',
   ],
-  ['listing all keys in one reply is too expensive; use SCAN to iterate over the keys', 'keys'],
-  [
-    'use GET to read the whole value',
-    'bitcount bitpos bitfield_ro digest dump getbit getrange lcs substr',
-  ],
-  ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object touch'],
+  ['use GET to read the whole value', 'digest lcs'],
+  ['use GETRANGE', 'substr'],
+  ['access times and encodings are not tracked; use EXISTS or STRLEN', 'object'],
   ['this server cannot select a random key; use SCAN', 'randomkey'],
   [
     'any node can serve any key; configure the client for standalone mode instead of cluster mode',
@@ -77,10 +77,10 @@ export function unsupportedCommandError(name: string): string | undefined {
     : `ERR ${name.replace('|', ' ').toUpperCase()} is not supported: ${reason}`;
 }
 
-const UNSUPPORTED_OPTIONS = ['nx', 'xx', 'get', 'keepttl', 'ifeq', 'ifne', 'ifdeq', 'ifdne'];
+const UNSUPPORTED_OPTIONS = ['ifne', 'ifdeq', 'ifdne'];
 
 /** Returns the error for an unsupported SET option, or undefined for any other option. */
 export function unsupportedOptionError(option: string): string | undefined {
   if (!UNSUPPORTED_OPTIONS.includes(option)) return undefined;
-  return `ERR SET with ${option.toUpperCase()} is not supported: ${READ_MODIFY_WRITE}`;
+  return `ERR SET with ${option.toUpperCase()} is not supported: the available conditions are NX, XX and IFEQ`;
 }

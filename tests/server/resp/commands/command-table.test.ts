@@ -13,9 +13,6 @@ async function answers(lines: readonly string[], store = new InMemoryStore()): P
   return text;
 }
 
-const READ_MODIFY_WRITE =
-  'the command requires an atomic read-modify-write, which quorum replication cannot provide';
-
 describe('replies match Redis', () => {
   test.each<[string[], string]>([
     [
@@ -51,6 +48,28 @@ describe('replies match Redis', () => {
     ],
     [['MSET a 1 b'], "-ERR wrong number of arguments for 'mset' command"],
     [['MSET a 1 b 2', 'EXISTS a b a c', 'DEL a c a', 'UNLINK b', 'DBSIZE'], '+OK :3 :1 :1 :0'],
+    [
+      ['SET a 1 NX', 'SET a 2 NX GET', 'INCRBY a 9223372036854775806', 'INCR a', 'GETDEL a'],
+      '+OK $1 1 :9223372036854775807 -ERR increment or decrement would overflow $19 9223372036854775807',
+    ],
+    [
+      ['SET a 1', 'EXPIRE a 100', 'APPEND a 2', 'SET a 3 KEEPTTL', 'TTL a', 'PERSIST a', 'TTL a'],
+      '+OK :1 :2 +OK :100 :1 :-1',
+    ],
+    [
+      ['SET a 1 IFEQ ""', 'SET a 1', 'SET a 2 IFEQ 0', 'SET a 2 IFEQ 1', 'SET a 3 IFEQ 1 GET'],
+      '$-1 +OK $-1 +OK $1 2',
+    ],
+    [
+      ['SET a 1 IFEQ', 'SET a 1 IFEQ 1 NX', 'SET a 1 XX IFEQ 1', 'SET a 1 IFEQ 1 IFEQ 1'],
+      '-ERR syntax error '.repeat(4).trim(),
+    ],
+    [['SET a 1', 'DELIFEQ a 2', 'DELIFEQ a 1', 'DELIFEQ a 1'], '+OK :0 :1 :0'],
+    [
+      ['SETRANGE a 1048575 x', 'APPEND a y', 'STRLEN a'],
+      ':1048576 -ERR string exceeds maximum allowed size (proto-max-bulk-len) :1048576',
+    ],
+    [['MSET a1 x b x', 'KEYS a*', 'FLUSHDB', 'SET c x', 'KEYS *'], '+OK *1 $2 a1 +OK +OK *1 $1 c'],
     [['SET a 1', 'TYPE a', 'TYPE b'], '+OK +string +none'],
     [
       ['MSET a1 x a2 x b1 x', 'SCAN 0', 'SCAN 0 MATCH a* COUNT 100', 'SCAN 0 COUNT 2 TYPE string'],
@@ -133,15 +152,10 @@ describe('replies match Redis', () => {
 });
 
 describe('unsupported commands are rejected without side effects', () => {
-  test.each(['NX', 'XX', 'GET', 'KEEPTTL'])('SET with %s', async (option) => {
-    expect(await answers([`SET a 1 ${option}`, 'GET a'])).toBe(
-      `-ERR SET with ${option} is not supported: ${READ_MODIFY_WRITE}\r\n$-1\r\n`,
+  test('SET with a condition that only Redis 8 has', async () => {
+    expect(await answers(['SET a 1 IFNE 2', 'GET a'])).toBe(
+      '-ERR SET with IFNE is not supported: the available conditions are NX, XX and IFEQ\r\n$-1\r\n',
     );
-  });
-
-  test.each(['INCR a', 'APPEND a b', 'GETDEL a', 'SETNX a 1', 'EXPIRE a 1'])('%s', async (line) => {
-    const [name] = line.split(' ');
-    expect(await answers([line])).toBe(`-ERR ${name} is not supported: ${READ_MODIFY_WRITE}\r\n`);
   });
 
   test('a pipelined transaction', async () => {
@@ -165,14 +179,14 @@ describe('unsupported commands are rejected without side effects', () => {
   });
 
   test('other commands, each with a reason', async () => {
-    const lines = ['EVAL x 0', 'LPUSH a b', 'SUBSCRIBE a', 'SAVE', 'KEYS *', 'CLIENT REPLY OFF'];
+    const lines = ['EVAL x 0', 'LPUSH a b', 'SUBSCRIBE a', 'SAVE', 'WATCH a', 'CLIENT REPLY OFF'];
     const replies = (await answers(lines)).trimEnd().split('\r\n');
     expect(replies.map((reply) => /^-ERR (.*) is not supported: ./.exec(reply)?.[1])).toEqual([
       'EVAL',
       'LPUSH',
       'SUBSCRIBE',
       'SAVE',
-      'KEYS',
+      'WATCH',
       'CLIENT REPLY',
     ]);
   });
@@ -233,6 +247,8 @@ describe('errors say whether a write took effect', () => {
     ['SET failed 1', 'UNAVAILABLE the write failed and had no effect: too few replicas'],
     ['SET unknown 1', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
     ['DEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
+    ['INCR failed', 'UNAVAILABLE the write failed and had no effect: too few replicas'],
+    ['GETDEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
     ['GET unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
     ['MGET a unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
     ['EXISTS a failed', 'UNAVAILABLE the value could not be read: too few replicas'],
@@ -270,7 +286,7 @@ test.each([
   ['SELECT 1', 'SELECT 0'],
   ['SELECT x', 'RESET'],
 ])('after %s, key commands fail until %s', async (select, recover) => {
-  const lines = [select, 'SET a 1', 'GET a', 'SCAN 0', 'DBSIZE', 'PING', recover, 'GET a'];
+  const lines = [select, 'SET a 1', 'GET a', 'SCAN 0', 'FLUSHDB', 'PING', recover, 'GET a'];
   expect(await answers(lines)).toMatch(
     /^-ERR .*\r\n(-ERR the last SELECT failed.*\r\n){4}\+PONG\r\n\+\w+\r\n\$-1\r\n$/,
   );

@@ -1,0 +1,105 @@
+/** Sends the same random commands to redis-server, to a cluster and to its proxy, and compares the replies. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { ProxyServer } from '../../../src/server/proxy/proxy-server';
+import { RandomRoot } from '../../../src/simulation/random';
+import { freePort } from '../../support/free-port';
+import { call } from '../../support/node-client';
+import { FAR_FUTURE_MS, RandomCommands, TTL_STEP_MS } from '../../support/random-commands';
+import { LOOPBACK, RealNodes } from '../../support/real-nodes';
+import { exchange, request } from '../../support/resp-servers';
+import { scaledTrials } from '../../support/trials';
+
+const COMMANDS_PER_SEED = 400;
+/** Redis 7.0 lacks IFEQ and DELIFEQ, so it runs these scripts, which follow Valkey's manual. */
+const DELIFEQ = `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0`;
+const SET_IFEQ = `
+  local old = redis.call('GET', KEYS[1])
+  local reply = old == ARGV[3] and redis.call('SET', KEYS[1], ARGV[1])
+  if ARGV[4] == 'GET' then return old else return reply end`;
+
+const nodes = new RealNodes();
+let redis: ChildProcess;
+let proxy: ProxyServer;
+let redisPort: number;
+let proxyPort: number;
+
+async function startRedis(port: number): Promise<ChildProcess> {
+  const server = spawn('redis-server', ['--bind', LOOPBACK, '--port', String(port), '--save', '']);
+  await once(server, 'spawn').catch(() => {
+    throw new Error('This test needs redis-server 7 on the PATH. Debian packages it.');
+  });
+  for await (const chunk of server.stdout.iterator({ destroyOnReturn: false }))
+    if (String(chunk).includes('Ready to accept')) return server;
+  throw new Error('redis-server exited');
+}
+
+beforeAll(async () => {
+  redisPort = await freePort();
+  redis = await startRedis(redisPort);
+  await nodes.startSettled(3);
+  proxyPort = await freePort();
+  proxy = await ProxyServer.start({
+    host: LOOPBACK,
+    port: proxyPort,
+    seeds: () => [`${LOOPBACK}:${nodes.ports[0]}`],
+    version: '',
+    onNodeStatus: () => undefined,
+  });
+});
+
+afterAll(async () => {
+  redis.kill();
+  await Promise.all([once(redis, 'exit'), proxy.close()]);
+  await nodes.end();
+});
+
+function forRedis(words: string[]): string[] {
+  const script = words[0] === 'DELIFEQ' ? DELIFEQ : words[3] === 'IFEQ' ? SET_IFEQ : undefined;
+  return script === undefined ? words : ['EVAL', script, '1', ...words.slice(1)];
+}
+
+/** Removes what may differ: the order of keys, and the moment from which a TTL counts. */
+function normalize([name]: readonly string[], reply: string): string {
+  if (name === 'KEYS') return reply.split('\r\n').sort().join(' ');
+  const time = name === 'PEXPIRETIME' ? Number(reply.slice(1)) : 0;
+  const isRelative = time > 0 && time < FAR_FUTURE_MS;
+  return isRelative ? `in ${Math.round((time - Date.now()) / TTL_STEP_MS)} steps` : reply;
+}
+
+/** Pipelines the commands on an empty database, and returns a line for each command and its reply. */
+async function transcript(port: number, protocol: number, commands: string[][]): Promise<string[]> {
+  const sent = [['HELLO', String(protocol)], ['FLUSHALL'], ...commands];
+  const requests = sent.map((words) => request(...(port === redisPort ? forRedis(words) : words)));
+  const text = await exchange(port, Buffer.concat(requests.flatMap((r) => [r, request('PING')])));
+  const replies = text.split('+PONG\r\n').slice(2);
+  return commands.map((words, i) => JSON.stringify([...words, normalize(words, replies[i]!)]));
+}
+
+test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i', async (seed) => {
+  const random = new RandomCommands(new RandomRoot(String(seed)).stream('commands'));
+  const commands = Array.from({ length: COMMANDS_PER_SEED }, () => random.next()).flatMap(
+    (words) => {
+      const key = words[1] ?? '';
+      return /^[abc]$/.test(key) ? [words, ['GET', key], ['PEXPIRETIME', key]] : [words];
+    },
+  );
+  const protocol = 2 + (seed % 2);
+  const expected = await transcript(redisPort, protocol, commands);
+  const port = [proxyPort, ...nodes.ports][Math.floor(seed / 2) % 4]!;
+  const actual = await transcript(port, protocol, commands);
+  // Every reply after the first difference may differ too.
+  const end = actual.findIndex((line, i) => line !== expected[i]) + 1 || actual.length;
+  expect(actual.slice(0, end).slice(-10)).toEqual(expected.slice(0, end).slice(-10));
+});
+
+test('KEYS and FLUSHDB cover many pages', async () => {
+  const keys = Array.from({ length: 2_500 }, (_, i) => `key:${i}`);
+  await call(nodes.ports[0]!, 'MSET', ...keys.flatMap((key) => [key, 'v']));
+  const found = (await call(proxyPort, 'KEYS', 'key:*')) as string[];
+  expect(found.sort()).toEqual(keys.sort());
+  expect(await exchange(nodes.ports[1]!, 'FLUSHDB\r\nSET key:7 v\r\nKEYS *\r\n')).toBe(
+    '+OK\r\n+OK\r\n*1\r\n$5\r\nkey:7\r\n',
+  );
+});
