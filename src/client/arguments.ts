@@ -10,6 +10,7 @@ import {
   PREFETCHES_MAX,
 } from '../node/client/cache/cache-options';
 import { addressOf } from '../node/cluster/identity';
+import { parseInteger } from '../node/store/atomic/numbers';
 import {
   INTERNAL_KEY_PREFIX,
   KEY_BYTES_MAX,
@@ -48,14 +49,14 @@ export function checkKey(key: unknown): string {
 }
 
 /** Returns the value's bytes as a Latin-1 string (one character per byte). */
-export function encodeValue(value: unknown): string {
+export function encodeValue(value: unknown, name = 'value'): string {
   if (typeof value !== 'string' && !ArrayBuffer.isView(value))
-    throw invalid('value', 'must be a string or a Uint8Array');
+    throw invalid(name, 'must be a string or a Uint8Array');
   const bytes =
     typeof value === 'string'
       ? Buffer.from(value)
       : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  checkSize('value', bytes.length, VALUE_BYTES_MAX);
+  checkSize(name, bytes.length, VALUE_BYTES_MAX);
   return bytes.toString('latin1');
 }
 
@@ -72,7 +73,24 @@ export function checkTimeout(timeoutMs: number): number {
 
 /** Returns 0 for a value that never expires. */
 export function checkTtl(ttlMs: number | undefined): number {
-  return ttlMs === undefined ? 0 : checkInteger('ttlMs', ttlMs, Number.MAX_SAFE_INTEGER);
+  return ttlMs === undefined ? 0 : requireTtl(ttlMs);
+}
+
+export function requireTtl(ttlMs: number): number {
+  return checkInteger('ttlMs', ttlMs, Number.MAX_SAFE_INTEGER);
+}
+
+export function checkWait(waitMs: unknown): number {
+  if (typeof waitMs === 'number' && waitMs >= 0) return waitMs;
+  throw invalid('waitMs', `must be a number from 0 to Infinity, got ${String(waitMs)}`);
+}
+
+/** Returns the amount of an increment as decimal text. */
+export function encodeAmount(amount: unknown): string {
+  const isExact = typeof amount === 'bigint' || Number.isSafeInteger(amount);
+  const text = String(amount);
+  if (isExact && parseInteger(text) !== undefined) return text;
+  throw invalid('amount', `must be a safe integer or a signed 64-bit bigint, got ${text}`);
 }
 
 export function checkCache(cache: ClientCacheOptions | undefined): CacheOptions | undefined {

@@ -7,6 +7,9 @@
  * - `TIMEOUT`: no attempt succeeded within the time limit.
  * - `NO_SPACE`: the key's replicas are out of memory or disk space.
  * - `TOO_MANY_SIBLINGS`: the write would exceed the limit on the number or size of a key's siblings.
+ * - `NOT_AN_INTEGER`: `increment` found a value, or would produce a sum, that is not a 64-bit integer.
+ * - `UNSUPPORTED`: the cluster does not offer atomic operations, because of its settings or because
+ *   some node is not upgraded yet.
  * - `ABORTED`: the call's `AbortSignal` was aborted.
  * - `CLOSED`: the client was closed.
  */
@@ -17,6 +20,8 @@ export type ClientErrorCode =
   | 'TIMEOUT'
   | 'NO_SPACE'
   | 'TOO_MANY_SIBLINGS'
+  | 'NOT_AN_INTEGER'
+  | 'UNSUPPORTED'
   | 'ABORTED'
   | 'CLOSED';
 

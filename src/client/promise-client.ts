@@ -2,13 +2,32 @@
 
 import type { CacheStats } from '../node/client/cache/read-cache';
 import type { CallResult, ClientCall } from '../node/client/cluster-client';
+import { type Change, type ChangeResult, changeOf } from '../node/store/atomic/change';
+import { compareAndSetChange, incrementProblem } from '../server/atomic-changes';
 import type { SocketHost } from '../server/client/socket-host';
 import { encodeContext } from '../server/context-token';
-import { withAdvice } from '../server/resp/commands/error-replies';
-import { checkKey, checkTimeout, checkTtl, encodeValue, parseContext } from './arguments';
+import { lacksAtomic, withAdvice } from '../server/resp/commands/error-replies';
+import {
+  checkKey,
+  checkTimeout,
+  checkTtl,
+  encodeAmount,
+  encodeValue,
+  parseContext,
+} from './arguments';
 import { ClientError } from './client-error';
+import { acquireLock } from './lock';
 import type { NodeProblems } from './node-problems';
-import type { CallOptions, Client, PutOptions, Siblings, WriteOptions } from './types';
+import type {
+  CallOptions,
+  Client,
+  CompareAndSetOptions,
+  Lock,
+  LockOptions,
+  PutOptions,
+  Siblings,
+  WriteOptions,
+} from './types';
 
 const PAGE_KEYS = 1_000;
 
@@ -62,6 +81,32 @@ export class PromiseClient implements Client {
     return outcome === 'ok';
   }
 
+  async compareAndSet(
+    key: string,
+    expected: string | Uint8Array | undefined,
+    value: string | Uint8Array,
+    options?: CompareAndSetOptions,
+  ): Promise<boolean> {
+    const old = expected === undefined ? undefined : encodeValue(expected, 'expected');
+    const change = compareAndSetChange(old, encodeValue(value), checkTtl(options?.ttlMs));
+    return (await this.change(key, change, options)).status === 'applied';
+  }
+
+  async increment(
+    key: string,
+    amount: number | bigint = 1,
+    options?: CallOptions,
+  ): Promise<bigint> {
+    const change = changeOf({ action: 'increment', operand: encodeAmount(amount) });
+    const { status, number } = await this.change(key, change, options);
+    if (status === 'applied') return BigInt(number);
+    throw new ClientError('NOT_AN_INTEGER', incrementProblem(status));
+  }
+
+  lock(key: string, options: LockOptions): Promise<Lock | undefined> {
+    return acquireLock(this.change.bind(this, key), options);
+  }
+
   async *scan(options?: CallOptions): AsyncIterable<string> {
     let from = 0;
     do {
@@ -78,6 +123,10 @@ export class PromiseClient implements Client {
   close(): void {
     this.isClosed = true;
     this.host.close();
+  }
+
+  private async change(key: string, change: Change, options?: CallOptions): Promise<ChangeResult> {
+    return (await this.call({ kind: 'change', key: checkKey(key), change }, options)).changed!;
   }
 
   private call(call: ClientCall, options: CallOptions | undefined): Promise<CallResult> {
@@ -152,6 +201,7 @@ function rejectionOf(reason: CallResult['reason'], mayBeApplied: boolean): Clien
   if (reason === 'too many siblings')
     return new ClientError('TOO_MANY_SIBLINGS', withAdvice(reason), mayBeApplied);
   if (reason === 'no vector clocks') return new ClientError('INVALID_ARGUMENT', withAdvice(reason));
+  if (lacksAtomic(reason)) return new ClientError('UNSUPPORTED', withAdvice(reason), mayBeApplied);
   if (reason === 'stale') {
     const message = 'the write was delayed for too long to be retried safely; read the key again';
     return new ClientError('TIMEOUT', message, mayBeApplied);

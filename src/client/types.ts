@@ -62,6 +62,36 @@ export interface ClientCacheOptions {
   readonly prefetchDepth?: number | undefined;
 }
 
+/** Options of {@link Client.compareAndSet}. */
+export type CompareAndSetOptions = Omit<PutOptions, 'context'>;
+
+/** Options of {@link Client.lock}. The time limit applies to each attempt. */
+export interface LockOptions extends CallOptions {
+  /** The time in milliseconds after which the lock expires unless it is extended; a positive integer. */
+  readonly ttlMs: number;
+  /**
+   * How long to keep trying while the lock is held, in milliseconds, up to `Infinity`. Default: 0,
+   * which makes one attempt.
+   */
+  readonly waitMs?: number | undefined;
+}
+
+/**
+ * A lock that was acquired. It can expire without its holder noticing, for example during a pause, so
+ * a resource that the lock protects must check `token`.
+ */
+export interface Lock {
+  /**
+   * The fencing token: a positive 63-bit integer that exceeds the tokens of all earlier holders. A
+   * resource should reject any request whose token is lower than one that it has seen.
+   */
+  readonly token: bigint;
+  /** Restarts the lock's TTL. Returns false if the lock has expired or was released. */
+  extend(options?: CallOptions): Promise<boolean>;
+  /** Releases the lock. Returns false if it has expired or was already released. */
+  release(options?: CallOptions): Promise<boolean>;
+}
+
 /** Options of {@link connect}. Its `signal` aborts only the connection attempt. */
 export interface ConnectOptions extends CallOptions {
   /** The cluster's client password, if it has one. */
@@ -96,10 +126,32 @@ export interface Client {
   /** Creates or overwrites a key. A string is stored as UTF-8. */
   put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<void>;
   /**
-   * Deletes a key, and returns whether it existed. Retries do not change the result, but concurrent
-   * deletes of one key may all return true.
+   * Deletes a key, and returns whether it existed. Retries do not change the result. In a cluster
+   * without atomic operations, concurrent deletes of one key may all return true.
    */
   delete(key: string, options?: WriteOptions): Promise<boolean>;
+  /**
+   * Atomically writes `value` if the key has the value `expected`, and returns whether it did. Like
+   * `put`, the write replaces the key's TTL.
+   * @param expected undefined requires that the key does not exist
+   */
+  compareAndSet(
+    key: string,
+    expected: string | Uint8Array | undefined,
+    value: string | Uint8Array,
+    options?: CompareAndSetOptions,
+  ): Promise<boolean>;
+  /**
+   * Atomically adds to a signed 64-bit integer that is stored as decimal text, and returns the sum. A
+   * missing key counts as 0, and an existing key keeps its TTL. Retries never add the amount twice.
+   * @param amount an integer, which may be negative. Default: 1.
+   */
+  increment(key: string, amount?: number | bigint, options?: CallOptions): Promise<bigint>;
+  /**
+   * Acquires the lock that is stored under a key, or returns undefined if it is still held after
+   * `waitMs`. The lock is not reentrant, and waiting callers acquire it in no particular order.
+   */
+  lock(key: string, options: LockOptions): Promise<Lock | undefined>;
   /**
    * Yields the keys of the cluster in no particular order, including every key that exists for the
    * whole scan. The time limit applies to each page of about 1,000 keys.

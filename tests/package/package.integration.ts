@@ -61,6 +61,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/jest.js',
     'entry/vitest.mjs',
     'examples/gossip-membership.ts',
+    'examples/leader-election.mjs',
     'examples/quorum-store.ts',
     'package.json',
     'proto/ringsim.proto',

@@ -3,22 +3,20 @@
 import type { ClientWrite } from '../../node/router/blind-writes';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from '../context-token';
 import { bytesRead } from '../key-value-store';
+import { atomicMethods } from './atomic-methods';
 import {
+  type KeyRequest,
   keyOf,
   recordFields,
+  requestIdOf,
   toNanoseconds,
+  ttlOf,
   valueFields,
   type ValueFields,
   valueOf,
 } from './messages';
 import type { CallContext, Method } from './service';
 import { invalidArgument, readError, writeError } from './status';
-
-interface KeyRequest {
-  readonly key: string;
-  readonly client_id: string;
-  readonly request_id: string;
-}
 
 interface WriteRequest extends KeyRequest {
   readonly context: string;
@@ -28,13 +26,11 @@ interface PutRequest extends WriteRequest, ValueFields {
   readonly ttl_ms: string;
 }
 
-/** 100 years, which keeps expiry times within 63 bits of nanoseconds. */
-const TTL_MS_MAX = 100 * 365 * 86_400_000;
-
 export const kvStoreMethods: Readonly<Record<string, Method>> = {
   Get: { run: get },
   Put: { run: put, isWrite: true },
   Delete: { run: remove, isWrite: true },
+  ...atomicMethods,
 };
 
 async function get(request: KeyRequest, { execute, services }: CallContext) {
@@ -54,8 +50,7 @@ async function get(request: KeyRequest, { execute, services }: CallContext) {
 }
 
 async function put(request: PutRequest, context: CallContext) {
-  const ttlTicks = Number(request.ttl_ms);
-  if (ttlTicks > TTL_MS_MAX) throw invalidArgument(`ttl_ms must be at most ${TTL_MS_MAX}`);
+  const ttlTicks = ttlOf(request);
   const contents = { operation: 'put', value: valueOf(request), ttlTicks } as const;
   const previous = await write(request, contents, context);
   if (previous === undefined) return { had_old_value: false };
@@ -76,7 +71,6 @@ async function write(
   { execute }: CallContext,
 ): Promise<string | undefined> {
   const key = keyOf(request);
-  const id = `${request.client_id}/${request.request_id}`;
   const context = decodeContext(key, request.context);
   if (context === undefined && request.context !== '')
     throw invalidArgument(`context ${INVALID_CONTEXT}`);
@@ -84,7 +78,7 @@ async function write(
     ...contents,
     key,
     context,
-    id: id === '0/0' ? undefined : id,
+    id: requestIdOf(request),
   });
   if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
   return result.previous;

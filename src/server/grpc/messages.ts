@@ -9,10 +9,18 @@ import { invalidArgument } from './status';
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000n;
 const UINT64_MAX = 2n ** 64n - 1n;
+/** 100 years, which keeps expiry times within 63 bits of nanoseconds. */
+const TTL_MS_MAX = 100 * 365 * 86_400_000;
 
 /** Loads service definitions. In decoded messages, 64-bit integers are decimal strings. */
 export function loadDefinitions(files: readonly string[]): PackageDefinition {
   return loadSync([...files], { keepCase: true, longs: String, defaults: true });
+}
+
+export interface KeyRequest {
+  readonly key: string;
+  readonly client_id: string;
+  readonly request_id: string;
 }
 
 export interface ValueFields {
@@ -30,14 +38,29 @@ export function keyOf({ key }: { readonly key: string }): string {
   }
 }
 
-/** Returns the value of a request as a Latin-1 string, with one character per byte. */
-export function valueOf({ value, value_bytes: binary }: ValueFields): string {
+/** Returns the ID that the attempts of a write share, or undefined if the client gave none. */
+export function requestIdOf(request: KeyRequest): string | undefined {
+  const id = `${request.client_id}/${request.request_id}`;
+  return id === '0/0' ? undefined : id;
+}
+
+export function ttlOf(request: { readonly ttl_ms: string }): number {
+  const ttlMs = Number(request.ttl_ms);
+  if (ttlMs > TTL_MS_MAX) throw invalidArgument(`ttl_ms must be at most ${TTL_MS_MAX}`);
+  return ttlMs;
+}
+
+/**
+ * Returns the value of a request as a Latin-1 string, with one character per byte.
+ * @param name the name of the string field, for error messages
+ */
+export function valueOf({ value, value_bytes: binary }: ValueFields, name = 'value'): string {
   if (value !== '' && binary.length > 0)
-    throw invalidArgument('set either value or value_bytes, not both');
+    throw invalidArgument(`set either ${name} or ${name}_bytes, not both`);
   const bytes = value === '' ? binary : Buffer.from(value);
   if (bytes.length <= VALUE_BYTES_MAX) return bytes.toString('latin1');
   throw invalidArgument(
-    `invalid value: ${bytes.length} bytes exceeds the limit of ${VALUE_BYTES_MAX}`,
+    `invalid ${name}: ${bytes.length} bytes exceeds the limit of ${VALUE_BYTES_MAX}`,
   );
 }
 

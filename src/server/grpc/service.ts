@@ -2,11 +2,13 @@
 
 import type { handleUnaryCall, MethodDefinition, Server } from '@grpc/grpc-js';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
+import type { ChangeRequest } from '../../node/router/request-router';
+import type { ChangeResponse } from '../../node/store/atomic/messages';
 import type { ClientServices } from '../client-services';
 import type { OperationName } from '../metrics/instrumented-store';
 import type { AdmittedOperation } from '../resp/admission-control';
 import { Queue } from '../resp/queue';
-import { toStoreResult } from '../router-store';
+import { toChangeAnswer, toStoreResult } from '../router-store';
 import { CallError, invalidArgument, readError, writeError } from './status';
 
 /** The commands that read or write one key. */
@@ -22,6 +24,8 @@ export interface CallContext {
     name: N,
     argument: CommandArgument<N> & { readonly operation: OperationName },
   ) => Promise<CommandReply<N>>;
+  /** Like `execute`, for an atomic change. */
+  readonly change: (request: ChangeRequest) => Promise<ChangeResponse>;
 }
 
 export interface Method {
@@ -76,26 +80,38 @@ function contextOf(
   call: { readonly cancelled: boolean },
 ): CallContext {
   const { active, store, resp } = services;
-  const execute: CallContext['execute'] = (name, argument) =>
-    new Promise((resolve, reject) => {
-      const { operation, value } = argument;
-      const run = (release: () => void) => {
+  const admit = <Reply>(
+    bytes: number,
+    run: (release: () => void, resolve: (reply: Reply) => void) => void,
+  ) =>
+    new Promise<Reply>((resolve, reject) => {
+      const start = (release: () => void) => {
         if (call.cancelled) {
           queueMicrotask(release);
           reject(writeError('fail', 'the call was canceled'));
-          return;
-        }
-        const count = store.instrument(operation, release);
-        active.execute(name, argument, (result) => {
-          count(toStoreResult({ operation }, { ...result, value: '' }));
-          resolve(result);
-        });
+        } else run(release, resolve);
       };
       // Every write also reads the previous value.
-      const cost = value.length + resp.admission.costOf(undefined);
-      resp.admission.submit({ bytes: cost, start: run }, waiting);
+      resp.admission.submit({ bytes: bytes + resp.admission.costOf(undefined), start }, waiting);
     });
-  return { services, execute };
+  const execute: CallContext['execute'] = (name, argument) =>
+    admit(argument.value.length, (release, resolve) => {
+      const { operation } = argument;
+      const count = store.instrument(operation, release);
+      active.execute(name, argument, (result) => {
+        count(toStoreResult({ operation }, { ...result, value: '' }));
+        resolve(result);
+      });
+    });
+  const change: CallContext['change'] = (request) =>
+    admit(request.change.operand.length + request.change.expected.length, (release, resolve) => {
+      const count = store.instrument('put', release);
+      active.execute('change', request, (response) => {
+        count(toChangeAnswer(response));
+        resolve(response);
+      });
+    });
+  return { services, execute, change };
 }
 
 /**

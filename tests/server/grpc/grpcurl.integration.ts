@@ -138,6 +138,43 @@ describe('a cluster of three', () => {
     expect(await two.call('KVStore/Put', other)).toMatchObject({ old_value: 'later' });
   });
 
+  test('CompareAndSet and Increment are applied once, even if they are retried', async () => {
+    const swap = (fields: object) => one.call('KVStore/CompareAndSet', { key: 'n', ...fields });
+    expect(await swap({ value: 'a missing key is not empty' })).toEqual({});
+    expect(await swap({ expect_absent: true, value_bytes: BINARY })).toEqual({ succeeded: true });
+    expect(await swap({ expect_absent: true })).toEqual({});
+    expect(await swap({ expect_absent: true, expected: '1' })).toMatch(/^InvalidArgument: set/);
+    const add = { key: 'n', amount: '-9007199254740993', client_id: 7 };
+    expect(await one.call('KVStore/Increment', add)).toMatch(/^FailedPrecondition: the key's/);
+    const retried = { expected_bytes: BINARY, value: '0', ttl_ms: 100_000, client_id: 7 };
+    for (let attempt = 0; attempt < 2; attempt++)
+      expect(await swap(retried)).toEqual({ succeeded: true });
+    for (const node of [one, two]) {
+      const sum = await node.call('KVStore/Increment', { ...add, request_id: 1 });
+      expect(sum).toEqual({ value: add.amount });
+    }
+    expect(await call(nodes.ports[0]!, 'PTTL', 'n')).toBeGreaterThan(50_000);
+  });
+
+  test('only the owner of a lock extends and releases it, and tokens increase', async () => {
+    const ann = { key: 'lock', owner: 'ann', ttl_ms: 100_000, client_id: 8 };
+    const bob = { key: 'lock', owner: 'bob', ttl_ms: 100_000 };
+    const first = (await one.call('KVStore/Lock', ann)) as { token: string };
+    expect(await two.call('KVStore/Lock', ann)).toEqual({ acquired: true, token: first.token });
+    expect(await two.call('KVStore/Lock', bob)).toEqual({});
+    expect(await two.call('KVStore/ExtendLock', bob)).toEqual({});
+    expect(await two.call('KVStore/Unlock', { key: 'lock', owner: 'bob' })).toEqual({});
+    const longer = { ...ann, ttl_ms: 900_000 };
+    expect(await two.call('KVStore/ExtendLock', longer)).toEqual({ extended: true });
+    expect(await call(nodes.ports[0]!, 'PTTL', 'lock')).toBeGreaterThan(100_000);
+    const released = await three.call('KVStore/Unlock', { key: 'lock', owner: 'ann' });
+    expect(released).toEqual({ released: true });
+    const second = (await two.call('KVStore/Lock', bob)) as { token: string };
+    expect(BigInt(second.token)).toBeGreaterThan(BigInt(first.token));
+    expect(await one.call('KVStore/Lock', { ...bob, ttl_ms: 0 })).toMatch(/^InvalidArgument: ttl/);
+    expect(await one.call('KVStore/Lock', { ...bob, owner: '' })).toMatch(/^InvalidArgument: own/);
+  });
+
   test('values of 1 MiB are accepted, and invalid requests are explained', async () => {
     const value = 'x'.repeat(1 << 20);
     await one.call('KVStore/Put', { key: 'large', value, client_id: 1 });
@@ -286,4 +323,17 @@ describe('a single node', () => {
     const grpc = { port: nodes.ports[0]!, protoFile: PROTO_FILE };
     await expect(nodes.start(2, { grpc })).rejects.toThrow('choose another --grpc-port');
   });
+});
+
+test('atomic methods explain which settings they need', async () => {
+  const nodes = new RealNodes();
+  try {
+    const settings = readSettings('', Buffer.from('cluster: { replication: { r: 1, w: 1 } }'));
+    const node = await GrpcNode.start(nodes, 1, { settings });
+    expect(await node.call('KVStore/Increment', { key: 'n' })).toMatch(
+      /^FailedPrecondition: the write failed and had no effect: not atomic .*r and w/,
+    );
+  } finally {
+    await nodes.end();
+  }
 });
