@@ -1,9 +1,10 @@
-/** Concurrent clients that read, write and delete a few keys, and record the history. */
+/** Concurrent clients that run plain and atomic operations on a few keys, and record the history. */
 
 import type { HistoryOperation } from '../../src/analysis/linearizability/model';
 import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
+import { type Kind, KINDS, OPERATIONS } from './operations';
 
 export interface HistoryEntry extends HistoryOperation<StoreInput, StoreOutput> {
   readonly key: string;
@@ -12,28 +13,18 @@ export interface HistoryEntry extends HistoryOperation<StoreInput, StoreOutput> 
   readonly port: number;
 }
 
-type Kind = keyof typeof COMMANDS;
-
 interface Connection {
   readonly port: number;
   readonly client: RespClient;
 }
 
-/**
- * The value in a successful reply (undefined for a missing key), or the outcome of a failed
- * request.
- */
-type Outcome = { readonly value: string | undefined } | 'no effect' | 'unknown';
+/** The text of a successful reply (null for a null reply), or the outcome of a failed request. */
+type Outcome = { readonly text: string | null } | 'no effect' | 'unknown';
 
-const COMMANDS = { read: 'GET', put: 'SET', delete: 'DEL' } as const;
 /** Few keys, so that operations conflict. */
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
 /** Written only by faults, so that no later write hides a lost or resurrected value. */
 const COLD_KEYS = Array.from({ length: 20 }, (_, i) => `cold${i}`);
-/** Every second write has this TTL, which outlasts any trial. */
-export const TTL_SECONDS = 30 * 86_400;
-/** Sampled uniformly, so repeats act as weights. */
-const KINDS = ['read', 'read', 'read', 'read', 'put', 'put', 'put', 'delete'] as const;
 /** Maximum pause between a client's operations. It varies the interleaving and limits CPU use. */
 const PAUSE_MS = 10;
 const POLL_MS = 10;
@@ -45,7 +36,9 @@ export class Clients {
   private history: HistoryEntry[] = [];
   /** Logical clock that advances on every request and response. */
   private clock = 0;
-  private puts = 0;
+  private requests = 0;
+  /** The latest value that any client saw for each key, which a compare-and-set expects. */
+  private readonly seen = new Map<string, string>();
   private keys = KEYS;
   private readonly connections = new Map<number, Connection>();
   /** Each client's latest request and its outcome, for error messages. */
@@ -152,44 +145,33 @@ export class Clients {
     key: string,
     asked: Kind,
   ): Promise<void> {
-    const written = asked === 'put' ? `${client}.${++this.puts}` : undefined;
+    const serial = ++this.requests;
+    const { args, input, outputOf } = OPERATIONS[asked](key, serial, this.seen.get(key) ?? '');
     const invokedAt = this.clock++;
-    const request = `sent ${COMMANDS[asked]} ${key} to port ${port}`;
+    const request = `sent ${args.join(' ')} to port ${port}`;
     this.last.set(client, `${request}: pending`);
-    const ttl = this.puts % 2 === 0 ? ['EX', String(TTL_SECONDS)] : [];
-    const outcome = await execute(
-      connection,
-      asked,
-      key,
-      written === undefined ? [] : [written, ...ttl],
-    );
+    const outcome = await execute(connection, args);
     this.last.set(client, `${request}: ${typeof outcome === 'string' ? outcome : 'ok'}`);
     const now = this.clock++;
-    if (outcome === 'no effect' || (outcome === 'unknown' && asked === 'read')) return;
-    const isUnknown = outcome === 'unknown';
-    if (!isUnknown) this.successes++;
-    // DEL is a read followed by a write, so its count is not atomic: 1 says only that the key was
-    // deleted, and 0 that it was found missing.
-    const input: StoreInput =
-      asked === 'put' ? { type: asked, value: written! } : { type: asked, isBlind: true };
-    const found = isUnknown ? undefined : (outcome.value ?? null);
-    const output = asked === 'read' ? found : found !== null;
-    const completedAt = isUnknown ? undefined : now;
-    this.history.push({ key, client, port, input, output, invokedAt, completedAt });
+    if (outcome === 'no effect' || (outcome === 'unknown' && input.type === 'read')) return;
+    const entry = { key, client, port, input, invokedAt };
+    if (outcome === 'unknown') {
+      this.history.push({ ...entry, output: undefined, completedAt: undefined });
+      return;
+    }
+    this.successes++;
+    const output = outputOf(outcome.text);
+    if (typeof output === 'string') this.seen.set(key, output);
+    else if (output === true && 'value' in input) this.seen.set(key, input.value);
+    this.history.push({ ...entry, output, completedAt: now });
   }
 }
 
-async function execute(
-  connection: RespClient,
-  kind: Kind,
-  key: string,
-  rest: readonly string[],
-): Promise<Outcome> {
-  const args = [COMMANDS[kind], key, ...rest];
+async function execute(connection: RespClient, args: readonly string[]): Promise<Outcome> {
   try {
     const { isError, bytes } = await connection.send(...args);
     const text = bytes?.toString();
-    if (!isError) return { value: kind === 'delete' && text === '0' ? undefined : text };
+    if (!isError) return { text: text ?? null };
     if (text?.startsWith('UNAVAILABLE') === true) return 'no effect';
     if (text?.startsWith('UNKNOWN') === true) return 'unknown';
     throw new Error(`unexpected reply to ${args.join(' ')}: ${text}`);

@@ -1,8 +1,9 @@
 /** The faults that are injected while clients use the cluster. */
 
 import type { Stream } from '../../src/simulation/random';
-import { type Clients, TTL_SECONDS } from './clients';
+import type { Clients } from './clients';
 import type { NodeProcess } from './node-process';
+import { TTL_SECONDS } from './operations';
 
 interface FaultContext {
   readonly node: NodeProcess;
