@@ -5,16 +5,18 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { isInstalled } from './processes';
-import { type Cluster, HOST } from './systems';
+import { type AtomicWrite, type Cluster, HOST } from './systems';
 
 /** Where Debian installs the sources of Go libraries. */
 const GOPATH = '/usr/share/gocode';
 const DRIVER = join(__dirname, 'bench-driver');
 
 /** The flags of the driver. */
-interface Load {
+export interface Load {
   readonly clients: number;
   readonly reads: number;
+  /** The kind of write; a plain one by default. */
+  readonly write?: AtomicWrite;
   readonly duration: string;
   readonly fill?: boolean;
 }

@@ -1,6 +1,6 @@
 /** `make bench-cluster`: compares real clusters under the same load. docs/internals/benchmarks.md describes the method. */
 
-import { buildDriver, drive, type Measurement } from './go-driver';
+import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
 import { median, printRow } from './report';
 import { type Cluster, type System, SYSTEMS } from './systems';
@@ -11,8 +11,15 @@ const PLAN =
     ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
     : { rounds: 3, warmUp: '20s', duration: '2.5s' };
 
-const WORKLOADS = Object.entries({ SET: 0, GET: 1, mixed: 0.5 }).flatMap(([name, reads]) =>
-  [16, 64].map((clients) => ({ name: `${name}, ${clients}`, reads, clients })),
+const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
+  SET: { reads: 0 },
+  GET: { reads: 1 },
+  mixed: { reads: 0.5 },
+  CAS: { reads: 0, write: 'cas' },
+  'hot INCR': { reads: 0, write: 'incr' },
+};
+const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
+  [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
 );
 const COLUMNS = ['load', 'system', 'ops/s', 'ratio', 'p50', 'p99', 'server CPU', 'driver CPU'];
 
@@ -48,9 +55,13 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
   printRow(COLUMNS.map(() => '---'));
   const order = [...clusters];
   for (const { name, ...load } of WORKLOADS) {
-    const results = new Map(clusters.map(({ system }) => [system.name, new Array<Measurement>()]));
+    const isCapable = ({ system }: Cluster) =>
+      load.write === undefined || system.lacks !== load.write;
+    const results = new Map(
+      clusters.filter(isCapable).map(({ system }) => [system.name, new Array<Measurement>()]),
+    );
     for (let round = 0; round < PLAN.rounds; round++) {
-      for (const cluster of order) {
+      for (const cluster of order.filter(isCapable)) {
         results
           .get(cluster.system.name)!
           .push(await drive(cluster, { ...load, duration: PLAN.duration }));

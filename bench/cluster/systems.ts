@@ -5,9 +5,13 @@ import { join } from 'node:path';
 import { RespClient } from '../../src/server/client/resp-client';
 import { freePorts, listens, type Processes, until } from './processes';
 
+export type AtomicWrite = 'cas' | 'incr';
+
 export interface System {
   readonly name: string;
   readonly protocol: 'resp' | 'resp-wait' | 'etcd';
+  /** The write for which the system has no single command. */
+  readonly lacks?: AtomicWrite;
   readonly needs?: { readonly program: string; readonly debianPackage: string };
   /** Resolves to the client ports. */
   start(processes: Processes): Promise<number[]>;
@@ -79,6 +83,7 @@ export const SYSTEMS: readonly System[] = [
   {
     name: 'etcd',
     protocol: 'etcd',
+    lacks: 'incr',
     needs: { program: 'etcd', debianPackage: 'etcd-server' },
     start: startEtcd,
   },
@@ -90,6 +95,7 @@ export const SYSTEMS: readonly System[] = [
   {
     name: 'Redis, WAIT 1',
     protocol: 'resp-wait',
+    lacks: 'cas',
     needs: { program: 'redis-server', debianPackage: 'redis-server' },
     start: startRedis,
   },

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -15,7 +16,12 @@ type client interface {
 	// get returns "" for a missing key.
 	get(key string) (string, error)
 	put(key, value string) error
+	// compareAndSet returns errMismatch if the key does not have the expected value.
+	compareAndSet(key, expected, value string) error
+	increment(key string) error
 }
+
+var errMismatch = errors.New("compare-and-set found an unexpected value")
 
 func connect(protocol, address string) (client, error) {
 	if protocol == "etcd" {
@@ -43,9 +49,22 @@ func (c etcdClient) put(key, value string) error {
 	return err
 }
 
+func (c etcdClient) compareAndSet(key, expected, value string) error {
+	response, err := c.kv.Txn(context.Background()).
+		If(clientv3.Compare(clientv3.Value(key), "=", expected)).
+		Then(clientv3.OpPut(key, value)).
+		Commit()
+	if err == nil && !response.Succeeded {
+		return errMismatch
+	}
+	return err
+}
+
+func (c etcdClient) increment(string) error { return errors.New("etcd has no increment") }
+
 type respClient struct {
 	stream *bufio.ReadWriter
-	// Pipelines a WAIT behind each SET.
+	// Pipelines a WAIT behind each write.
 	waitsForReplica bool
 }
 
@@ -55,17 +74,35 @@ func (c respClient) get(key string) (string, error) {
 }
 
 func (c respClient) put(key, value string) error {
-	c.queue("SET", key, value)
+	_, err := c.write("SET", key, value)
+	return err
+}
+
+func (c respClient) compareAndSet(key, expected, value string) error {
+	reply, err := c.write("SET", key, value, "IFEQ", expected)
+	if err == nil && reply == "" {
+		return errMismatch
+	}
+	return err
+}
+
+func (c respClient) increment(key string) error {
+	_, err := c.write("INCR", key)
+	return err
+}
+
+func (c respClient) write(words ...string) (string, error) {
+	c.queue(words...)
 	if c.waitsForReplica {
 		c.queue("WAIT", "1", "0")
 	}
-	_, err := c.reply()
+	reply, err := c.reply()
 	if c.waitsForReplica {
 		if _, waitErr := c.reply(); err == nil {
 			err = waitErr
 		}
 	}
-	return err
+	return reply, err
 }
 
 func (c respClient) queue(words ...string) {

@@ -26,6 +26,7 @@ var (
 	protocol    = flag.String("protocol", "resp", "resp, resp-wait or etcd")
 	clientCount = flag.Int("clients", 16, "number of clients, spread evenly over the nodes")
 	readShare   = flag.Float64("reads", 0, "share of operations that are reads")
+	write       = flag.String("write", "put", "put, cas (one key per client) or incr (one key in all)")
 	duration    = flag.Duration("duration", time.Second, "time to measure for")
 	fill        = flag.Bool("fill", false, "write every key first")
 )
@@ -48,6 +49,9 @@ func prepare(i int) client {
 	for key := i; *fill && key < keys; key += *clientCount {
 		must(c.put(keyName(key), value))
 	}
+	if *write == "cas" {
+		must(c.put(ownKeyName(i), numbered(0)))
+	}
 	return c
 }
 
@@ -58,7 +62,7 @@ func measure(clients []client) map[string]float64 {
 	concurrently(func(i int) {
 		random := rand.New(rand.NewSource(int64(i)))
 		for sent := time.Now(); sent.Sub(start) < *duration; sent = time.Now() {
-			if err := operate(clients[i], random); err == nil {
+			if err := operate(clients[i], i, len(perClient[i]), random); err == nil {
 				perClient[i] = append(perClient[i], time.Since(sent).Seconds()*1000)
 			} else if atomic.AddInt64(&failures, 1) == 1 {
 				log.Print("first failure: ", err)
@@ -84,10 +88,18 @@ func measure(clients []client) map[string]float64 {
 	}
 }
 
-func operate(c client, random *rand.Rand) error {
+// operate runs the next operation of client i, which has had the given number of successes.
+func operate(c client, i, successes int, random *rand.Rand) error {
 	key := keyName(random.Intn(keys))
 	if random.Float64() >= *readShare {
-		return c.put(key, value)
+		switch *write {
+		case "cas":
+			return c.compareAndSet(ownKeyName(i), numbered(successes), numbered(successes+1))
+		case "incr":
+			return c.increment("counter")
+		default:
+			return c.put(key, value)
+		}
 	}
 	found, err := c.get(key)
 	if err == nil && found != value {
@@ -97,6 +109,11 @@ func operate(c client, random *rand.Rand) error {
 }
 
 func keyName(key int) string { return "key:" + strconv.Itoa(key) }
+
+func ownKeyName(client int) string { return "client:" + strconv.Itoa(client) }
+
+// numbered returns a value of the usual length that differs for each n.
+func numbered(n int) string { return fmt.Sprintf("%0*d", len(value), n) }
 
 // concurrently runs work once per client and waits for all of it.
 func concurrently(work func(i int)) {
