@@ -44,6 +44,24 @@ test('compareAndSet takes two values of the maximum size', async () => {
   expect(value.equals((await other.getBytes('large'))!)).toBe(true);
 });
 
+test('an atomic write invalidates the read cache of its client', async () => {
+  const cached = await connect(address, { cache: { policy: 'ttl', ttlMs } });
+  const readTwice = async () => [await cached.get('cached'), await cached.get('cached')];
+  try {
+    await cached.put('cached', '1');
+    expect(await readTwice()).toEqual(['1', '1']);
+    await cached.increment('cached');
+    expect(await readTwice()).toEqual(['2', '2']);
+    // A failed comparison also drops the entry, so that a retry loop reads the current value.
+    await other.put('cached', '3');
+    expect(await cached.compareAndSet('cached', '2', '4')).toBe(false);
+    expect(await readTwice()).toEqual(['3', '3']);
+    expect(cached.cacheStats()).toMatchObject({ hits: 3, misses: 3 });
+  } finally {
+    cached.close();
+  }
+});
+
 test('concurrent increments each get a different sum', async () => {
   const sums = await Promise.all(
     Array.from({ length: 300 }, (_, i) => (i % 2 === 0 ? client : other).increment('count')),
