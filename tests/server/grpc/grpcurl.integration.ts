@@ -231,12 +231,11 @@ describe('a cluster of three', () => {
       version: `${one.running.status().ring!.epoch}`,
       nodes: { node1: true, node2: true, node3: true },
     });
-    // The peers answer the read of the previous value, but never receive the write.
+    // The replicas promise, but never receive the write.
     const { onMessage: receive } = ActiveNode.prototype as { onMessage: ActiveNode['onMessage'] };
     const spy = jest.spyOn(ActiveNode.prototype, 'onMessage');
     spy.mockImplementation(function (this: ActiveNode, from, message) {
-      const isWrite = 'operation' in message && message.operation !== 'read';
-      if (!isWrite || this.host.self === 1) receive.call(this, from, message);
+      if (message.kind !== 'keyAccept') receive.call(this, from, message);
     });
     const put = { key: 'k', value: 'v' };
     expect(await one.call('KVStore/Put', put)).toMatch(/^Unknown: the write may or may not/);
@@ -281,7 +280,7 @@ describe('a single node', () => {
       missing: { [changed]: { value: 'changed', timestamp: expect.any(String) as string } },
       deletions: { [deleted]: expect.any(String) as string },
     });
-    expect(await sync({ key_ranges: { a: 'z' } })).toMatch(/^InvalidArgument: key_ranges must/);
+    expect(await sync({ key_ranges: { a: 'z' } })).toMatch(/^InvalidArgument: each key_ranges/);
   });
 
   test('requires TLS and the password, except for health checks', async () => {
@@ -328,7 +327,7 @@ describe('a single node', () => {
 test('atomic methods explain which settings they need', async () => {
   const nodes = new RealNodes();
   try {
-    const settings = readSettings('', Buffer.from('cluster: { replication: { r: 1, w: 1 } }'));
+    const settings = readSettings('', Buffer.from('cluster: { replication: { r: 1, w: 3 } }'));
     const node = await GrpcNode.start(nodes, 1, { settings });
     expect(await node.call('KVStore/Increment', { key: 'n' })).toMatch(
       /^FailedPrecondition: the write failed and had no effect: not atomic .*r and w/,
