@@ -26,6 +26,8 @@ export interface Difference {
   readonly replayed: Action;
 }
 
+const NOT_RECORDED = new Error('the rest of the state needs data that is only on the disk');
+
 export class Replayer {
   /** The first difference, which ends the replay. */
   difference: Difference | undefined;
@@ -37,6 +39,7 @@ export class Replayer {
   private node: ClusterNode | undefined;
   private firstMicros = 0;
   private nextCall = 0;
+  private isInspecting = false;
   /** Nodes compare timer kinds by identity, so each decoded kind is mapped back to the original. */
   private readonly timerKinds = new Map<string, TimerKind>();
   private breakpoint: { readonly call: number; readonly visit: () => void } | undefined;
@@ -75,7 +78,16 @@ export class Replayer {
   inspect(): unknown {
     const active = this.node?.active;
     if (active === undefined) return { status: 'starting' };
-    return { status: active.status(), ...(active.node.inspect() as object) };
+    const status = active.status();
+    this.isInspecting = true;
+    try {
+      return { status, ...(active.node.inspect() as object) };
+    } catch (error) {
+      if (error !== NOT_RECORDED) throw error;
+      return { status, omitted: NOT_RECORDED.message };
+    } finally {
+      this.isInspecting = false;
+    }
   }
 
   private replayStep(): boolean {
@@ -119,6 +131,7 @@ export class Replayer {
   }
 
   private onCall(name: string, args: readonly unknown[]): unknown {
+    if (this.isInspecting) throw NOT_RECORDED;
     this.visitAt(this.nextCall);
     const recorded = this.step!.calls[this.nextCall];
     if (recorded?.name !== name || findDifference(recorded.args, args) !== undefined) {

@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import { ClockGuard } from '../../src/node/cluster/clock-guard';
+import type { Host } from '../../src/node/host';
+import { Node } from '../../src/node/node';
 import { RequestRouter } from '../../src/node/router/request-router';
 import { MAGIC } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
@@ -70,6 +72,18 @@ test('changed code shows the first difference, and --until shows the state there
   expect(state.code).toBe(0);
   expect(await replay(FILE, '--until', String(event + 3))).toMatchObject({ code: 4 });
   expect((await replay(FILE, '--until', '99999')).text).toContain('there is no event 99999');
+});
+
+test('--until shows the status if the rest of the state is on the disk', async () => {
+  record();
+  patchMethod(Node, 'inspect', () => {
+    return function (this: { host: Host }) {
+      return this.host.disk.submit({ kind: 'scan' });
+    };
+  });
+  const { code, text } = await replay('rec', '--until', '30');
+  expect(text).toMatch(/"status".*"omitted": "the rest of the state needs data/);
+  expect(code).toBe(0);
 });
 
 test('loadRecording rejects changed code, or ends the run at the difference', () => {
