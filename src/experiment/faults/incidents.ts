@@ -46,8 +46,10 @@ export function applyIncident(
   }
   if ('changeAddress' in step) {
     const nodes = nodesOf(step.changeAddress);
-    // Also restart nodes that are still bootstrapping, so that they get the new --join addresses.
-    const restarted = [...nodes, ...kernel.upNodes().filter((node) => !isMember(node))];
+    // Also restart nodes that are still joining. No peer will dial them, so they need the new
+    // --join addresses.
+    const isJoining = (node: Address) => !isMember(node) || deployment.isUnknownToPeers(node);
+    const restarted = [...nodes, ...kernel.upNodes().filter(isJoining)];
     const move = (node: Address) => deployment.server(node).port++;
     return { changeAddress: whileStopped(restarted, () => change(nodes, 'address changed', move)) };
   }
@@ -59,7 +61,8 @@ export function applyIncident(
     );
   });
   if ('clone' in step) {
-    const running = nodes.filter((node) => kernel.isUp(node));
+    // A node without an identity would yield its ID to the clone and wait for an operator.
+    const running = nodes.filter((node) => kernel.isUp(node) && isMember(node));
     return {
       clone: change(running, 'clone started', deployment.startClone.bind(deployment)),
       ...conditionOf(step),

@@ -112,6 +112,13 @@ export class Deployment {
     });
   }
 
+  /** Whether the node knows of peers, but none of the running ones has persisted its address. */
+  isUnknownToPeers(node: Address): boolean {
+    const peersOf = (each: Address) => this.server(each).directory.identity?.peers ?? [];
+    const knowsNode = (other: Address) => peersOf(other).some(({ number }) => number === node);
+    return peersOf(node).length > 0 && !this.kernel.upNodes().some(knowsNode);
+  }
+
   /** The current addresses of the initial nodes, which later nodes and clients contact first. */
   seeds(): Contact[] {
     return this.founders.map((founder) => this.addressOf(founder));

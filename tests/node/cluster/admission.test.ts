@@ -169,3 +169,11 @@ test.each([
     expect(run.expected).toMatchObject([{ result: verdict }]);
   },
 );
+
+test('no clone starts beside a node that lost its disk and has not rejoined', () => {
+  const others = { nodes: [1, 2] };
+  const sim = filled().backUp(3);
+  sim.inject({ crash: others, restartAfter: 5000 }, { crash: THIRD, wipe: true, restartAfter: 1 });
+  sim.wait(1).inject({ clone: THIRD });
+  expect(sim.wait(10).reported('halted')).toEqual([]);
+});
