@@ -28,7 +28,7 @@ test('suggests raising the Node.js heap limit if that is the only obstacle', () 
   expect(() => {
     requireMemory(MILLION, 1, { all: 4e9, objects: 5e8 });
   }).toThrow(
-    'nodes: 1000000 nodes running swim need about 0.98 GB, more than the Node.js heap limit (0.50 GB): set NODE_OPTIONS=--max-old-space-size=980',
+    'nodes: 1000000 nodes running swim need about 0.98 GB, but the Node.js heap limit is 0.50 GB; set NODE_OPTIONS=--max-old-space-size=980',
   );
 });
 
@@ -43,7 +43,7 @@ test("parallel runs share the machine's memory but have separate heaps", () => {
   expect(() => {
     run(3);
   }).toThrow(
-    /^nodes: 1000000 nodes running swim need about 1\.5 GB per run, with 3 runs in parallel; this machine has 4\.0 GB: use --workers 2$/,
+    /^nodes: 1000000 nodes running swim need about 1\.5 GB per run; 3 parallel runs do not fit in memory \(this machine has 4\.0 GB\); use --jobs 2$/,
   );
 });
 
@@ -76,6 +76,6 @@ test('blames the workload if its keys need too much memory', () => {
   };
   expect(require(2e9)).not.toThrow();
   expect(require(1e9)).toThrow(
-    /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, more than the Node\.js heap limit \(1\.0 GB\): set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
+    /^workload: keys: 632\d{3} workload keys need about 1\.5 GB, but the Node\.js heap limit is 1\.0 GB; set NODE_OPTIONS=--max-old-space-size=\d{4}$/,
   );
 });
