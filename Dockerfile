@@ -12,6 +12,8 @@ COPY proto proto
 COPY --from=build /ringsim/node_modules node_modules
 COPY --from=build /ringsim/dist dist
 RUN install --directory --owner=node /data
+# The build fails if the optional binding for `lsm` storage is missing.
+RUN node -e "require('@harperfast/rocksdb-js')"
 USER node
 VOLUME /data
 ENTRYPOINT ["./Application", "serve"]

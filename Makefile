@@ -5,7 +5,7 @@ PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
-.PHONY: build run test test-integration lint api schema docs site bench bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js
 build: $(BUNDLES) dist/licences.txt
@@ -27,7 +27,7 @@ METAFILE = --metafile=dist/meta/$(@F).json
 # Loaded only by commands that read YAML or compile a plug-in.
 LAZY := --external:yaml --external:zod --external:esbuild
 
-CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs)
+CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
@@ -102,6 +102,11 @@ test: build
 test-integration: build types
 	$(BIN)/jest --ci --testMatch '**/*.integration.ts'
 
+# Tests `lsm` storage with RocksDB. Needs Node.js 22.18 or later; npm skips the binding on older ones.
+test-lsm: build
+	test -d node_modules/@harperfast/rocksdb-js || npm install --no-save --ignore-scripts --no-audit --no-fund
+	$(BIN)/jest --ci --testMatch '**/*.lsm.ts'
+
 # Caches results, so that later runs check only what changed.
 lint: $(DEPENDENCIES)
 	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
@@ -145,6 +150,7 @@ test-slow: build
 	$(BIN)/jest --ci --testMatch '**/*.slow.ts'
 
 # Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
+# STORAGE=lsm tests that engine.
 test-cluster: build
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
 	node dist/test-cluster.js

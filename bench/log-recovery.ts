@@ -38,7 +38,7 @@ function readFrom<T>(log: Uint8Array, task: DiskTask<T>): T {
     const { done, value } = task.next(result);
     if (done === true) return value;
     result = RESUME;
-    if (value === 'pause' || value.kind !== 'readFile' || value.file !== 'log') continue;
+    if (typeof value === 'string' || value.kind !== 'readFile' || value.file !== 'log') continue;
     const { offset, length } = value.range!;
     result = {
       ok: true,

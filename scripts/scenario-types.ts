@@ -282,6 +282,6 @@ function field(
 /** Generates an import of the names that the text uses outside comments. */
 function importOf(what: string, names: readonly string[], from: string, text: string): string {
   const code = text.replace(/\/\*\*.*?\*\//gs, '');
-  const used = names.filter((name) => new RegExp(`\\b${name}\\b(?!:)`).test(code)).sort();
+  const used = names.filter((name) => new RegExp(`\\b${name}\\b(?![:'])`).test(code)).sort();
   return `import ${what}{ ${used.join(', ')} } from '${from}';\n`;
 }

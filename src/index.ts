@@ -69,6 +69,7 @@ export type { StorageInput } from './scenario/builder/storage';
 export type { LogFile } from './node/storage/file-names';
 export type {
   LogOptions,
+  LsmOptions,
   MemoryOptions,
   StorageOptions,
   WalOptions,
@@ -200,6 +201,8 @@ export type {
   SnapshotEvent,
   StorageDamagedEvent,
   StorageNewerEvent,
+  TableDamagedEvent,
+  MigratingEvent,
   StoredEvent,
   SuspicionEvent,
   SyncedEvent,
@@ -305,6 +308,8 @@ export type { Version } from './node/store/record';
 export type { ClockStatus } from './node/cluster/clock-guard';
 export type { ClockState } from './node/cluster/clock-messages';
 export type { MemoryStatus } from './node/store/replica/memory-budget';
+export type { TableStatus } from './node/storage/storage';
+export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './node/table';
 
 // Type names from earlier releases.
 export type {

@@ -489,6 +489,19 @@ export interface StorageDamagedEvent extends NodeEvent {
   readonly offset: number;
 }
 
+/** `node` found corruption in the table of its `lsm` storage, so it restarts and rebuilds. */
+export interface TableDamagedEvent extends NodeEvent {
+  readonly kind: 'tableDamaged';
+}
+
+/** A real node is importing the files of `log` storage into `lsm` storage. */
+export interface MigratingEvent extends NodeEvent {
+  readonly kind: 'migrating';
+  /** The number of entries imported so far. */
+  readonly entries: number;
+  readonly percent: number;
+}
+
 /**
  * One of the node's data files has a newer format than this release supports, so the node exits.
  */
@@ -565,6 +578,8 @@ export type SimulationEvent =
   | RemovingEvent
   | TornTailEvent
   | StorageDamagedEvent
+  | TableDamagedEvent
+  | MigratingEvent
   | StorageNewerEvent
   | DiskFailedEvent
   | SnapshotEvent;

@@ -75,6 +75,8 @@ const OUTCOMES = [
   'removing',
   'tornTail',
   'storageDamaged',
+  'tableDamaged',
+  'migrating',
   'storageNewer',
   'diskFailed',
   'snapshotBegun',

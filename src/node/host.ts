@@ -3,6 +3,7 @@
 import type { Address } from './address';
 import type { AnyKinded, Message } from './message';
 import type { StoredRecord } from './store/record';
+import type { Table, TableOperation } from './table';
 
 /**
  * The component that a timer belongs to. Within a tick, all membership timers fire before any store
@@ -32,10 +33,10 @@ export interface Random {
 }
 
 /**
- * A storage operation on records or files. Results are delivered to `Program.onDisk` in submission
- * order.
+ * A storage operation. Results are delivered to `Program.onDisk`. Those of operations on records and
+ * files arrive in submission order.
  */
-export type DiskOperation = RecordOperation | FileOperation;
+export type DiskOperation = RecordOperation | FileOperation | TableOperation;
 
 /** An operation on a record-based disk. It is durable once acknowledged. */
 export type RecordOperation =
@@ -93,11 +94,12 @@ export type DiskResult =
     }
   /**
    * `full` means that the disk is full; a prefix of the data may have been written. `failed` is any
-   * other error; the operation may have taken effect fully, partly or not at all.
+   * other error; the operation may have taken effect fully, partly or not at all. `damaged` means that
+   * the table is corrupt.
    */
   | {
       readonly ok: false;
-      readonly reason: 'full' | 'failed';
+      readonly reason: 'full' | 'failed' | 'damaged';
       /** The operating system's error code, such as EIO. Simulated disks have none. */
       readonly code?: string | undefined;
     };
@@ -109,6 +111,8 @@ export type DiskToken = number;
 export interface Disk {
   /** Submits an operation. It takes effect when its result is delivered, never earlier. */
   submit(operation: DiskOperation): DiskToken;
+  /** The table of `lsm` storage. A host may omit it if the node uses other storage. */
+  readonly table?: Table | undefined;
 }
 
 /**
@@ -148,6 +152,8 @@ export interface Host<M extends Message = AnyKinded> {
   readonly random: Random;
   /** Crashes the node immediately. Use it when continuing would be unsafe. */
   abort(): never;
+  /** Like `abort`, but starts the node again. Omitted if only a supervisor can do that. */
+  reboot?(): never;
   /** Adds an event to the run's history. */
   record(event: AnyKinded): void;
 }

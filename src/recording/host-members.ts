@@ -13,7 +13,7 @@ type Members<T> = T extends number | ((...args: never) => unknown)
 /** To record a new member, list it here. A function's arguments and result must be plain data. */
 const MEMBERS: Members<Omit<ClusterHost, keyof Clocks>> = {
   maxMessageBytes: true,
-  disk: { submit: true },
+  disk: { submit: true, table: { get: true, scan: true, setAside: true } },
   random: { below: true },
   setTimer: true,
   cancel: true,

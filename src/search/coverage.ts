@@ -1,5 +1,6 @@
 /** Records which generated faults took effect in a run, and which protocol events occurred. */
 
+import { hasWal } from '../node/storage/storage-options';
 import { clockEvents } from '../node/cluster/clock-messages';
 import { clusterEvents } from '../node/cluster/cluster-events';
 import type { EventSink, EventView } from '../node/events';
@@ -31,12 +32,16 @@ export class EventCoverage implements EventSink {
       membershipEvents,
       ...(store === undefined || customStore !== undefined ? [] : [storeEvents]),
       ...(store !== undefined && ring.policy === 'operator' ? [ringEvents] : []),
-      ...(storage?.kind === 'log' ? [storageEvents] : []),
+      ...(hasWal(storage) ? [storageEvents] : []),
       ...(store?.clockGuard === true ? [clockEvents] : []),
       ...(preset === undefined ? [] : [clusterEvents]),
     ];
     const kinds = catalogs.flatMap((catalog) => catalog.kinds().map(({ name }) => name));
-    this.kinds = kinds.filter((kind) => kind !== 'knewAll' || start === 'converged');
+    // A scenario cannot change its storage engine, so it never migrates.
+    const impossible = ['migrating'];
+    if (start !== 'converged') impossible.push('knewAll');
+    if (storage?.kind !== 'lsm') impossible.push('tableDamaged');
+    this.kinds = kinds.filter((kind) => !impossible.includes(kind));
   }
 
   on({ kind }: EventView): void {

@@ -1,5 +1,6 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
+import { hasWal } from '../node/storage/storage-options';
 import { parameterOf } from '../node/membership/parameters';
 import { hasHybridTime } from '../node/store/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
@@ -147,7 +148,7 @@ const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> =
     return store === undefined || (hasHybridTime(store) && isStampedOnce(scenario));
   },
   disks: ({ cluster: { storage } }) => {
-    if (storage?.kind !== 'log') return true;
+    if (!hasWal(storage)) return true;
     return storage.fsync !== 'never' && storage.checksum && storage.renameBeforeTruncate;
   },
   ringChanges: ({ cluster: { ring } }) =>

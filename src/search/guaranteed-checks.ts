@@ -8,6 +8,7 @@ import {
   assumesSingleValue,
   type Expectation,
 } from '../scenario/model/expectation';
+import { hasWal } from '../node/storage/storage-options';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { mayReadStale } from '../scenario/parts/client-cache';
 
@@ -33,7 +34,7 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
     (cluster.preset !== undefined && startingNodes(cluster).length >= store.replicas);
   if (hasFullQuorums) checks.push('writesReachQuorum', 'quorumsKeepAcknowledged');
   if (clients !== undefined && clients.mix.delete > 0) checks.push('deletesStayDeleted');
-  if (storage?.kind === 'log') checks.push('storageKeepsAcknowledged');
+  if (hasWal(storage)) checks.push('storageKeepsAcknowledged');
   // Require replicas to converge only if anti-entropy is on. No other mechanism is certain to
   // repair a replica that missed the last write of a key.
   if (store.antiEntropy !== undefined) checks.push('replicasAgree', 'replicated');

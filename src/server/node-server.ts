@@ -11,6 +11,8 @@ import { contactOf, type StoredIdentity } from '../node/cluster/identity';
 import type { RecordedEvent } from '../node/message';
 import { ClientServices } from './client-services';
 import { maxClientConnections } from './net/connection-limit';
+import type { RocksTable } from './host/rocks-table';
+import { runtimeOptions } from './config/runtime-options';
 import { NodeListener } from './net/listener';
 import { type SessionExit, MachineHost } from './host/machine-host';
 import { RecordingWriter } from './host/recording-writer';
@@ -44,6 +46,7 @@ export class NodeServer {
   constructor(
     private readonly options: ServeOptions,
     private readonly callbacks: NodeServerCallbacks,
+    table?: RocksTable,
   ) {
     const {
       id,
@@ -58,6 +61,7 @@ export class NodeServer {
     this.collector = options.createMetrics?.();
     this.host = new MachineHost({
       directory,
+      table,
       credentials: {
         secret: secret === undefined ? undefined : new ClusterSecret(secret),
         certificates,
@@ -78,9 +82,7 @@ export class NodeServer {
       join,
       bootstrapExpect,
       isSpare,
-      // Turn off reporting of the value that each write overwrites; only the simulator's checks
-      // need it.
-      settings: { ...settings, store: { ...settings.store!, reportsReplaced: false } },
+      settings: { ...settings, store: { ...settings.store!, ...runtimeOptions(settings) } },
     };
     this.recording =
       options.record &&
@@ -124,7 +126,7 @@ export class NodeServer {
 
   metrics(): Promise<string> | undefined {
     const snapshot = this.services?.metricsSnapshot(this.host.peers.traffic);
-    return snapshot && this.collector?.render(snapshot);
+    return snapshot && this.collector?.render(snapshot, this.host.disk.table?.status());
   }
 
   async close(): Promise<void> {

@@ -10,6 +10,8 @@ import { InputError } from '../common/input-error';
 import { lockDirectory } from './host/directory-lock';
 import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './host/identity-file';
 import type { SessionExit } from './host/machine-host';
+import { RocksTable } from './host/rocks-table';
+import { loadRocksDb, type RocksBinding } from './host/rocksdb';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './config/serve-options';
 import { defaultSettings } from './config/settings';
@@ -29,6 +31,8 @@ export class RunningNode {
   private server: NodeServer | undefined;
   private endSession: ((exit?: SessionExit) => void) | undefined;
   private isStopping = false;
+  /** Loaded only for `lsm` storage. */
+  private rocksDb: RocksBinding | undefined;
 
   constructor(private readonly options: ServeOptions) {
     this.started = new Promise((resolve, reject) => {
@@ -72,7 +76,8 @@ export class RunningNode {
   }
 
   private async run(ready: () => void): Promise<void> {
-    const { id, directory, onExit } = this.options;
+    const { id, directory, settings, onExit } = this.options;
+    if (settings.storage?.kind === 'lsm') this.rocksDb = await loadRocksDb();
     const lock = await lockDirectory(directory);
     try {
       let exit = await this.runSession(ready);
@@ -99,13 +104,18 @@ export class RunningNode {
     const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
-    const server = new NodeServer(this.options, {
-      ready: ({ active }) => {
-        this.active = active;
-        ready();
+    const table = this.rocksDb && new RocksTable(this.rocksDb, this.options.directory);
+    const server = new NodeServer(
+      this.options,
+      {
+        ready: ({ active }) => {
+          this.active = active;
+          ready();
+        },
+        exited: (exit) => this.endSession?.(exit),
       },
-      exited: (exit) => this.endSession?.(exit),
-    });
+      table,
+    );
     await server.open(stored);
     this.server = server;
     const exit = await ended;

@@ -4,6 +4,8 @@
  * writes after an fsync. Data survives restarts until the disk is wiped.
  */
 
+import { isTableOperation, TABLE, type TableOperation, type TableRow } from '../node/table';
+import { SimulatedTable, type TableOutcome } from './simulated-table';
 import { type ByteRange, type RandomSource, Files, type Unsynced } from './file-system';
 
 /** An operation on keyed records. */
@@ -28,7 +30,7 @@ interface FileWrite {
   readonly bytes: Uint8Array;
 }
 
-export type StorageOperation = RecordOperation | FileOperation;
+export type StorageOperation = RecordOperation | FileOperation | TableOperation;
 
 export type StorageResult =
   | {
@@ -37,7 +39,7 @@ export type StorageResult =
       readonly bytes?: Uint8Array | undefined;
       readonly size?: number | undefined;
     }
-  | { readonly ok: false; readonly reason: 'full' | 'failed' };
+  | { readonly ok: false; readonly reason: 'full' | 'failed' | 'damaged' };
 
 export const DISK_ERRORS = ['write', 'sync', 'read'] as const;
 /**
@@ -64,6 +66,8 @@ export interface DiskOptions {
 export interface DiskImage {
   readonly records: ReadonlyMap<string, unknown>;
   readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The flushed rows of the table. */
+  readonly table?: readonly TableRow[];
 }
 
 const DONE: StorageResult = { ok: true, entries: [] };
@@ -71,10 +75,13 @@ const FULL: StorageResult = { ok: false, reason: 'full' };
 const FAILED: StorageResult = { ok: false, reason: 'failed' };
 
 export class SimulatedDisk {
+  readonly table: SimulatedTable;
   /** Extra latency of every operation, in ticks. */
   slowTicks = 0;
   /** Extra latency of every sync, in ticks, on top of `slowTicks`. */
   slowSyncTicks = 0;
+  /** Extra latency of every table operation, in ticks, on top of `slowTicks`. */
+  stallTicks = 0;
   /** Whether the disk is full. If so, record writes fail and file writes store only a prefix. */
   isFull = false;
   /** The kinds of disk operation that fault injection is currently making fail. */
@@ -88,17 +95,24 @@ export class SimulatedDisk {
     private readonly options: DiskOptions,
     /** The source of randomness for the length of partial writes. */
     private readonly draws: RandomSource = { below: () => 0 },
-  ) {}
+  ) {
+    this.table = new SimulatedTable(this, draws);
+  }
 
   /** Ticks from submission to completion, excluding fsync time. */
   get latencyTicks(): number {
     return this.options.latencyTicks + this.slowTicks;
   }
 
-  ticksFor({ kind }: StorageOperation): number {
-    const isSync = kind === 'fsync' || kind === 'fsyncNames';
+  ticksFor(operation: StorageOperation): number {
+    const { kind } = operation;
+    const isSync = kind === 'fsync' || kind === 'fsyncNames' || kind === 'tableFlush';
     const syncTicks = (this.options.fsyncTicks ?? 0) + this.slowSyncTicks;
-    return this.latencyTicks + (isSync ? syncTicks : 0);
+    return (
+      this.latencyTicks +
+      (isSync ? syncTicks : 0) +
+      (isTableOperation(operation) ? this.stallTicks : 0)
+    );
   }
 
   /**
@@ -127,7 +141,8 @@ export class SimulatedDisk {
         if (this.errors.includes('read')) return FAILED;
         return { ok: true, entries: [...this.records] };
       default:
-        return this.performOnFiles(operation);
+        if (!isTableOperation(operation)) return this.performOnFiles(operation);
+        return resultOf(this.table.perform(operation));
     }
   }
 
@@ -136,21 +151,23 @@ export class SimulatedDisk {
     this.files.losePower(unsynced, draws);
   }
 
-  /** Simulates bit rot by flipping a random bit of a file; see `Files.rot`. */
+  /** Simulates bit rot by flipping a random bit of a file; see `Files.rot` and `SimulatedTable.rot`. */
   rot(file: string, range: readonly [number, number], draws: RandomSource): number | undefined {
+    if (file === TABLE) return this.table.rot(draws);
     return this.files.rot(file, range, draws);
   }
 
   /** Copies the content as a process would read it now, including unsynced writes. */
   copy(): DiskImage {
-    return { records: new Map(this.records), files: this.files.copy() };
+    return { records: new Map(this.records), files: this.files.copy(), table: this.table.copy() };
   }
 
   /**
    * Durably replaces the disk's content with a backup. The node must be down. Does not change
    * `storageId`.
    */
-  restore({ records, files }: DiskImage): void {
+  restore({ records, files, table = [] }: DiskImage): void {
+    this.table.restore(table);
     this.records = new Map(records);
     this.files = new Files();
     for (const [name, bytes] of files) {
@@ -163,6 +180,7 @@ export class SimulatedDisk {
   wipe(): void {
     this.records.clear();
     this.files = new Files();
+    this.table.restore([]);
     this.wipes++;
   }
 
@@ -220,6 +238,10 @@ export class SimulatedDisk {
     if (this.isFull) return false;
     return this.records.size < this.options.maxRecords || this.records.has(key);
   }
+}
+
+function resultOf(outcome: TableOutcome): StorageResult {
+  return outcome === 'ok' ? DONE : { ok: false, reason: outcome };
 }
 
 export function storageIdOf(node: number, wipes: number): number {

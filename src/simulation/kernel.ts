@@ -111,6 +111,13 @@ export class Kernel {
       slotOf: (address) => (isClient(address) ? nodes + 1 + clientNumber(address) : address),
       // Within an execution phase, clients run after all nodes.
       rankOf: falling ? (node) => (isClient(node) ? nodes : nodes - node) : () => 0,
+      reboot: (node) => {
+        const host = this.host(node);
+        const { boot } = host;
+        this.at(this.now, 'faults', () => {
+          if (host.boot === boot) this.start(node);
+        });
+      },
     };
     this.delivery = new Delivery(this.world, this.context, sent);
     this.hosts = new Array<SimulatedHost | undefined>(slots).fill(undefined);

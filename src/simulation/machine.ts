@@ -29,6 +29,8 @@ export class Machine {
   diskTokens = 0;
   /** Completion time of the latest disk operation. Operations complete in order. */
   diskBusyUntil = 0;
+  /** Completion time of the latest table operation. These do not delay file operations. */
+  tableBusyUntil = 0;
   /** The number of bits flipped so far by simulated disk corruption. */
   flippedBits = 0;
   /** Events waiting for the node to resume; undefined unless it is paused. */
@@ -49,13 +51,14 @@ export class Machine {
     submit: (operation: DiskOperation) => number,
   ) {
     this.storage = new SimulatedDisk(node, options, draws);
-    this.disk = { submit };
+    this.disk = { submit, table: this.storage.table };
   }
 
   /** Discards the previous boot's pending disk operations and timers. */
   reboot(): void {
     this.diskTokens = 0;
     this.diskBusyUntil = 0;
+    this.tableBusyUntil = 0;
     this.rescheduledTimers.clear();
   }
 }

@@ -17,6 +17,7 @@ import type {
   TimerKind,
 } from '../node/host';
 import type { Catalog, Message, RecordedEvent } from '../node/message';
+import { isTableOperation } from '../node/table';
 import { Aborted } from './execution-context';
 import { type DiskOptions, storageIdOf, type StorageOperation } from './disk';
 import type { EmulNet } from './network/emulnet';
@@ -79,6 +80,8 @@ export interface World {
   slotOf(address: Address): number;
   /** Returns a node's priority within an execution phase of a tick. Lower values run first. */
   rankOf(node: Address): number;
+  /** Starts a node again later in this tick, unless it has booted meanwhile. */
+  reboot(node: Address): void;
 }
 
 /**
@@ -183,6 +186,11 @@ export class SimulatedHost extends Stream implements Host {
     throw new Aborted();
   }
 
+  reboot(): never {
+    this.world.reboot(this.self);
+    return this.abort();
+  }
+
   pause(): void {
     const { machine } = this;
     this.world.paused.add(this.self);
@@ -254,11 +262,9 @@ export class SimulatedHost extends Stream implements Host {
     const { scheduler, log } = this.world;
     const { machine } = this;
     const token = ++machine.diskTokens;
-    const time = Math.max(
-      machine.diskBusyUntil,
-      scheduler.now + machine.storage.ticksFor(operation),
-    );
-    machine.diskBusyUntil = time;
+    const queue = isTableOperation(operation) ? 'tableBusyUntil' : 'diskBusyUntil';
+    const time = Math.max(machine[queue], scheduler.now + machine.storage.ticksFor(operation));
+    machine[queue] = time;
     const rank = this.world.rankOf(this.self);
     scheduler.schedule(
       time,

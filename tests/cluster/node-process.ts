@@ -24,8 +24,11 @@ import { CLOCK_SHIM_FLAG } from './clock-shim';
  */
 const LIMITED = 'ulimit -f "$1"; shift; exec "$@"';
 const BLOCK_BYTES = 512;
+/** `STORAGE=lsm` selects that engine, with frequent checkpoints so that faults interrupt them. */
+const STORAGE =
+  process.env['STORAGE'] === 'lsm' ? '{ kind: lsm, snapshotEvery: 500 }' : '{ kind: log }';
 /** A short timeout, so that requests without a quorum do not stall the clients. */
-const SETTINGS = 'cluster: { replication: { timeout: 1s } }';
+const SETTINGS = `cluster: { replication: { timeout: 1s }, storage: ${STORAGE} }`;
 const POLL_MS = 50;
 /** Number of log lines per node in a failure report. */
 const LOG_LINES_MAX = 10;
@@ -247,8 +250,7 @@ export class NodeProcess {
   }
 
   private largestFile(): number {
-    return Math.max(
-      ...readdirSync(this.directory).map((name) => statSync(join(this.directory, name)).size),
-    );
+    const names = readdirSync(this.directory, { recursive: true, encoding: 'utf8' });
+    return Math.max(...names.map((name) => statSync(join(this.directory, name)).size));
   }
 }

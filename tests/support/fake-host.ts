@@ -79,6 +79,7 @@ export class FakeHost implements Host {
   ) {
     this.storageId = self * 0x1_0000;
     this.disk = {
+      table: this.files.table,
       submit: (operation) => {
         const token = ++this.ids;
         this.submitted.push({ token, operation: freeze(operation) });

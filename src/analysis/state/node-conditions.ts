@@ -1,5 +1,6 @@
 /** Infers from a run's events which nodes are up, and when a running node could not serve requests. */
 
+import { hasWal } from '../../node/storage/storage-options';
 import type { Address } from '../../node/address';
 import type { StartupEvent } from '../../node/cluster/cluster-events';
 import type { EventSink, EventView } from '../../node/events';
@@ -112,7 +113,7 @@ export class NodeConditions implements EventSink {
     this.responsive.add(node);
     if (isWiped) this.begin(event, { kind: 'rebuilding', cause: 'wiped' });
     if (preset !== undefined) this.begin(event, { kind: 'starting', report: undefined });
-    else if (storage?.kind === 'log') this.begin(event, { kind: 'recovering' });
+    else if (hasWal(storage)) this.begin(event, { kind: 'recovering' });
   }
 
   private onStartup(event: EventView, { step, text }: StartupEvent): void {

@@ -49,6 +49,8 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
     printLine('The data directory does not need to be salvaged. Nothing was changed.');
     return;
   }
+  if (plan.kind === 'lsm')
+    throw new InputError(directory, 'salvage does not support lsm storage; restore a backup');
   if (plan.kind === 'newer') {
     throw new InputError(
       join(directory, plan.file),

@@ -34,7 +34,7 @@ export async function runDiskTask<T>(
     let step = task.next(result);
     for (; step.done !== true; step = task.next(result)) {
       const operation = step.value;
-      if (operation === 'pause') continue;
+      if (typeof operation === 'string') continue;
       result = await new Promise<DiskResult>((resolve) => {
         onResult = resolve;
         disk.submit(operation);

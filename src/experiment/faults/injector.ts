@@ -416,11 +416,12 @@ export class FaultInjector {
 
   private disk(step: ActionOf<'disk'> & FaultStep, occurrence: Occurrence): Action {
     const { id } = occurrence;
-    const { slowTicks, slowSyncTicks, fails, full, rot, bytes, restartAfter } = step;
+    const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes, restartAfter } = step;
     const named = this.nodesOf(step.disk, step.id);
     const change = {
       ...(slowTicks === undefined ? {} : { slowTicks }),
       ...(slowSyncTicks === undefined ? {} : { slowSyncTicks }),
+      ...(stallTicks === undefined ? {} : { stallTicks }),
       ...(fails === undefined ? {} : { fails }),
       ...(full === undefined ? {} : { full }),
       ...(rot === undefined ? {} : { rot }),
@@ -429,13 +430,14 @@ export class FaultInjector {
     // Flips a random bit in the byte range, unless the file is missing or ends before that range.
     const flipBit = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
-    const others = [slowTicks, slowSyncTicks, fails, full];
+    const others = [slowTicks, slowSyncTicks, stallTicks, fails, full];
     const isChanged = rot === undefined || others.some((each) => each !== undefined);
     const nodes = named.filter((node) => isChanged || offsets.get(node) !== undefined);
     for (const node of nodes) {
       const { disk } = this.simulation.machineOf(node);
       disk.slowTicks = slowTicks ?? disk.slowTicks;
       disk.slowSyncTicks = slowSyncTicks ?? disk.slowSyncTicks;
+      disk.stallTicks = stallTicks ?? disk.stallTicks;
       disk.errors = fails ?? disk.errors;
       disk.isFull = full ?? disk.isFull;
       if (fails !== undefined) this.restarts.set(node, { id, restartAfter, count: 0 });

@@ -55,6 +55,7 @@ export class Clone {
             clone.onTimer(kind, data);
           }),
         disk: {
+          table: directory.disk.table,
           submit: (operation) => {
             const token = ++tokens;
             this.after(0, ({ node }) => {

@@ -228,6 +228,7 @@ export class ActiveNode {
       setTimer: host.setTimer.bind(host),
       cancel: host.cancel.bind(host),
       abort: host.abort.bind(host),
+      reboot: () => host.restart(),
       send: (to, message) => {
         const endpoint = peers.admitted(to);
         if (endpoint !== undefined) host.sendTo(endpoint, message);

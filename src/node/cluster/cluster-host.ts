@@ -27,7 +27,7 @@ export interface JoinTarget extends Contact {
  * The I/O interface of a cluster node. Unlike `Host`, it provides no node number, boot number or
  * storage id, because the node determines them during startup.
  */
-export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send'> {
+export interface ClusterHost extends Omit<Host, 'self' | 'boot' | 'storageId' | 'send' | 'reboot'> {
   /**
    * Sends a handshake request to an address. A `greetingReply` or `disconnected` input follows,
    * or neither if the request is lost. Replies to requests from before a restart are never

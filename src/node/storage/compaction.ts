@@ -24,7 +24,7 @@ const SNAPSHOT_CHUNK_BYTES = 65_536;
  * disk performs one operation at a time, so a single large fsync at the end would stall WAL writes.
  */
 const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
-const REMOVE_OLD_WAL: FileOperation = { kind: 'unlink', file: OLD_WAL };
+export const REMOVE_OLD_WAL: FileOperation = { kind: 'unlink', file: OLD_WAL };
 const SYNC: FileOperation = { kind: 'fsync', file: NEW_SNAPSHOT };
 
 export const INSTALL_SNAPSHOT: readonly FileOperation[] = [

@@ -10,15 +10,18 @@ import { type DiskTask, inOrder, RESUME } from './disk-task';
 import type { StorageEvent } from './storage-events';
 
 interface InFlight {
-  readonly operation: FileOperation;
+  readonly operation: DiskOperation;
   readonly resume: (result: DiskResult) => void;
 }
 
 const PAUSE: TimerKind = { name: 'readOn', layer: 'store' };
+const BACKOFF: TimerKind = { name: 'diskBackoff', layer: 'store' };
+const BACKOFF_TICKS = 200;
 
 export class DiskTaskRunner {
   private readonly inFlight = new Map<DiskToken, InFlight>();
   private readonly paused: InFlight['resume'][] = [];
+  private readonly backingOff: InFlight['resume'][] = [];
 
   constructor(private readonly host: Host) {}
 
@@ -29,6 +32,9 @@ export class DiskTaskRunner {
       else if (value === 'pause') {
         this.paused.push(resume);
         this.host.setTimer(0, PAUSE);
+      } else if (value === 'backoff') {
+        this.backingOff.push(resume);
+        this.host.setTimer(BACKOFF_TICKS, BACKOFF);
       } else this.inFlight.set(this.host.disk.submit(value), { operation: value, resume });
     };
     resume(RESUME);
@@ -52,18 +58,18 @@ export class DiskTaskRunner {
 
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
-    if (kind !== PAUSE) return false;
-    this.paused.shift()!(RESUME);
+    if (kind !== PAUSE && kind !== BACKOFF) return false;
+    (kind === PAUSE ? this.paused : this.backingOff).shift()!(RESUME);
     return true;
   }
 
-  private onError(failed: FileOperation, { reason, code }: DiskResult & { ok: false }): void {
+  private onError(failed: DiskOperation, { reason, code }: DiskResult & { ok: false }): void {
     const operation = failed.kind;
     const file = 'file' in failed ? failed.file : '';
     if (reason === 'failed' || operation === 'readFile') {
       abortOnDiskError(this.host, operation, file, code);
     }
-    if (code === undefined) return;
+    if (code === undefined || reason !== 'full') return;
     const event: StorageEvent = { kind: 'diskFull', operation, file, code };
     this.host.record(event);
   }

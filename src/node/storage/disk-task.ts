@@ -4,13 +4,18 @@
  */
 
 import type { DiskResult, FileOperation } from '../host';
+import type { TableOperation } from '../table';
 
 /**
- * A generator that yields file operations and is resumed with their results. A full disk is passed
- * to the generator as a failed result; any other error aborts the task. The generator can yield
- * `pause` to let the node handle other events.
+ * A generator that yields disk operations and is resumed with their results. A full disk or a
+ * damaged table is passed to the generator as a failed result; any other error aborts the task. The
+ * generator can yield `pause` to let the node handle other events, or `backoff` before a retry.
  */
-export type DiskTask<T> = Generator<FileOperation | 'pause', T, DiskResult>;
+export type DiskTask<T> = Generator<
+  FileOperation | TableOperation | 'pause' | 'backoff',
+  T,
+  DiskResult
+>;
 
 /** The result passed to a task when it starts, and after a pause. */
 export const RESUME: DiskResult = { ok: true, entries: [] };

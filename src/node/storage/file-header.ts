@@ -8,6 +8,11 @@ import { crc32 } from './crc32';
 /** The format version that this program writes, and the newest that it can read. */
 export const FORMAT_VERSION = 1;
 /**
+ * The format version of the `snapshot` file of `lsm` storage. It is far above `FORMAT_VERSION`, so
+ * that no release reads that file as an empty snapshot.
+ */
+export const TABLE_FORMAT_VERSION = 1_001;
+/**
  * The size of the file header: magic bytes, format version and a checksum of both, each 4 bytes and
  * little-endian.
  */

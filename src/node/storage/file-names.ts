@@ -1,7 +1,12 @@
 /** The names of the WAL and snapshot files. */
 
-export const FILES = ['log', 'snapshot'] as const;
-/** A storage file: the write-ahead log (`log`), or the `snapshot` of the state that precedes it. */
+import { TABLE } from '../table';
+
+export const FILES = ['log', 'snapshot', TABLE] as const;
+/**
+ * A storage file: the write-ahead log (`log`), the `snapshot` of the state that precedes it, or the
+ * `table` of `lsm` storage.
+ */
 export type LogFile = (typeof FILES)[number];
 
 /** The previous WAL, kept until compaction has replaced it with a snapshot. */

@@ -29,14 +29,21 @@ export function* openFiles(): DiskTask<StoredFiles> {
   };
 }
 
-/** The first file whose format version is too new for this program, if any. */
-export function findNewerFormat({ snapshot, oldLog, log }: StoredFiles): NewerFormat | undefined {
+/**
+ * The first file whose format version is too new for this program, if any.
+ * @param alsoReadable a higher format version that the caller can read
+ */
+export function findNewerFormat(
+  { snapshot, oldLog, log }: StoredFiles,
+  alsoReadable?: number,
+): NewerFormat | undefined {
   for (const [file, { version }] of [
     ['snapshot', snapshot],
     ['log', oldLog],
     ['log', log],
   ] as const) {
-    if (version !== undefined && version > FORMAT_VERSION) return { file, version };
+    if (version !== undefined && version > FORMAT_VERSION && version !== alsoReadable)
+      return { file, version };
   }
   return undefined;
 }

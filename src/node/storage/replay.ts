@@ -57,10 +57,15 @@ export class Replay {
   ) {}
 
   *run(): DiskTask<ReplayResult | FileDamage> {
+    return (yield* this.readSnapshot()) ?? (yield* this.runAfter(this.base));
+  }
+
+  /** Ignores the snapshot, and replays only the changes after a sequence number. */
+  *runAfter(base: number): DiskTask<ReplayResult | FileDamage> {
+    this.base = this.last = base;
     const { oldLog, log } = this.files;
     const reader = new WalReader(log, this.isChecked);
     const damage =
-      (yield* this.readSnapshot()) ??
       // Treat a torn write in the old WAL as corruption, because that file was synced before the
       // current WAL was created.
       (yield* this.replay(new WalReader(oldLog, this.isChecked), false)) ??
@@ -80,7 +85,7 @@ export class Replay {
     const { reader, trailer } = yield* openSnapshot(snapshot, this.isChecked);
     if (snapshot.version === undefined || trailer === undefined)
       return { file: 'snapshot', offset: 0 };
-    this.base = this.last = trailer.number;
+    this.base = trailer.number;
     for (;;) {
       if (this.countRead()) yield 'pause';
       const entry = yield* reader.read();

@@ -15,7 +15,7 @@ import {
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../store/record';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
-import { FORMAT_VERSION } from './file-header';
+import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';
 import { generationsOf, nextSuffix } from './generations';
 import { RECORD_FILES } from './file-names';
 import { findNewerFormat, openFiles, recoverRecords } from './recovery';
@@ -38,7 +38,10 @@ export interface SalvagePlan {
 }
 
 export type SalvageDiagnosis =
-  SalvagePlan | { readonly kind: 'intact' } | { readonly kind: 'newer'; readonly file: string };
+  | SalvagePlan
+  | { readonly kind: 'intact' }
+  | { readonly kind: 'lsm' }
+  | { readonly kind: 'newer'; readonly file: string };
 
 /**
  * Reads the data directory and reports which records can be salvaged. Does not modify any file.
@@ -52,6 +55,7 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
     const reader = new SalvageReader();
     for (const name of generation) {
       const file = yield* ChunkedFile.open(name);
+      if (file.version === TABLE_FORMAT_VERSION) return { kind: 'lsm' };
       if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }

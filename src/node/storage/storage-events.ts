@@ -40,6 +40,13 @@ export type StorageEvent =
       readonly file: string;
       readonly code: string;
     }
+  /** The node found corruption in its table, has set the table aside, and restarts. */
+  | { readonly kind: 'tableDamaged' }
+  /**
+   * A migration from `log` to `lsm` storage has imported this many entries. `percent` is 0 when it
+   * starts or resumes, and 100 when it has finished.
+   */
+  | { readonly kind: 'migrating'; readonly entries: number; readonly percent: number }
   /** Compaction started. `records` is the number of records stored at that time. */
   | { readonly kind: 'snapshotBegun'; readonly records: number }
   /** Compaction finished: a snapshot has replaced the old WAL. */
@@ -58,6 +65,10 @@ const OPERATIONS: readonly DiskOperation['kind'][] = [
   'rename',
   'fsyncNames',
   'writeAgain',
+  'tableOpen',
+  'tableWrite',
+  'tableFlush',
+  'tableCompact',
 ];
 
 const failedOperation = { operation: oneOf(...OPERATIONS), file: text(100) };
@@ -73,4 +84,6 @@ export const storageEvents = Catalog.of<StorageEvent>({
   storageNewer: { number: 103, fields: { file: oneOf<LogFile>(...FILES), version: counter } },
   diskFailed: { number: 104, fields: { ...failedOperation, code: optional(text(100)) } },
   diskFull: { number: 105, fields: { ...failedOperation, code: text(100) } },
+  tableDamaged: { number: 106, fields: {} },
+  migrating: { number: 107, fields: { entries: counter, percent: counter } },
 });

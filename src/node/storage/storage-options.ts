@@ -23,8 +23,8 @@ export interface WalOptions {
   /** Whether entries are written with checksums, which recovery verifies. */
   readonly checksum: boolean;
   /**
-   * The minimum number of changes between snapshots; at least 1. If half the number of stored
-   * records is larger, that is used instead.
+   * The minimum number of changes between snapshots; at least 1. With `log` storage, if half the
+   * number of stored records is larger, that is used instead.
    */
   readonly snapshotEvery: number;
   /**
@@ -39,8 +39,32 @@ export interface LogOptions extends WalOptions {
   readonly kind: 'log';
 }
 
+/**
+ * Selects storage for data larger than memory: a write-ahead log (WAL) in front of a log-structured
+ * merge tree. A snapshot flushes that tree instead of writing all records.
+ */
+export interface LsmOptions extends WalOptions {
+  readonly kind: 'lsm';
+}
+
 /** A node's storage engine and its settings. */
-export type StorageOptions = MemoryOptions | LogOptions;
+export type StorageOptions = MemoryOptions | LogOptions | LsmOptions;
+
+/** Options of `lsm` storage that the runtime (simulator or server) sets, not a scenario. */
+export interface StorageRuntimeOptions {
+  /** The size of the record cache. The default is tiny, so that simulations exercise the table. */
+  readonly cacheBytes?: number;
+  /**
+   * Whether recovery reads every key to record a `recalled` event for it; true by default. Only the
+   * simulator's checks need these events.
+   */
+  readonly reportsRecovered?: boolean;
+}
+
+/** Whether a storage engine keeps a WAL in files. */
+export function hasWal(storage: StorageOptions | undefined): storage is LogOptions | LsmOptions {
+  return storage !== undefined && storage.kind !== 'memory';
+}
 
 /** The default storage engine. */
 export const MEMORY: StorageOptions = { kind: 'memory' };

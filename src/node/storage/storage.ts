@@ -1,14 +1,18 @@
 /** The interface between the store and its storage engine. */
 
 import type { DiskResult, DiskToken, TimerKind } from '../host';
-import type { StoredRecord } from '../store/record';
+import type { TokenIndex } from '../store/index/token-index';
+import type { StoredRecord, Version } from '../store/record';
 
 /** Identifies a put or a removal until it is acknowledged. */
 export type StorageToken = number;
 
 /** Receives the results of storage operations, never from within the call that submitted them. */
 export interface StorageListener {
-  /** Receives a batch of records during recovery. May be called several times. */
+  /**
+   * Receives a batch of records during recovery. May be called several times. Storage with a table
+   * passes no client keys, and only the first record of each collection.
+   */
   loaded(records: readonly (readonly [string, StoredRecord])[]): void;
   /** Called after the last batch of recovered records. */
   recovered(): void;
@@ -21,6 +25,8 @@ export interface StorageListener {
 
 /** A node's records, by key. Operations are applied in submission order. */
 export interface Storage {
+  /** Set if the records stay on disk. The store then reads them here and keeps no copy. */
+  readonly table?: DiskRecords;
   /** Loads the stored records. Must be called once, before any other method. */
   recover(): void;
   /** Stores a record, replacing the key's previous one. */
@@ -31,4 +37,60 @@ export interface Storage {
   onDisk(token: DiskToken, result: DiskResult): void;
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean;
+}
+
+/**
+ * System records whose names share a prefix, by the rest of their names. A collection may be too
+ * large for memory, so storage with a table does not load it at startup.
+ */
+export interface RecordCollection {
+  get(key: string): StoredRecord | undefined;
+  isEmpty(): boolean;
+  /** Iterates over the records. Those that are added meanwhile may be omitted. */
+  entries(): Generator<readonly [string, StoredRecord], void>;
+}
+
+/** Whether a deadline is the expiry time of a value or the timestamp of a tombstone. */
+export type DeadlineKind = 'expiry' | 'tombstone';
+
+export interface Deadline {
+  readonly kind: DeadlineKind;
+  readonly time: number;
+  readonly key: string;
+  /** A cursor. The positions of one kind sort by time, and after the empty string. */
+  readonly position: string;
+}
+
+/** The state of `lsm` storage, for monitoring. */
+export interface TableStatus {
+  readonly tombstones: number;
+  /** The number of values that have a TTL. */
+  readonly expiring: number;
+  /** The total size of all stored keys and records, before compression. */
+  readonly liveBytes: number;
+  /** The number of reads since the node started that the record cache has answered. */
+  readonly cacheHits: number;
+  /** The number of reads since the node started that the record cache could not answer. */
+  readonly cacheMisses: number;
+}
+
+/**
+ * Reads the acknowledged records from disk. A read that finds corruption does not return: it
+ * restarts the node.
+ */
+export interface DiskRecords {
+  readonly index: TokenIndex;
+  /** The highest version that was ever stored. */
+  readonly newest: Version;
+  get(key: string): StoredRecord | undefined;
+  /** Like `get`, but cheaper because it may omit the record's values. */
+  peek(key: string): StoredRecord | undefined;
+  /** All client keys and their records, for debugging and tests. */
+  entries(): Iterable<readonly [string, StoredRecord]>;
+  deadlineOf(key: string, record: StoredRecord): Deadline | undefined;
+  /** Returns the first `limit` deadlines from a position up to a time. */
+  deadlines(kind: DeadlineKind, from: string, until: number, limit: number): Deadline[];
+  /** A view of a collection of system records that includes changes in flight. */
+  collection(prefix: string): RecordCollection;
+  status(): TableStatus;
 }

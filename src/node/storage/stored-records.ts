@@ -1,17 +1,19 @@
-/** The one way for offline tools to read the records of a stopped node. */
+/** Lets offline tools read the records of a stopped node. */
 
 import { HashTrie } from '../hash-trie';
 import { IDENTITY_KEY, isDataComplete } from '../store/identity-record';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
 import type { DiskTask } from './disk-task';
+import { TABLE_FORMAT_VERSION } from './file-header';
 import { findNewerFormat, openFiles } from './recovery';
 import { Replay } from './replay';
 
 /**
  * Why the records cannot be read: a file has a `newer` format or is `damaged`, or the data is
- * `incomplete` because the node lost its storage and has not finished rebuilding.
+ * `incomplete` because the node lost its storage and has not finished rebuilding. A
+ * directory of `lsm` storage must be read with `readTableRecords`.
  */
-export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete';
+export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete' | 'lsm';
 
 /**
  * Calls `visit` once for each client key with the record that recovery would load, which may be a
@@ -24,6 +26,7 @@ export function* readStoredRecords(
   visit: (key: string, record: StoredRecord) => void,
 ): DiskTask<StoredRecordsProblem | undefined> {
   const files = yield* openFiles();
+  if (files.snapshot.version === TABLE_FORMAT_VERSION) return 'lsm';
   if (findNewerFormat(files) !== undefined) return 'newer';
   const lastChanges = new HashTrie<number>();
   let marker: StoredRecord | undefined;

@@ -38,7 +38,7 @@ export interface WalState {
   /** Called before the WAL is rotated for a snapshot. */
   onSnapshotBegun(): void;
   /** Called when a WAL file of this size has become the old WAL. */
-  onRotated(logBytes: number): void;
+  onRotated?(logBytes: number): void;
   /**
    * Makes all changes up to a sequence number durable, and deletes the old WAL. Returns false if
    * the disk is full.

@@ -341,7 +341,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
 
   private onLogSealed(): void {
     if (!this.hasOldLog) {
-      this.state.onRotated(this.logBytes);
+      this.state.onRotated?.(this.logBytes);
       this.logBytes = 0;
       this.hasDirectoryEntry = false;
       this.hasOldLog = true;

@@ -18,7 +18,7 @@ import type { RingState } from '../ring/consensus/ring-state';
 import { type PersistedRing, encodeVersionName } from '../ring/consensus/persisted-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { makeStorage } from '../storage/make-storage';
-import type { Storage } from '../storage/storage';
+import type { Storage, StorageListener, TableStatus } from '../storage/storage';
 import { MEMORY, type StorageOptions } from '../storage/storage-options';
 import { AtomicStore } from './atomic/atomic-store';
 import { promisedKeyOf } from './atomic/promises';
@@ -29,6 +29,7 @@ import { type HintOptions, HintedHandoff } from './repair/hinted-handoff';
 import { IdentityRecord } from './identity-record';
 import { TOKEN_COUNT } from './index/merkle-tree';
 import { KeyIndex } from './index/key-index';
+import type { TokenIndex } from './index/token-index';
 import type { MemoryStatus } from './replica/memory-budget';
 import { Offers } from './repair/offers';
 import { operationOptions } from './operation-options';
@@ -86,6 +87,8 @@ export interface StoreStatus {
   /** The number of keys that have a TTL. */
   readonly expiring: number;
   readonly memory: MemoryStatus;
+  /** Present only with `lsm` storage. */
+  readonly table?: TableStatus;
   /** The number of hints discarded for lack of memory since the node started. */
   readonly droppedHints: number;
   /** The number of client operations that this node is currently coordinating. */
@@ -169,7 +172,7 @@ export class Store {
   private readonly dots: DotIssuer | undefined;
   private readonly coordinator: Coordinator;
   /** Indexes the replica's keys by token. Keys that are being removed are excluded. */
-  private readonly index: KeyIndex;
+  private readonly index: TokenIndex;
   private readonly digests: RangeDigests | undefined;
   private readonly offers: Offers;
   private readonly stabilizer: Stabilizer;
@@ -211,7 +214,7 @@ export class Store {
     this.replica = this.makeReplica(options);
     if (options.clock === 'vector')
       this.dots = new DotIssuer(host, options, this.replica, this.clock.wall);
-    this.index = new KeyIndex(dependencies.ring().current.space);
+    this.index = this.storage.table?.index ?? new KeyIndex(dependencies.ring().current.space);
     const exchange = new RecordExchange(host, options, this.replica, () => this.isAtomic);
     const listed = { replica: this.replica, index: this.index, exchange };
     this.offers = new Offers(host, options.offerRetryTicks, this.replica, exchange, isUp);
@@ -285,7 +288,9 @@ export class Store {
    */
   persistRing(ring: PersistedRing, then: (isKept: boolean) => void): void {
     this.dropLeftoversFor(ring.state);
-    this.ringRecord.persist(ring, then);
+    this.stabilizer.leftovers.afterRemovals(() => {
+      this.ringRecord.persist(ring, then);
+    });
   }
 
   /** Called when the failure detector marks a node up. */
@@ -408,6 +413,7 @@ export class Store {
       keys: index.size - this.tombstones.count,
       expiring: replica.expiring,
       memory: replica.memory.status(),
+      ...(replica.table && { table: replica.table.status() }),
       droppedHints: this.hints?.dropped ?? 0,
       operations: coordinator.inFlightCount,
       isRebuilding: missingRanges.length > 0,
@@ -434,7 +440,7 @@ export class Store {
     // An unchecked clock may be ahead, so it must not hide keys that have a TTL.
     const now = wall.isKnown() ? wall.now() : -Infinity;
     const keys = this.index.keysIn(first).map((key) => {
-      const record = this.replica.get(key);
+      const record = this.replica.peek(key);
       const version = record?.version ?? NO_VERSION;
       const holds: ScannedKey['holds'] = isAlive(record, now) ? 'value' : 'nothing';
       return { key, point: this.index.tokenOf(key), version, holds };
@@ -511,7 +517,7 @@ export class Store {
     const isNewMovement = state.moving.length > 0 && state.since > this.dependencies.ring().epoch;
     if (!isNewMovement || !this.isStreamed || this.options.rebalance === false) return;
     const coming = this.dependencies.ringNamed?.(encodeVersionName(state));
-    if (coming !== undefined && this.stabilizer.dropLeftovers(coming))
+    if (coming !== undefined && this.stabilizer.leftovers.begin(coming))
       this.oldestEpoch = state.since;
   }
 
@@ -592,7 +598,7 @@ export class Store {
   }
 
   private makeStorage(options: StorageOptions): Storage {
-    return makeStorage(this.host, options, {
+    const listener: StorageListener = {
       loaded: (records) => {
         this.loadRecords(records);
       },
@@ -602,7 +608,9 @@ export class Store {
       done: (token, ok) => {
         if (!this.replica.onDone(token, ok)) this.systemRecords.onDone(token, ok);
       },
-    });
+    };
+    const { space } = this.dependencies.ring().current;
+    return makeStorage(this.host, options, listener, space, this.options);
   }
 
   private loadRecords(records: readonly (readonly [string, StoredRecord])[]): void {
@@ -619,6 +627,7 @@ export class Store {
   }
 
   private onRecovered(): void {
+    this.clock.observe(this.storage.table?.newest ?? NO_VERSION);
     const isFirst = !this.identity.isFound && this.host.boot === 1;
     this.dependencies.recovered?.(this.ringRecord.recovered, !isFirst && !this.identity.isIntact);
     const serve = () => {
@@ -712,6 +721,7 @@ export class Store {
       isPromised: (key) => this.atomic?.acceptor.promises.openOf(key) !== undefined,
       conflictOf: (write) => this.atomic?.acceptor.conflictOf(write),
       dropped: (record) => this.dots?.onDropped(record),
+      canCollect: () => this.tombstones.hasRoom,
       changed: (key, record) => {
         this.onChanged(key, record);
       },
@@ -723,10 +733,10 @@ export class Store {
     this.tombstones.onChanged(key, record);
     this.dependencies.changed?.(key, record?.version);
     if (record !== undefined) {
-      this.index.add(key);
+      this.index.add?.(key);
       this.digests?.set(key, record.version);
     } else {
-      this.index.remove(key);
+      this.index.remove?.(key);
       this.stabilizer.untrack(key);
     }
   }

@@ -1,7 +1,16 @@
 /** Stores a node's own state (hints, ring, identity) alongside client data, under reserved keys. */
 
-import type { Storage, StorageToken } from '../storage/storage';
-import type { StoredRecord } from './record';
+import type { RecordCollection, Storage, StorageToken } from '../storage/storage';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from './record';
+
+/** The prefix of the storage keys of hints. A replica's address, a space and a client key follow. */
+export const HINT_PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
+
+/** Returns the prefix of the collection that a system record belongs to, if any. */
+export function collectionOf(name: string): string | undefined {
+  if (!name.startsWith(HINT_PREFIX)) return undefined;
+  return name.slice(0, name.indexOf(' ', HINT_PREFIX.length) + 1);
+}
 
 /** Receives true if the record was stored, and false if the disk was full. */
 export type StoredCallback = (ok: boolean) => void;
@@ -17,6 +26,16 @@ export class SystemRecords {
    */
   put(name: string, record: StoredRecord, then: StoredCallback): void {
     this.storing.set(this.storage.put(name, record), then);
+  }
+
+  /** Whether collections stay on disk. If not, their owners keep them in memory. */
+  get hasTable(): boolean {
+    return this.storage.table !== undefined;
+  }
+
+  /** Returns a view of a collection, or undefined if its owner must keep it in memory. */
+  collection(prefix: string): RecordCollection | undefined {
+    return this.storage.table?.collection(prefix);
   }
 
   remove(name: string): void {

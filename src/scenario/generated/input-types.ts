@@ -146,9 +146,10 @@ export interface ReplicationWords {
 export interface StorageWords {
   /**
    * Type of storage engine. `memory` is an idealized store that never loses an acknowledged
-   * write, and `log` is a write-ahead log (WAL) with snapshots.
+   * write, `log` keeps all records in memory and has a write-ahead log (WAL) with snapshots, and
+   * `lsm` keeps them on disk in a log-structured merge tree behind a WAL.
    */
-  readonly kind: 'memory' | 'log';
+  readonly kind: 'memory' | 'log' | 'lsm';
   /**
    * When to fsync the WAL: before each acknowledgment (`always`), once per group commit
    * (`batch`), or `never`. With `never`, a power failure loses acknowledged writes. Default:
@@ -168,8 +169,8 @@ export interface StorageWords {
   /** Verify checksums during WAL replay. Default: true. */
   readonly checksum?: boolean;
   /**
-   * Minimum number of changes between snapshots. A node also waits until the number of changes
-   * reaches half the number of stored records. Default: 10000.
+   * Minimum number of changes between snapshots. With `kind: log`, a node also waits until the
+   * number of changes reaches half the number of stored records. Default: 10000.
    */
   readonly snapshotEvery?: Count;
   /**
@@ -678,6 +679,11 @@ export interface ActionWords {
     /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
     readonly slowSync?: Duration;
     /**
+     * Extra latency of each write to the table of `lsm` storage, as when compaction falls behind.
+     * Set to `0s` to restore normal speed.
+     */
+    readonly stall?: Duration;
+    /**
      * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
      * failed write stores only part of its data. A node exits when a disk operation fails.
      */
@@ -686,8 +692,11 @@ export interface ActionWords {
     readonly restartAfter?: Duration;
     /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
     readonly full?: boolean;
-    /** File in which to flip a random bit. */
-    readonly rot?: 'log' | 'snapshot';
+    /**
+     * File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block
+     * of rows.
+     */
+    readonly rot?: 'log' | 'snapshot' | 'table';
     /**
      * Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole
      * file.

@@ -309,6 +309,11 @@ export interface Faults {
     /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
     readonly slowSyncTicks?: number;
     /**
+     * Extra latency of each write to the table of `lsm` storage, as when compaction falls behind.
+     * Set to `0s` to restore normal speed.
+     */
+    readonly stallTicks?: number;
+    /**
      * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
      * failed write stores only part of its data. A node exits when a disk operation fails.
      */
@@ -317,8 +322,11 @@ export interface Faults {
     readonly restartAfter?: number;
     /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
     readonly full?: boolean;
-    /** File in which to flip a random bit. */
-    readonly rot?: 'log' | 'snapshot';
+    /**
+     * File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block
+     * of rows.
+     */
+    readonly rot?: 'log' | 'snapshot' | 'table';
     /**
      * Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole
      * file.
@@ -454,10 +462,11 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
     disk: target,
     slowTicks: optional(natural),
     slowSyncTicks: optional(natural),
+    stallTicks: optional(natural),
     fails: optional(list(oneOf('write', 'sync', 'read'))),
     restartAfter: optional(whole(1)),
     full: optional(flag),
-    rot: optional(oneOf('log', 'snapshot')),
+    rot: optional(oneOf('log', 'snapshot', 'table')),
     bytes: optional(pair(natural)),
   },
   backup: {

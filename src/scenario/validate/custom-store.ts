@@ -1,5 +1,6 @@
 /** Rejects settings that a custom store would ignore. */
 
+import { hasWal } from '../../node/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { storeBehind } from '../../node/custom-store/attached-store';
@@ -31,7 +32,7 @@ export function requireCustomStore({ cluster, workload }: Scenario): void {
       .filter(([key, value]) => !PASSED.includes(key) && value !== undefined)
       .map(([key]) => fieldAt('store', key)),
     ...(cluster.ring.policy === 'auto' ? [] : [fieldAt('ring', 'policy')]),
-    ...(cluster.storage?.kind === 'log' ? [fieldAt('storage')] : []),
+    ...(hasWal(cluster.storage) ? [fieldAt('storage')] : []),
     ...(clients?.stamp === 'client' ? [fieldAt('workload', 'stamp')] : []),
   ];
   const [setting] = builtInOnly;

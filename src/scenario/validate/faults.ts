@@ -12,7 +12,7 @@ import { healableIds, parentStepIds } from '../model/step-ids';
 import { type Address, nodeName } from '../../node/address';
 import { RING_SIZE } from '../../node/ring/placement/course-hash';
 import type { RingSettings } from '../../node/ring/ring-settings';
-import type { StorageOptions } from '../../node/storage/storage-options';
+import { hasWal, type StorageOptions } from '../../node/storage/storage-options';
 import type { MembershipOptions } from '../../node/membership/parameters';
 import { customProtocolOf } from '../../node/membership/protocols';
 import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
@@ -251,17 +251,23 @@ function requireFiles(
           fails: step.fails?.find((error) => error === 'sync'),
         };
   const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
-  if (asked !== undefined && storage?.kind !== 'log') {
+  if (asked !== undefined && !hasWal(storage)) {
     const why = "needs storage: { kind: 'log' }, because memory storage has no files";
     throw new InputError(withDetail(place, asked[0]), why);
   }
   if (!('disk' in step)) return;
+  if (storage?.kind !== 'lsm' && (step.stallTicks !== undefined || step.rot === 'table')) {
+    const why = "needs storage: { kind: 'lsm' }, because other storage has no table";
+    throw new InputError(withDetail(place, step.rot === 'table' ? 'rot' : 'stallTicks'), why);
+  }
   if (step.restartAfter !== undefined && step.fails === undefined) {
     throw new InputError(withDetail(place, 'restartAfter'), 'applies only with `fails`');
   }
   if (step.bytes === undefined) return;
   if (step.rot === undefined)
     throw new InputError(withDetail(place, 'bytes'), 'applies only with `rot`');
+  if (step.rot === 'table')
+    throw new InputError(withDetail(place, 'bytes'), 'does not apply to `rot: table`');
   const [from, to] = step.bytes;
   requireInteger(withDetail(place, 'bytes'), to, from, TICKS_MAX);
 }

@@ -7,7 +7,7 @@ import type { FieldRange } from '../parts/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
 import type { Parameter } from '../../node/membership/parameters';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
-import type { LogOptions, MemoryOptions } from '../../node/storage/storage-options';
+import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
 import type { ClientsOptions } from '../parts/clients';
 import type { Expectation } from '../model/expectation';
 import type { Announcement, ResolvedOperation, Script } from '../parts/workload';
@@ -135,6 +135,7 @@ function membershipValidator(protocols: Protocols): Validator {
 const STORAGES: Readonly<Record<string, Validator>> = {
   memory: object<MemoryOptions>({ kind: oneOf('memory') }),
   log: object<LogOptions>({ ...log, kind: oneOf('log') }),
+  lsm: object<LsmOptions>({ ...log, kind: oneOf('lsm') }),
 };
 const storage = dynamic((value, place) => selectByTag(STORAGES, 'kind', value, place));
 /** Validates only the structure of a saved scenario; `validateScenario` checks its consistency. */

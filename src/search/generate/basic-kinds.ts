@@ -297,6 +297,28 @@ export const BASIC_KINDS: FaultKinds = {
       ];
     },
   },
+  'corrupt table': {
+    appliesTo: ({ wipeable, hasTable }) => hasTable && wipeable.length > 0,
+    steps: (draw, { id, at, ticks }, { wipeable }) => {
+      const node = oneNode(draw, wipeable);
+      // A simulated restart reads every key, so damaged records are found before the run ends.
+      return [
+        { id, at, disk: node, rot: 'table' },
+        { id: `${id} reload`, at: at + ticks - 1, crash: node, restartAfter: 1 },
+      ];
+    },
+  },
+  'stalled table': {
+    focuses: ['disks'],
+    appliesTo: ({ hasTable }) => hasTable,
+    steps: (draw, { id, at, ticks }, { nodes }) => {
+      const disk = oneNode(draw, nodes);
+      return [
+        { id, at, disk, stallTicks: logUniform(draw, 1, ticks) },
+        { id: `${id} ends`, at: at + ticks, disk, stallTicks: 0 },
+      ];
+    },
+  },
 };
 
 /** Crashes nodes, and half of the time crashes them again soon after they restart. */

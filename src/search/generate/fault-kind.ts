@@ -23,6 +23,8 @@ export interface FaultTargets {
   /** The message kinds of the membership protocol. */
   readonly membershipMessages: readonly string[];
   readonly hasLog: boolean;
+  /** Whether the nodes use `lsm` storage. */
+  readonly hasTable: boolean;
   readonly isProduction: boolean;
   readonly hasOperatorRing: boolean;
   readonly survivesClockJumps: boolean;

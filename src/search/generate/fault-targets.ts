@@ -1,5 +1,6 @@
 /** Determines which nodes, keys and messages the generated faults of a run can target. */
 
+import { hasWal } from '../../node/storage/storage-options';
 import { protocolOf } from '../../node/membership/protocols';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { clientsOf } from '../../scenario/parts/clients';
@@ -62,7 +63,8 @@ export function faultTargetsOf(
     membershipMessages: protocolOf(membership)
       .messages.kinds()
       .map(({ name }) => name),
-    hasLog: cluster.storage?.kind === 'log',
+    hasLog: hasWal(cluster.storage),
+    hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
     hasOperatorRing,
     survivesClockJumps: survivesClockJumps(cluster),

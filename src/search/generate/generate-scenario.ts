@@ -1,5 +1,6 @@
 /** Builds the scenario that `search --faults` runs for a seed. */
 
+import { hasWal } from '../../node/storage/storage-options';
 import {
   antiEntropyCycleTicks,
   mergeTicksOf,
@@ -156,7 +157,7 @@ function withLongerGrace(
 
 /** Returns the typical round-trip time of a request, including the replica's disk write. */
 function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
-  const gathered = storage?.kind === 'log' && storage.fsync === 'batch' ? storage.batchTicks : 0;
+  const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
   return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
 }

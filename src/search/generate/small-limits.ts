@@ -1,5 +1,6 @@
 /** Reduces timeouts and limits at random, so that normally rare code paths run often. */
 
+import { hasWal } from '../../node/storage/storage-options';
 import { type MembershipOptions, parameterOf } from '../../node/membership/parameters';
 import { protocolOf } from '../../node/membership/protocols';
 import { numberIn, withNumbers } from '../../scenario/parts/field-ranges';
@@ -103,7 +104,7 @@ function withSlowDisks(scenario: Scenario, random: RandomRoot, roundTripTicks: n
   const draw = random.stream('search: disk');
   const spareTicks = (cluster.store?.operationTimeoutTicks ?? 0) - roundTripTicks;
   const maxTicks = Math.min(roundTripTicks, Math.floor(spareTicks / 4));
-  if (cluster.storage?.kind !== 'log' || maxTicks < 1 || draw.below(2) === 0) return scenario;
+  if (!hasWal(cluster.storage) || maxTicks < 1 || draw.below(2) === 0) return scenario;
   const fsyncTicks = (disk.fsyncTicks ?? 0) + logUniform(draw, 1, maxTicks);
   return { ...scenario, disk: { ...disk, fsyncTicks } };
 }

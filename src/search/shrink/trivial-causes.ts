@@ -73,9 +73,10 @@ function countActiveFaults(faults: readonly ResolvedFault[]): number {
     else if ('partition' in step || 'link' in step) note(`links ${step.id}`, true);
     else if ('heal' in step) note(`links ${step.heal}`, false);
     else if ('disk' in step) {
-      const { disk, slowTicks, slowSyncTicks, fails, full } = step;
+      const { disk, slowTicks, slowSyncTicks, stallTicks, fails, full } = step;
       if (slowTicks !== undefined) noteNodes('slow', disk, slowTicks > 0);
       if (slowSyncTicks !== undefined) noteNodes('slow to sync', disk, slowSyncTicks > 0);
+      if (stallTicks !== undefined) noteNodes('stalled', disk, stallTicks > 0);
       if (fails !== undefined) noteNodes('failing', disk, fails.length > 0);
       if (full !== undefined) noteNodes('full', disk, full);
     }

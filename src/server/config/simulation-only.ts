@@ -42,7 +42,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ['cluster.ring.ties', LOSES_DATA, 'arrival'],
   [
     'cluster.storage.kind',
-    'memory storage loses all data on restart; use `log` storage instead',
+    'memory storage loses all data on restart; use `log` or `lsm` storage instead',
     'memory',
   ],
   ['cluster.storage.checksum', LOSES_DATA, false],

@@ -1,6 +1,6 @@
 /**
- * Implements `Disk` with the files of a directory. Operations run one at a time and complete in
- * submission order.
+ * Implements `Disk` with the files of a directory. File operations run one at a time and complete
+ * in submission order.
  */
 
 import {
@@ -19,6 +19,8 @@ import { open as openHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
 import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../../node/host';
+import { isTableOperation } from '../../node/table';
+import type { RocksTable } from './rocks-table';
 
 /** Open flags for appending to a file without creating it. */
 const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
@@ -69,17 +71,24 @@ export class FileDisk implements Disk {
   /**
    * @param onResult receives the result of each operation, always after `submit` has returned
    * @param allocate provides the buffer for reading a range of a file
+   * @param table performs table operations; needed only with `lsm` storage
    */
   constructor(
     private readonly directory: string,
     private readonly onResult: (token: DiskToken, result: DiskResult) => void,
     private readonly allocate: AllocateRead = (_, bytes) => Buffer.allocUnsafe(bytes),
+    readonly table?: RocksTable,
   ) {}
 
   submit(operation: DiskOperation): DiskToken {
     const token = ++this.lastToken;
-    // The cast is safe: real nodes submit only file operations. The other kinds exist for
-    // simulations.
+    if (isTableOperation(operation)) {
+      void this.table!.perform(operation).then((result) => {
+        this.onResult(token, result);
+      });
+      return token;
+    }
+    // The cast is safe, because operations on records exist only for simulations.
     this.queue.push({ token, operation: operation as FileOperation });
     if (!this.isBusy) {
       this.isBusy = true;
@@ -93,6 +102,7 @@ export class FileDisk implements Disk {
   /** Resolves once all submitted operations have ended and every descriptor is closed. */
   async close(): Promise<void> {
     if (this.isBusy) await new Promise<void>((resolve) => this.onIdle.push(resolve));
+    await this.table?.close();
     const descriptors = [...this.descriptors.values()];
     this.descriptors.clear();
     // Errors are ignored: durability depends on fsync, never on close.

@@ -5,6 +5,7 @@ import { copyFile, mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
 import { RECORD_FILES } from '../../node/storage/file-names';
+import { TABLE } from '../../node/table';
 import { InputError } from '../../common/input-error';
 import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 
@@ -103,7 +104,7 @@ export async function resetDirectory(directory: string, candidate: Candidate): P
   const target = join(directory, `set-aside-${count}`);
   await mkdir(target);
   await copyFile(join(directory, FILE), join(target, FILE));
-  for (const file of RECORD_FILES) {
+  for (const file of [TABLE, ...RECORD_FILES]) {
     if (existsSync(join(directory, file))) await rename(join(directory, file), join(target, file));
   }
   await syncDirectory(target);

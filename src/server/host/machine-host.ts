@@ -6,9 +6,10 @@ import { type NodeBoundary, type NodeInput, NodeRequests } from '../../node/clus
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
 import type { Greeting } from '../../node/cluster/greeting';
 import type { Candidate, Contact, StoredIdentity } from '../../node/cluster/identity';
-import type { TimerId, TimerKind } from '../../node/host';
+import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host';
 import type { Message, RecordedEvent } from '../../node/message';
 import { FileDisk } from './file-disk';
+import type { RocksTable } from './rocks-table';
 import { IdentityWriter } from './identity-writer';
 import { Dialer } from '../net/dialer';
 import type { Credentials } from '../net/outbound-connection';
@@ -32,6 +33,7 @@ class NodeExit extends Error {
 
 export interface MachineHostOptions {
   readonly directory: string;
+  readonly table?: RocksTable | undefined;
   readonly credentials: Credentials;
   readonly lookup?: LookupFunction | undefined;
   readonly record: (event: RecordedEvent) => void;
@@ -65,9 +67,10 @@ export class MachineHost implements ClusterHost {
       requests: this.requests,
       isAdmitted: (peer, session) => this.node?.queries?.isAdmitted(peer, session) === true,
     });
-    this.disk = new FileDisk(options.directory, (token, result) => {
+    const onResult = (token: DiskToken, result: DiskResult) => {
       this.deliver({ kind: 'disk', token, result });
-    });
+    };
+    this.disk = new FileDisk(options.directory, onResult, undefined, options.table);
     this.identity = new IdentityWriter(options.directory, ({ message }) => {
       this.deliver({ kind: 'saveFailed', reason: message });
     });

@@ -4,6 +4,8 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { CacheStats } from '../../node/client/cache/read-cache';
 import type { ReaderStatus } from '../../node/client/cache/reader-table';
 import type { NodeStatus } from '../../node/node';
+import type { TableStatus } from '../../node/storage/storage';
+import type { EngineStatus } from '../host/rocks-table';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
 
@@ -63,16 +65,10 @@ export class Metrics {
   }
 
   /** Returns all metrics in the Prometheus text format. */
-  render({
-    id,
-    version,
-    status,
-    foreignNodes,
-    readers,
-    isRecording,
-    outcomes,
-    traffic,
-  }: MetricsSnapshot): Promise<string> {
+  render(
+    { id, version, status, foreignNodes, readers, isRecording, outcomes, traffic }: MetricsSnapshot,
+    engine?: EngineStatus,
+  ): Promise<string> {
     const scrape = new Scrape();
     scrape
       .gauge(
@@ -83,6 +79,8 @@ export class Metrics {
       )
       .set({ node: id, version }, 1);
     addStatus(scrape, status);
+    const table = status.store?.table;
+    if (table !== undefined && engine !== undefined) addTable(scrape, table, engine);
     scrape
       .gauge(
         'ringsim_foreign_nodes',
@@ -198,6 +196,29 @@ function addCache(scrape: Scrape, stats: CacheStats): void {
   counter('ringsim_cache_evictions_total', 'Entries evicted at a size limit.', evictions);
   scrape.gauge('ringsim_cache_entries', 'Entries in the cache.').set(stats.entries);
   scrape.gauge('ringsim_cache_bytes', 'Size of the cached keys and values.').set(stats.bytes);
+}
+
+function addTable(scrape: Scrape, table: TableStatus, engine: EngineStatus): void {
+  const gauge = (name: string, help: string, value: number | boolean) => {
+    scrape.gauge(name, help).set(Number(value));
+  };
+  gauge('ringsim_lsm_disk_bytes', "Size of the table's files.", engine.diskBytes);
+  gauge('ringsim_lsm_live_bytes', 'Uncompressed size of the stored records.', table.liveBytes);
+  gauge('ringsim_lsm_compactions_running', 'Compactions in progress.', engine.runningCompactions);
+  gauge(
+    'ringsim_lsm_compaction_pending_bytes',
+    'Estimated bytes that compaction has yet to rewrite.',
+    engine.pendingCompactionBytes,
+  );
+  gauge(
+    'ringsim_lsm_write_stalled',
+    'Whether writes are delayed until compaction catches up (1) or not (0).',
+    engine.isStalled,
+  );
+  const help = 'Lookups in the record cache, by result.';
+  const reads = scrape.counter('ringsim_lsm_cache_reads_total', help, 'result');
+  reads.inc({ result: 'hit' }, table.cacheHits);
+  reads.inc({ result: 'miss' }, table.cacheMisses);
 }
 
 function addOperations(scrape: Scrape, outcomes: OutcomeCounts): void {

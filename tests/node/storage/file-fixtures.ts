@@ -25,7 +25,7 @@ export function runTask<T>(disk: Pick<SimulatedDisk, 'perform'>, task: DiskTask<
   for (let result = RESUME; ;) {
     const { done, value } = task.next(result);
     if (done === true) return value;
-    result = value === 'pause' ? RESUME : (disk.perform(value) as DiskResult);
+    result = typeof value === 'string' ? RESUME : (disk.perform(value) as DiskResult);
   }
 }
 

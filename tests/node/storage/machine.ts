@@ -1,6 +1,7 @@
 /** Drives a storage engine step by step on a machine that can crash or lose power. */
 
 import type { RecordedEvent } from '../../../src/node/message';
+import { murmur3 } from '../../../src/node/ring/placement/murmur3';
 import { makeStorage } from '../../../src/node/storage/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
@@ -9,6 +10,9 @@ import type { RandomSource, Unsynced } from '../../../src/simulation/file-system
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
 import { Aborted, FakeHost } from '../../support/fake-host';
+
+/** A ring with few positions, so that many keys share each one. */
+export const SPACE = { size: 512, positionOf: (key: string) => murmur3(key) % 512 };
 
 export type Records = ReadonlyMap<string, StoredRecord>;
 
@@ -35,15 +39,20 @@ export class StorageMachine {
     this.recovered = undefined;
     this.done.length = 0;
     const recalled = new Map<string, StoredRecord>();
-    this.storage = makeStorage(this.host, this.options, {
-      loaded: (records) => {
-        for (const [key, record] of records) recalled.set(key, record);
+    this.storage = makeStorage(
+      this.host,
+      this.options,
+      {
+        loaded: (records) => {
+          for (const [key, record] of records) recalled.set(key, record);
+        },
+        recovered: () => {
+          this.recovered = new Map([...recalled, ...(this.storage.table?.entries() ?? [])]);
+        },
+        done: (token, ok) => this.done.push({ token, ok }),
       },
-      recovered: () => {
-        this.recovered = recalled;
-      },
-      done: (token, ok) => this.done.push({ token, ok }),
-    });
+      SPACE,
+    );
     this.storage.recover();
   }
 

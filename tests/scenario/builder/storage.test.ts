@@ -85,7 +85,7 @@ faults:
 });
 
 test.each([
-  [{ kind: 'logg' }, 'storage.kind: cannot be "logg": expected memory or log'],
+  [{ kind: 'logg' }, 'storage.kind: cannot be "logg": expected memory, log or lsm'],
   [
     { kind: 'log', fsync: 'often' },
     'storage.fsync: cannot be "often": expected always, batch or never',
@@ -126,7 +126,9 @@ test.each<[object, string]>([
     { crash: { nodes: [1] }, unsynced: 'some' },
     'unsynced: cannot be "some": expected lost or torn',
   ],
-  [{ disk: { nodes: [1] }, rot: 'disk' }, 'rot: cannot be "disk": expected log or snapshot'],
+  [{ disk: { nodes: [1] }, rot: 'disk' }, 'rot: cannot be "disk": expected log, snapshot or table'],
+  [{ disk: { nodes: [1] }, rot: 'table' }, "rot: needs storage: { kind: 'lsm' }"],
+  [{ disk: { nodes: [1] }, stallTicks: 1 }, "stallTicks: needs storage: { kind: 'lsm' }"],
   [{ disk: { nodes: [1] }, slowTicks: 1, bytes: [0, 1] }, 'bytes: applies only with `rot`'],
   [
     { disk: { nodes: [1] }, rot: 'log', bytes: [5, 4] },
@@ -153,7 +155,10 @@ test.each<[object, string]>([
 test.each([
   ['{ kind: log, fsnc: never }', 'unknown key "fsnc", did you mean fsync?'],
   ['{ fsync: never }', 'cluster.storage.kind: is missing: expected one of memory, log'],
-  ['{ kind: memory, checksum: true }', 'cluster.storage.checksum: applies only with `kind: log`'],
+  [
+    '{ kind: memory, checksum: true }',
+    'cluster.storage.checksum: applies only with `kind: log` or `kind: lsm`',
+  ],
   ['{ kind: log, batchTime: 1ms }', 'cluster.storage.batchTime: applies only with `fsync: batch`'],
   [
     '{ kind: log, fsync: always, batchRecords: 1 }',
@@ -166,6 +171,12 @@ test.each([
   ],
 ])('in a file %s is rejected', (storage, problem) => {
   expect(() => file(storage)).toThrow(problem);
+});
+
+test('rejects lsm storage with full anti-entropy', () => {
+  const replication = 'replication: { antiEntropy: { kind: full, every: 1s } }';
+  const text = `duration: 60s\ncluster: { nodes: 5, ${replication}, storage: { kind: lsm } }\n`;
+  expect(() => scenarioOf(text)).toThrow('cluster.storage.kind: cannot be lsm with `full`');
 });
 
 test('rejects storage without a store in YAML, and gives the fix', () => {

@@ -22,7 +22,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     effect: 'A replica expires values early, and repair spreads its tombstones.',
     scenario,
     file: 'store/replica/replica.ts',
-    right: 'new ExpiryScheduler(host, options, clock, {',
-    wrong: 'new ExpiryScheduler(host, options, unguardedClock(host), {',
+    right: 'new ExpiryScheduler(host, options, clock, onDeadline',
+    wrong: 'new ExpiryScheduler(host, options, unguardedClock(host), onDeadline',
   },
 ];

@@ -227,7 +227,10 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
     case 'tornTail':
       return `${actor} truncated a torn write of ${event.bytes} bytes from its WAL`;
     case 'storageDamaged':
+      if (event.file === 'table') return `${actor} found that its table is missing or outdated`;
       return `${actor} found corruption in ${event.file} at byte ${event.offset}`;
+    case 'tableDamaged':
+      return `${actor} found corruption in its table and restarted`;
     case 'storageNewer':
       return `${actor} exited because its ${event.file} has unsupported format version ${event.version}`;
     case 'diskFailed':

@@ -97,12 +97,13 @@ function describeDiskFault(
   step: Extract<ResolvedFault, { disk: Target }>,
   duration: DurationFormatter,
 ): string {
-  const { slowTicks, slowSyncTicks, fails, full, rot } = step;
+  const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot } = step;
   return joinWithAnd([
     ...(slowTicks === undefined ? [] : [`has ${duration(slowTicks)} of extra latency`]),
     ...(slowSyncTicks === undefined
       ? []
       : [`has ${duration(slowSyncTicks)} of extra fsync latency`]),
+    ...(stallTicks === undefined ? [] : [`stalls table writes for ${duration(stallTicks)}`]),
     ...(fails === undefined
       ? []
       : [fails.length === 0 ? 'no longer fails' : `fails to ${joinWithAnd(fails)}`]),

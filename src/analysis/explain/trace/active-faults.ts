@@ -128,7 +128,7 @@ function machinesOf(step: ResolvedFault): readonly number[] {
 }
 
 /** Disk settings that persist until a later step overrides them. */
-const DISK_SETTINGS = ['slowTicks', 'slowSyncTicks', 'fails', 'full'] as const;
+const DISK_SETTINGS = ['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full'] as const;
 
 function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
   if ('heal' in step) return earlier.id === step.heal || earlier.id.startsWith(`${step.heal} #`);
@@ -142,6 +142,6 @@ function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
 
 function isHealthyDisk(step: ResolvedFault): boolean {
   if (!('disk' in step) || step.rot !== undefined) return false;
-  const { slowTicks = 0, slowSyncTicks = 0, fails = [], full = false } = step;
-  return slowTicks === 0 && slowSyncTicks === 0 && fails.length === 0 && !full;
+  const { slowTicks = 0, slowSyncTicks = 0, stallTicks = 0, fails = [], full = false } = step;
+  return slowTicks + slowSyncTicks + stallTicks === 0 && fails.length === 0 && !full;
 }

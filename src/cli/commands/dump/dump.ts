@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
 import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
-import { isAlive, isExpired, visibleSiblings } from '../../../node/store/record';
+import { isAlive, isExpired, type StoredRecord, visibleSiblings } from '../../../node/store/record';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoppedNode } from '../../files/stopped-node';
@@ -20,6 +20,7 @@ import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { command, requireNoPositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
+import { readTable } from './read-table';
 import { formatKeyCount, reportFailure } from './report';
 
 export const dump = command({
@@ -95,21 +96,22 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
     );
   return writeDump(file, 'node', async (write) => {
     const now = Date.now();
-    const reading = readStoredRecords((key, record) => {
+    const visit = (key: string, record: StoredRecord) => {
       if (!isAlive(record, now)) return;
       const { siblings, receipts = [] } = record;
       const values = (siblings === undefined ? [record] : visibleSiblings(siblings, receipts))
         .filter((each) => !isExpired(each, now))
         .map(({ value, expiresAt }) => ({ value: Buffer.from(value, 'latin1'), expiresAt }));
       write(entryOf(key, values));
-    });
-    const problem = await runDiskTask(directory, reading, oneBufferPerFile());
-    if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
+    };
+    const problem = await runDiskTask(directory, readStoredRecords(visit), oneBufferPerFile());
+    if (problem === 'lsm') await readTable(directory, visit);
+    else if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
   });
 }
 
 const REPAIR = `start the node to rebuild it from its peers, or run ${PROGRAM} salvage if it has none`;
-const PROBLEMS: Readonly<Record<StoredRecordsProblem, string>> = {
+const PROBLEMS: Readonly<Record<Exclude<StoredRecordsProblem, 'lsm'>, string>> = {
   newer: 'the directory was written by a newer version of ringsim; upgrade ringsim to read it',
   damaged: `the directory contains a damaged file; ${REPAIR}`,
   incomplete: `the directory is missing data; ${REPAIR}`,

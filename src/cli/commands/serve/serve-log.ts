@@ -1,5 +1,6 @@
 /** The log of `serve`: one line of text or JSON per event. */
 
+import { TABLE_FORMAT_VERSION } from '../../../node/storage/file-header';
 import type { StartupEvent } from '../../../node/cluster/cluster-events';
 import type { RecordedEvent } from '../../../node/message';
 import { nodeEvents } from '../../../node/node';
@@ -102,7 +103,13 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
     storageDamaged: ({ file }) => `${String(file)} is damaged and was moved aside`,
-    storageNewer: ({ file }) => `${String(file)} was written by a newer version of ringsim`,
+    storageNewer: ({ file, version }) =>
+      version === TABLE_FORMAT_VERSION
+        ? 'the data directory uses lsm storage; set cluster.storage.kind to lsm in --config'
+        : `${String(file)} was written by a newer version of ringsim`,
+    tableDamaged: () => 'found corrupt data in the table; restarting to rebuild from peers',
+    migrating: ({ entries, percent }) =>
+      `migrating to lsm storage: ${String(percent)}% (${String(entries)} entries)`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),
 );

@@ -14,7 +14,7 @@
 import { Digest } from '../../fields';
 import type { TokenRange } from '../../ring/placement/token-range';
 import { fmix32 } from '../../ring/placement/murmur3';
-import type { KeyIndex } from './key-index';
+import type { TokenIndex } from './token-index';
 import type { HashSums } from './merkle-tree';
 import { type Version, versionField } from '../record';
 
@@ -24,23 +24,29 @@ import { type Version, versionField } from '../record';
  */
 export type RangeDigest = Readonly<HashSums>;
 
-export class RangeDigests {
-  private readonly digest = new Digest();
+const digest = new Digest();
 
+/** The hash of a key's record, as two 32-bit words. `lsm` storage persists sums of these hashes. */
+export function hashOf(key: string, version: Version): Omit<HashSums, 'count'> {
+  digest.reset();
+  digest.addText(key);
+  versionField.digest(version, digest);
+  // Apply the MurmurHash3 finalizer, because poorly mixed hashes could cancel out in a sum.
+  return { low: fmix32(digest.low), high: fmix32(digest.high) };
+}
+
+export class RangeDigests {
   /**
    * @param index the key index that stores the hashes. The caller must call `set` for every key in
    * it.
    */
-  constructor(private readonly index: KeyIndex) {}
+  constructor(private readonly index: TokenIndex) {}
 
   /** Updates the hash of an indexed key to reflect its current version. */
   set(key: string, version: Version): void {
-    const { digest } = this;
-    digest.reset();
-    digest.addText(key);
-    versionField.digest(version, digest);
-    // Apply the MurmurHash3 finalizer, because poorly mixed hashes could cancel out in a sum.
-    this.index.setHash(key, fmix32(digest.low), fmix32(digest.high));
+    if (this.index.setHash === undefined) return;
+    const { low, high } = hashOf(key, version);
+    this.index.setHash(key, low, high);
   }
 
   /** The digest of a token range, in O(log n) time. */

@@ -13,15 +13,16 @@ import type { Address } from '../../address';
 import { HashTrie } from '../../hash-trie';
 import type { Host, TimerId, TimerKind } from '../../host';
 import { invariant } from '../../invariant';
+import type { RecordCollection } from '../../storage/storage';
 import { BURST_BYTES } from './record-exchange';
 import { isPastGrace, type TombstoneGraceOptions } from '../replica/expiry';
 import { allowance, type MemoryLimitOptions, recordBytes } from '../replica/memory-budget';
-import { covers, isAlive, INTERNAL_KEY_PREFIX, type StoredRecord, valuesLength } from '../record';
+import { covers, isAlive, type StoredRecord, valuesLength } from '../record';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import type { ClockOptions } from '../hybrid-clock';
 import { recordOf, withoutValue } from '../replica/replica';
-import type { SystemRecords, StoredCallback } from '../system-records';
+import { HINT_PREFIX, type SystemRecords, type StoredCallback } from '../system-records';
 import { type StoreClock, unguardedClock } from '../wall-clock';
 import type { StoreEvent } from '../events';
 import type {
@@ -63,12 +64,20 @@ const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
  * because a node may store millions of hints.
  */
 const HINTS_PER_BATCH = 1_000;
-/** The prefix of the storage keys of hints. */
-const PREFIX = `${INTERNAL_KEY_PREFIX}hint `;
+
+/** Hints in memory, for storage without a table. */
+class HeapHints extends HashTrie<StoredRecord> implements RecordCollection {
+  isEmpty(): boolean {
+    return this.size === 0;
+  }
+
+  entries(): Generator<readonly [string, StoredRecord], void> {
+    return this[Symbol.iterator]();
+  }
+}
 
 /** The hints stored for one replica. The hints for a key are merged into one record. */
 class ReplicaHints {
-  readonly records = new HashTrie<StoredRecord>();
   /**
    * Iterates over the hints that remain to be sent in the current replay; undefined if no replay is
    * in progress.
@@ -79,6 +88,8 @@ class ReplicaHints {
    * from earlier batches can make it negative.
    */
   inFlight = 0;
+
+  constructor(readonly records: RecordCollection) {}
 }
 
 export class HintedHandoff {
@@ -91,7 +102,7 @@ export class HintedHandoff {
   private readonly downSince = new Map<Address, number>();
   private readonly startedAt: number;
   private readonly conflicts: ConflictResolution;
-  /** Estimated memory use of all hints, in bytes. */
+  /** Estimated memory use of all hints, in bytes. With a table, only those being written count. */
   private bytes = 0;
   private handOffTimer: TimerId | undefined;
   private expiryTimer: TimerId | undefined;
@@ -145,6 +156,7 @@ export class HintedHandoff {
   }
 
   private growth(home: Address, key: string, record: StoredRecord | undefined): number {
+    if (this.systemRecords.hasTable) return recordBytes(key, record);
     return recordBytes(key, record) - recordBytes(key, this.hints.get(home)?.records.get(key));
   }
 
@@ -154,11 +166,14 @@ export class HintedHandoff {
     const kept = records.get(key);
     const hint = this.conflicts.merge(kept, record);
     this.set(home, key, hint);
+    const queuedBytes = this.systemRecords.hasTable ? recordBytes(key, hint) : 0;
+    this.bytes += queuedBytes;
     this.systemRecords.put(hintKey(home, key), hint, (ok) => {
+      this.bytes -= queuedBytes;
       if (!ok) this.rollBack(home, key, hint, kept);
       // Record the event only if the hint still exists, because it may have been delivered before
       // the disk write completed.
-      else if (this.hints.get(home)?.records.has(key) === true) {
+      else if (this.hints.get(home)?.records.get(key) !== undefined) {
         this.record({ kind: 'hinted', key, home, version: hint.version });
       }
       then(ok);
@@ -203,9 +218,9 @@ export class HintedHandoff {
 
   /** Loads a hint during recovery. Returns false for any other record. */
   onRecovered(name: string, record: StoredRecord): boolean {
-    if (!name.startsWith(PREFIX)) return false;
-    const [home] = name.slice(PREFIX.length).split(' ', 1);
-    const key = name.slice(PREFIX.length + home!.length + 1);
+    if (!name.startsWith(HINT_PREFIX)) return false;
+    const [home] = name.slice(HINT_PREFIX.length).split(' ', 1);
+    const key = name.slice(HINT_PREFIX.length + home!.length + 1);
     const { records } = this.hintsFor(Number(home));
     this.set(Number(home), key, this.conflicts.merge(records.get(key), record));
     this.scheduleTimers();
@@ -229,11 +244,16 @@ export class HintedHandoff {
   }
 
   inspect(): unknown {
-    return [...this.hints].map(([home, { records }]) => ({ home, keys: [...records.keys()] }));
+    return [...this.hints].map(([home, { records }]) => ({
+      home,
+      keys: Array.from(records.entries(), ([key]) => key),
+    }));
   }
 
   private hintsFor(home: Address): ReplicaHints {
-    const kept = this.hints.get(home) ?? new ReplicaHints();
+    const kept =
+      this.hints.get(home) ??
+      new ReplicaHints(this.systemRecords.collection(hintKey(home, '')) ?? new HeapHints());
     this.hints.set(home, kept);
     return kept;
   }
@@ -246,7 +266,7 @@ export class HintedHandoff {
     // Do not deliver hints until peers have confirmed this node's clock. Without a reliable clock,
     // an expired hint could be sent and resurrect a deleted key.
     if (!this.clock.isKnown()) return;
-    replicaHints.unsent ??= replicaHints.records[Symbol.iterator]();
+    replicaHints.unsent ??= replicaHints.records.entries();
     replicaHints.inFlight = 0;
     let bytes = 0;
     for (let count = 0; count < HINTS_PER_BATCH && bytes < BURST_BYTES; count++) {
@@ -288,7 +308,7 @@ export class HintedHandoff {
 
   private *all(): Generator<readonly [Address, string, StoredRecord], void> {
     for (const [home, { records }] of this.hints) {
-      for (const [key, record] of records) yield [home, key, record];
+      for (const [key, record] of records.entries()) yield [home, key, record];
     }
   }
 
@@ -325,14 +345,18 @@ export class HintedHandoff {
     this.systemRecords.remove(hintKey(home, key));
   }
 
+  /** Updates a hint in memory. A table needs no update, because it shows changes in flight. */
   private set(home: Address, key: string, record: StoredRecord): void {
+    const { records } = this.hintsFor(home);
+    if (!(records instanceof HeapHints)) return;
     this.bytes += this.growth(home, key, record);
-    this.hintsFor(home).records.set(key, record);
+    records.set(key, record);
   }
 
   private drop(home: Address, key: string): void {
-    this.bytes += this.growth(home, key, undefined);
     const { records } = this.hints.get(home)!;
+    if (!(records instanceof HeapHints)) return;
+    this.bytes += this.growth(home, key, undefined);
     records.delete(key);
     if (records.size === 0) this.hints.delete(home);
     invariant(this.hints.size > 0 || this.bytes === 0, 'an empty hint store uses no bytes');
@@ -340,6 +364,7 @@ export class HintedHandoff {
 
   private scheduleTimers(): void {
     const { host, hints, options, retryTicks, view } = this;
+    for (const [home, { records }] of hints) if (records.isEmpty()) hints.delete(home);
     if (hints.size === 0) return;
     // Replicas that are down need no retry timer, because `onUp` resumes delivery.
     if ([...hints.keys()].some((home) => view.isUp(home))) {
@@ -370,5 +395,5 @@ export class HintedHandoff {
 }
 
 function hintKey(home: Address, key: string): string {
-  return `${PREFIX}${home} ${key}`;
+  return `${HINT_PREFIX}${home} ${key}`;
 }

@@ -4,13 +4,13 @@ import { Digest } from '../../fields';
 import type { TokenRange } from '../../ring/placement/token-range';
 import { fmix32 } from '../../ring/placement/murmur3';
 import { bytesOfEntry, type RecordExchange } from './record-exchange';
-import type { KeyIndex } from '../index/key-index';
+import type { TokenIndex } from '../index/token-index';
 import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages';
 
 export interface KeyListDependencies {
   readonly replica: Replica;
-  readonly index: KeyIndex;
+  readonly index: TokenIndex;
   readonly exchange: RecordExchange;
 }
 
@@ -34,7 +34,7 @@ export function entriesIn(
 ): TokenEntry[] {
   const entries: TokenEntry[] = [];
   index.visit(range, (key, point) => {
-    const record = replica.get(key);
+    const record = replica.peek(key);
     if (record !== undefined) entries.push({ point, entry: { key, version: record.version } });
   });
   return entries;

@@ -57,6 +57,14 @@ export class Offers {
     return this.unacknowledged.get(key);
   }
 
+  get size(): number {
+    return this.unacknowledged.size;
+  }
+
+  keys(): string[] {
+    return [...this.unacknowledged.keys()];
+  }
+
   /** Replaces the list of owners that may lack a key. */
   set(key: string, owners: readonly Address[]): void {
     this.unacknowledged.set(key, owners);
@@ -78,7 +86,7 @@ export class Offers {
   offer(keys: readonly string[]): void {
     const offers = new Map<Address, KeyVersion[]>();
     for (const key of keys) {
-      const stored = this.replica.get(key);
+      const stored = this.replica.peek(key);
       if (stored === undefined) continue;
       for (const owner of this.unacknowledged.get(key) ?? []) {
         if (!this.isUp(owner)) continue;

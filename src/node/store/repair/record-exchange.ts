@@ -27,6 +27,9 @@ export interface ExchangeOptions {
  */
 export const BURST_BYTES = 48 * 1024 * 1024;
 
+/** With a table, the maximum number of requested records that have not arrived yet. */
+const REQUESTED_MAX = 10_000;
+
 export class RecordExchange {
   /**
    * The monotonic time at which each key's record was requested from a peer. The key is not
@@ -64,7 +67,10 @@ export class RecordExchange {
     // rejected, but a newer version of a stored key may be a tombstone that frees memory.
     const { isExhausted } = this.replica.memory;
     const mayFit = (key: string) => !isExhausted || this.replica.get(key) !== undefined;
-    const wanted = keys.filter((key) => mayFit(key) && this.markRequested(key));
+    if (keys.length > 0 && !this.canRequest()) this.pruneTimedOut();
+    const wanted = keys.filter(
+      (key) => this.canRequest() && mayFit(key) && this.markRequested(key),
+    );
     for (const part of this.splitIntoMessages(wanted, bytesOfKey))
       this.send(to, { kind: 'want', keys: part });
   }
@@ -116,6 +122,10 @@ export class RecordExchange {
       room -= bytes;
     }
     return parts;
+  }
+
+  private canRequest(): boolean {
+    return this.replica.table === undefined || this.requestedAt.size < REQUESTED_MAX;
   }
 
   /** Marks the key as requested. Returns false if a request for it is already in flight. */

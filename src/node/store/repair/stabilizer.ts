@@ -11,6 +11,7 @@ import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placemen
 import { NO_RING, type Owner, type RingVersion } from '../../ring/ring-version';
 import type { ExchangeOptions } from './record-exchange';
 import type { KeyListDependencies } from './key-lists';
+import { Leftovers } from './leftovers';
 import type { Offers } from './offers';
 import { covers } from '../record';
 import type { ReplicaIdentity, KeyVersion } from '../messages';
@@ -53,8 +54,15 @@ export interface StabilizerRules {
 const REVIEW: TimerKind = { name: 'review', layer: 'store' };
 /** The number of keys checked for re-replication per batch: a few milliseconds of work. */
 const KEYS_PER_BATCH = 1_000;
+/**
+ * With a table, no further keys are checked while this many are being re-replicated or removed.
+ */
+const WINDOW_KEYS = 4_000;
+/** The interval at which a full window is checked for room. */
+const WINDOW_TICKS = 20;
 
 export class Stabilizer {
+  readonly leftovers: Leftovers;
   private ring = NO_RING;
   /**
    * Token ranges whose owners changed and whose keys have not yet been checked for re-replication;
@@ -78,7 +86,9 @@ export class Stabilizer {
     private readonly options: StabilizerOptions,
     private readonly state: StabilizerDependencies,
     private readonly rules: StabilizerRules,
-  ) {}
+  ) {
+    this.leftovers = new Leftovers(host, options.replicas, state);
+  }
 
   /**
    * Handles a ring change. Re-replicates the keys whose replicas changed, and the keys whose
@@ -91,7 +101,7 @@ export class Stabilizer {
     // Do nothing during recovery, because `onRecovered` checks all keys afterward.
     if (this.options.rebalance === false || this.state.replica.recovering) return;
     if (this.rules.isStreamed && before !== NO_RING && before.name !== ring.name) {
-      this.dropLeftovers(ring);
+      this.leftovers.dropAll(ring);
     }
     this.review(before);
   }
@@ -180,31 +190,10 @@ export class Stabilizer {
 
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind): boolean {
-    if (kind !== REVIEW) return false;
+    if (kind !== REVIEW) return this.leftovers.onTimer(kind);
     this.next = undefined;
     this.reviewNextBatch();
     return true;
-  }
-
-  /**
-   * Deletes old local keys in the token ranges that this node is about to gain, and returns true if
-   * it found any. Such keys date from an earlier time when the node owned the range. Keeping them
-   * could resurrect keys that clients have deleted since.
-   */
-  dropLeftovers({ current, next = current, isForcedMovement }: RingVersion): boolean {
-    // Keep the keys if the ring change is a forced removal. An interrupted ring change may have
-    // streamed them here, and they may be the only remaining copies.
-    if (isForcedMovement) return false;
-    const { self } = this.host;
-    const { replicas } = this.options;
-    const gained = current
-      .rangesOf(self, replicas)
-      .reduce(subtractRange, next.rangesOf(self, replicas));
-    const { index, replica } = this.state;
-    const points = gained.map((range) => index.toTokenRange(range));
-    const keys = index.keysIn(points);
-    for (const key of keys) replica.drop(key);
-    return keys.length > 0;
   }
 
   /**
@@ -215,6 +204,7 @@ export class Stabilizer {
     const points = this.changedRanges(before).map((range) => this.state.index.toTokenRange(range));
     this.before = this.changed.length === 0 ? [before] : [...this.before, before];
     this.changed = mergeRanges([...this.changed, ...points]);
+    if (this.state.replica.table !== undefined) this.reviewWindow();
     this.reviewNextBatch();
   }
 
@@ -238,14 +228,29 @@ export class Stabilizer {
     return [current, next].flatMap((ring) => ring.rangesOf(self, this.options.replicas));
   }
 
+  /** Checks the keys in the window again, because they may wait for nodes that have left. */
+  private reviewWindow(): void {
+    const { offers } = this.state;
+    for (const key of offers.keys()) this.reviewKey(key, this.ownersBefore(key));
+    this.dropAcknowledged();
+    offers.offerAll();
+  }
+
   private reviewNextBatch(): void {
-    const { index, offers } = this.state;
+    const { index, offers, replica } = this.state;
+    const isWindowed = replica.table !== undefined;
+    if (isWindowed && offers.size + replica.removalCount >= WINDOW_KEYS) {
+      this.next ??= this.host.setTimer(WINDOW_TICKS, REVIEW);
+      return;
+    }
     const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH);
     this.changed = rest;
-    for (const key of index.keysIn(first)) this.reviewKey(key, this.ownersBefore(key));
+    const keys = index.keysIn(first);
+    for (const key of keys) this.reviewKey(key, this.ownersBefore(key));
     this.dropAcknowledged();
-    if (rest.length === 0) offers.offerAll();
-    else this.next ??= this.host.setTimer(0, REVIEW);
+    if (isWindowed) offers.offer(keys);
+    else if (rest.length === 0) offers.offerAll();
+    if (rest.length > 0) this.next ??= this.host.setTimer(0, REVIEW);
   }
 
   /**

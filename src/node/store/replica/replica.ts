@@ -11,7 +11,9 @@ import type { Address } from '../../address';
 import type { Host, TimerKind } from '../../host';
 import { HashTrie } from '../../hash-trie';
 import { invariant } from '../../invariant';
-import type { Storage, StorageToken } from '../../storage/storage';
+import type { DiskRecords, Storage, StorageToken } from '../../storage/storage';
+import type { StorageRuntimeOptions } from '../../storage/storage-options';
+import { TableExpiry, type TableExpiryListener } from './table-expiry';
 import { RequestMap } from '../request-map';
 import { type TombstoneGraceOptions, ExpiryScheduler } from './expiry';
 import { allowance, MemoryBudget, type MemoryLimitOptions, recordBytes } from './memory-budget';
@@ -56,7 +58,7 @@ export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, Mem
 }
 
 /** Options set by the runtime (simulator or server), not by a scenario. */
-export interface ReplicaRuntimeOptions {
+export interface ReplicaRuntimeOptions extends StorageRuntimeOptions {
   /**
    * Whether replies to puts include the replaced value; true by default. Only the simulator's
    * consistency checks need it.
@@ -128,6 +130,8 @@ export interface ReplicaListener {
   conflictOf?(write: ReplicaRequest): Version | undefined;
   /** A key that this node no longer owns is being dropped. */
   dropped?(record: StoredRecord): void;
+  /** Whether tombstone GC can take more keys. Only a replica with a table asks. */
+  canCollect?(): boolean;
   /** The record that `get` returns for the key has changed; undefined if the key was removed. */
   changed(key: string, record: StoredRecord | undefined): void;
 }
@@ -135,8 +139,10 @@ export interface ReplicaListener {
 export class Replica {
   readonly memory: MemoryBudget;
   readonly conflicts: ConflictResolution;
-  /** The records that storage has acknowledged, by key. Modified only by `setRecord`. */
-  private readonly records = new HashTrie<StoredRecord>();
+  /** Set if the records stay on disk. All work on them must then be limited to a window of keys. */
+  readonly table: DiskRecords | undefined;
+  /** The records that storage has acknowledged, by key. In memory, only `setRecord` modifies them. */
+  private readonly records: HashTrie<StoredRecord> | DiskRecords;
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
   private readonly accepted = new Map<string, WriteInProgress>();
   private readonly writes = new Map<StorageToken, WriteInProgress>();
@@ -150,6 +156,7 @@ export class Replica {
   private readonly replies: ReplyCache<CachedReply>;
   private readonly purged = new PurgedVersions();
   private readonly expiryScheduler: ExpiryScheduler;
+  private readonly deadlines: ExpiryScheduler | TableExpiry;
   private isRecovering = true;
   /** The number of entries in `records` that have a TTL; never negative. */
   private expiringKeys = 0;
@@ -166,6 +173,8 @@ export class Replica {
     private readonly listener: ReplicaListener,
     private readonly clock: StoreClock = unguardedClock(host),
   ) {
+    this.table = storage.table;
+    this.records = storage.table ?? new HashTrie();
     this.memory = new MemoryBudget(host, options);
     this.conflicts =
       options.ties === 'arrival'
@@ -175,7 +184,8 @@ export class Replica {
       ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
       allowance(options, 'replyCache'),
     );
-    this.expiryScheduler = new ExpiryScheduler(host, options, clock, {
+    const onDeadline: TableExpiryListener = {
+      canCollect: () => listener.canCollect?.() ?? true,
       get: (key) => this.get(key),
       backlog: () => this.expiriesInFlight,
       expire: (key, record) => {
@@ -186,7 +196,12 @@ export class Replica {
         if (options.forgetUnheard === true) this.remove({ key, purged: this.get(key)!.version });
         else this.listener.graceEnded(key);
       },
-    });
+    };
+    this.expiryScheduler = new ExpiryScheduler(host, options, clock, onDeadline);
+    this.deadlines =
+      this.table === undefined
+        ? this.expiryScheduler
+        : new TableExpiry(host, options, clock, this.table, onDeadline);
   }
 
   /** Whether recovery from storage is still in progress. Requests are ignored until it finishes. */
@@ -196,16 +211,21 @@ export class Replica {
 
   /** The number of stored values that have a TTL. */
   get expiring(): number {
-    return this.expiringKeys;
+    return this.table?.status().expiring ?? this.expiringKeys;
+  }
+
+  /** The number of removals in flight. */
+  get removalCount(): number {
+    return this.removals.size;
+  }
+
+  /** With a table, reports all tombstones past their grace period again. */
+  rescanDeadlines(): void {
+    if (this.deadlines instanceof TableExpiry) this.deadlines.restart();
   }
 
   onClockTrusted(): void {
-    this.expiryScheduler.onClockTrusted();
-  }
-
-  /** The stored keys, except those being removed. */
-  *keys(): Generator<string> {
-    for (const key of this.records.keys()) if (!this.removing.has(key)) yield key;
+    this.deadlines.onClockTrusted();
   }
 
   /**
@@ -239,6 +259,13 @@ export class Replica {
   /** Stores the record of a round of consensus, and reports whether that succeeded. */
   accept(from: Address, key: string, record: StoredRecord, done: (stored: boolean) => void): void {
     this.write(key, record, { kind: 'accept', from, done });
+  }
+
+  /** Like `get`, for callers that do not need the record's values. */
+  peek(key: string): StoredRecord | undefined {
+    return this.table === undefined || this.removing.has(key)
+      ? this.get(key)
+      : this.table.peek(key);
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {
@@ -286,7 +313,7 @@ export class Replica {
    * Removes a stored key without leaving a tombstone. Returns false if a write to it is in flight.
    */
   drop(key: string): boolean {
-    const record = this.get(key);
+    const record = this.peek(key);
     const isDropped = this.remove({ key, purged: undefined });
     if (isDropped && record !== undefined) this.listener.dropped?.(record);
     return isDropped;
@@ -324,6 +351,7 @@ export class Replica {
 
   onRecovered(): void {
     this.isRecovering = false;
+    this.rescanDeadlines();
     this.listener.recovered();
   }
 
@@ -343,11 +371,13 @@ export class Replica {
 
   /** Handles a timer event. Returns false if the timer belongs to another component. */
   onTimer(kind: TimerKind, data: number): boolean {
-    return this.expiryScheduler.onTimer(kind, data);
+    return this.deadlines.onTimer(kind, data);
   }
 
   inspect(): unknown {
-    return Object.fromEntries(this.records);
+    return Object.fromEntries(
+      this.records instanceof HashTrie ? this.records : this.records.entries(),
+    );
   }
 
   /**
@@ -402,6 +432,8 @@ export class Replica {
   }
 
   private growth(key: string, record: Pick<StoredRecord, 'value'>): number {
+    // With a table, a record takes memory only while it is being written.
+    if (this.table !== undefined) return recordBytes(key, record);
     return recordBytes(key, record) - recordBytes(key, this.latest(key));
   }
 
@@ -534,15 +566,16 @@ export class Replica {
   private store(key: string, record: StoredRecord): void {
     this.setRecord(key, record);
     if (this.removing.has(key)) return;
-    this.expiryScheduler.onStored(key, record);
+    this.deadlines.onStored(key, record);
     this.listener.changed(key, record);
   }
 
   /**
    * Sets or removes a key's record. All changes to `records` go through this method, which keeps
-   * the key and memory counters exact.
+   * the key and memory counters exact. Storage updates a table by itself.
    */
   private setRecord(key: string, record: StoredRecord | undefined): void {
+    if (!(this.records instanceof HashTrie)) return;
     const before = this.records.get(key);
     this.memory.add(recordBytes(key, record) - recordBytes(key, before));
     if (before?.expiresAt !== undefined) this.expiringKeys--;
@@ -557,7 +590,7 @@ export class Replica {
     if (this.accepted.has(key)) return false;
     this.removing.set(key, removal);
     this.removals.set(this.storage.remove(key), removal);
-    this.expiryScheduler.onRemoved(key);
+    this.deadlines.onRemoved(key);
     this.listener.changed(key, undefined);
     return true;
   }

@@ -33,12 +33,15 @@ const KEYS_PER_BATCH = 1000;
  */
 const BATCH_TICKS = 100;
 
+/** With a table, the number of tombstones in GC above which further ones wait on disk. */
+const WINDOW_KEYS = 10_000;
+
 const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
 /** Timer that sends the other replicas the tombstones whose grace period has just ended. */
 const SEND_ELIGIBLE: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
 
 export class TombstoneGc {
-  /** The keys of all local tombstones. */
+  /** The keys of all local tombstones, unless a table counts them. */
   private readonly all = new Set<string>();
   /** The keys of the tombstones whose grace period has ended. */
   private readonly eligible = new Set<string>();
@@ -80,6 +83,7 @@ export class TombstoneGc {
 
   /** Starts GC for a tombstone whose grace period has ended. */
   onGraceEnded(key: string): void {
+    if (this.eligible.has(key) || this.canWaitOnDisk(key)) return;
     this.eligible.add(key);
     this.startPhase(key, 'tombstones');
     if (this.unsent.size === 0) this.host.setTimer(0, SEND_ELIGIBLE);
@@ -88,7 +92,11 @@ export class TombstoneGc {
 
   /** The number of local tombstones. */
   get count(): number {
-    return this.all.size;
+    return this.replica.table?.status().tombstones ?? this.all.size;
+  }
+
+  get hasRoom(): boolean {
+    return this.eligible.size < WINDOW_KEYS;
   }
 
   /**
@@ -96,7 +104,7 @@ export class TombstoneGc {
    * collection in progress for that key.
    */
   onChanged(key: string, record: StoredRecord | undefined): void {
-    if (record?.deleted === true) this.all.add(key);
+    if (record?.deleted === true && this.replica.table === undefined) this.all.add(key);
     else this.all.delete(key);
     if (this.eligible.delete(key)) this.cancelPhase(key);
   }
@@ -106,10 +114,12 @@ export class TombstoneGc {
    * may have given them different replicas.
    */
   onRing(): void {
+    this.replica.rescanDeadlines();
     if (this.eligible.size === 0) return;
     for (const key of this.eligible) {
       this.cancelPhase(key);
-      this.startPhase(key, 'tombstones');
+      if (this.canWaitOnDisk(key)) this.eligible.delete(key);
+      else this.startPhase(key, 'tombstones');
     }
     this.sendBatches();
   }
@@ -171,6 +181,11 @@ export class TombstoneGc {
     }
     this.sendBatches();
     return true;
+  }
+
+  /** Whether another node collects this tombstone, and a table lists it again if that changes. */
+  private canWaitOnDisk(key: string): boolean {
+    return this.replica.table !== undefined && this.view.replicasOf(key)[0] !== this.host.self;
   }
 
   /** Starts a phase of tombstone GC for a key, if this node is its primary replica. */

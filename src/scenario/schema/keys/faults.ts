@@ -171,6 +171,10 @@ export const FAULTS = {
         min: 0,
         field: 'slowSyncTicks',
       }),
+      stall: duration(
+        'Extra latency of each write to the table of `lsm` storage, as when compaction falls behind. Set to `0s` to restore normal speed.',
+        { min: 0, field: 'stallTicks' },
+      ),
       fails: list(
         'Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A failed write stores only part of its data. A node exits when a disk operation fails.',
         word('A disk operation.', DISK_ERRORS),
@@ -179,14 +183,17 @@ export const FAULTS = {
         'Delay before restarting a node that exited because of a disk error injected by `fails`.',
       ),
       full: flag('Simulate a full disk. Set to `false` to make space available again.'),
-      rot: word('File in which to flip a random bit.', FILES),
+      rot: word(
+        'File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block of rows.',
+        FILES,
+      ),
       bytes: pair(
         'Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole file.',
         count('A byte offset in the file.'),
         'offsets',
       ),
     },
-    { changes: ['slow', 'slowSync', 'fails', 'full', 'rot'] },
+    { changes: ['slow', 'slowSync', 'stall', 'fails', 'full', 'rot'] },
   ),
   backup: nodeFault(
     nodeTarget(

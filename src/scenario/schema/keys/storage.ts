@@ -14,8 +14,8 @@ const settings = map(
   'Storage engine.',
   {
     kind: word(
-      'Type of storage engine. `memory` is an idealized store that never loses an acknowledged write, and `log` is a write-ahead log (WAL) with snapshots.',
-      ['memory', 'log'],
+      'Type of storage engine. `memory` is an idealized store that never loses an acknowledged write, `log` keeps all records in memory and has a write-ahead log (WAL) with snapshots, and `lsm` keeps them on disk in a log-structured merge tree behind a WAL.',
+      ['memory', 'log', 'lsm'],
     ),
   },
   {
@@ -43,7 +43,7 @@ const settings = map(
       builderDefault: checksum,
     }),
     snapshotEvery: count(
-      'Minimum number of changes between snapshots. A node also waits until the number of changes reaches half the number of stored records.',
+      'Minimum number of changes between snapshots. With `kind: log`, a node also waits until the number of changes reaches half the number of stored records.',
       {
         min: 1,
         max: 10_000_000,
@@ -94,7 +94,7 @@ function rejectInapplicableKeys(
   const { batchTime, batchRecords: records, fsync: synced } = others;
   const [misplaced, home, basis] =
     kind === 'memory'
-      ? [others, 'kind: log', 'kind']
+      ? [others, 'kind: log` or `kind: lsm', 'kind']
       : [synced === 'batch' ? {} : { batchTime, batchRecords: records }, 'fsync: batch', 'fsync'];
   for (const name of Object.keys(omitUndefined(misplaced))) {
     values.report([...path, name], `applies only with \`${home}\``, [...path, basis]);

@@ -11,12 +11,13 @@ const OUT_OF_MEMORY = 'out of memory';
  * attention.
  */
 const ADVICE: Readonly<Record<string, string>> = {
-  [OUT_OF_MEMORY]: 'a node is at its memory limit; delete keys or give the nodes more memory',
   'cache with vector clocks': 'start the proxy without --cache',
   'upgrade pending':
     'atomic operations start once every node supports them; upgrade or remove the remaining nodes',
   'not atomic':
     'atomic operations need the default clock and ring settings, and r and w above half of n',
+  [OUT_OF_MEMORY]:
+    'a node is at its memory limit; delete keys, give the nodes more memory, or set storage.kind to lsm for data larger than memory',
   'clock skew':
     "a node's clock is out of sync or not yet verified, which is normal while the node starts or rebuilds; check /healthz or try another node",
   'too many siblings':

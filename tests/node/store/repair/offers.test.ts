@@ -12,7 +12,7 @@ function setUp() {
   const host = new FakeHost(1);
   host.maxMessageBytes = 1_000_000;
   const down = new Set<number>();
-  const replica = { get: () => RECORD } as unknown as Replica;
+  const replica = { peek: () => RECORD } as unknown as Replica;
   const exchange = new RecordExchange(host, { offerRetryTicks: RETRY }, replica);
   const offers = new Offers(host, RETRY, replica, exchange, (node) => !down.has(node));
   return {

@@ -89,7 +89,13 @@ function setUp(
     storage.recover();
   };
   const checkIndex = () => {
-    expect(index).toEqual(new Map([...replica.keys()].map((key) => [key, replica.get(key)])));
+    expect(index).toEqual(
+      new Map(
+        Object.keys(replica.inspect() as object)
+          .filter((key) => replica.get(key))
+          .map((key) => [key, replica.get(key)]),
+      ),
+    );
   };
   const settle = () => {
     completeDisk(host, storage);
@@ -496,7 +502,11 @@ describe('a dropped key', () => {
   test('is hidden immediately but stays on disk until the removal completes', () => {
     const { replica, host, completeOne, told } = started(ALIVE);
     replica.drop('k');
-    expect([replica.get('k'), [...replica.keys()], host.events]).toEqual([undefined, [], []]);
+    expect([
+      replica.get('k'),
+      Object.keys(replica.inspect() as object).filter((key) => replica.get(key)),
+      host.events,
+    ]).toEqual([undefined, [], []]);
     expect(replica.inspect()).toEqual({ k: recordOf(5) });
     // A copy of a key that is being removed must be written again.
     replica.onCopy(OTHER, 'k', recordOf(5));
@@ -563,7 +573,10 @@ describe('after a restart', () => {
   test('a replica has every acknowledged record, including tombstones', () => {
     const stored = [...ALIVE, ['gone', recordOf(3, true)]] as const;
     const { replica, ask } = started(stored);
-    expect([...replica.keys()]).toEqual(['k', 'gone']);
+    expect(Object.keys(replica.inspect() as object).filter((key) => replica.get(key))).toEqual([
+      'k',
+      'gone',
+    ]);
     expect(replica.inspect()).toEqual(Object.fromEntries(stored));
     expect(ask(requestOf('read', 9)).found).toEqual([recordOf(5)]);
   });

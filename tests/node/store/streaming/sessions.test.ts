@@ -53,7 +53,7 @@ class Node {
       if (this.storing === undefined) then();
       else this.storing.push(then);
     };
-    const replica = { get, afterWrites, memory: { isExhausted: false } };
+    const replica = { get, peek: get, afterWrites, memory: { isExhausted: false } };
     const exchange = new RecordExchange(
       host,
       { offerRetryTicks: RETRY },

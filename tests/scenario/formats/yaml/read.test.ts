@@ -726,7 +726,7 @@ test.each([
   ['clock: ^n1', 'faults[0].clock: has no effect without `drift` or `step`'],
   [
     'disk: ^n1',
-    'faults[0].disk: has no effect without `slow`, `slowSync`, `fails`, `full` or `rot`',
+    'faults[0].disk: has no effect without `slow`, `slowSync`, `stall`, `fails`, `full` or `rot`',
   ],
 ])('accepts { %s } with a warning', (marked, warning) => {
   const line = `faults: [{ at: 5s, ${marked} }]`;

@@ -1,0 +1,201 @@
+/**
+ * Implements the table of `lsm` storage with RocksDB. RocksDB's own WAL is off: it would open a
+ * corrupt log without an error and silently lose writes, which the node's WAL detects.
+ */
+
+import { existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { DiskResult } from '../../node/host';
+import { DAMAGED } from '../../node/storage/file-names';
+import {
+  type Table,
+  TABLE,
+  type TableChange,
+  type TableFailure,
+  type TableOperation,
+  type TableRow,
+} from '../../node/table';
+import type { RocksBinding, RocksDatabase } from './rocksdb';
+
+const MIB = 1024 * 1024;
+const OPTIONS = {
+  disableWAL: true,
+  encoding: 'binary',
+  keyEncoding: 'binary',
+  // There is only one writer. An optimistic commit could still fail if it overlaps a flush.
+  pessimistic: true,
+  writeBufferSize: 16 * MIB,
+  maxWriteBufferNumber: 3,
+  maxWriteBufferSizeToMaintain: 1,
+  // One thread for flushes and one for compactions.
+  parallelismThreads: 2,
+  maxLogFileSize: MIB,
+};
+/** Resuming after a full disk blocks the node while RocksDB flushes, so it is rate-limited. */
+const RESUME_INTERVAL_MS = 1_000;
+
+const DAMAGE = /Corruption|No such file/;
+const DISK_FULL: readonly (readonly [RegExp, code: string])[] = [
+  [/No space left/i, 'ENOSPC'],
+  [/quota exceeded/i, 'EDQUOT'],
+  [/File too large/i, 'EFBIG'],
+];
+
+export interface EngineStatus {
+  /** The total size of the table's files. */
+  readonly diskBytes: number;
+  readonly runningCompactions: number;
+  /** An estimate of the bytes that compaction has yet to rewrite. */
+  readonly pendingCompactionBytes: number;
+  /** Whether the engine is delaying writes until compaction catches up. */
+  readonly isStalled: boolean;
+}
+
+export class RocksTable implements Table {
+  private readonly path: string;
+  private database: RocksDatabase | undefined;
+  /** The latest batch. The binding would commit concurrent batches in any order. */
+  private lastWrite: Promise<unknown> = Promise.resolve();
+  /** The error that has stopped writes since the disk filled up, and when it last occurred. */
+  private full: { readonly error: unknown; readonly at: number } | undefined;
+
+  constructor(
+    private readonly binding: RocksBinding,
+    directory: string,
+    private readonly options: { readonly readOnly?: boolean } = {},
+  ) {
+    this.path = join(directory, TABLE);
+  }
+
+  get(key: string): Uint8Array | undefined | TableFailure {
+    try {
+      return this.database!.getBinarySync(bytesOf(key));
+    } catch (error) {
+      return failureOf(error);
+    }
+  }
+
+  scan(from: string, to: string, limit: number): readonly TableRow[] | TableFailure {
+    const rows: TableRow[] = [];
+    try {
+      const range = this.database!.getRange({ start: bytesOf(from || '\0'), end: bytesOf(to) });
+      for (const { key, value } of range)
+        if (rows.push([key.toString('latin1'), value]) >= limit) break;
+      return rows;
+    } catch (error) {
+      return failureOf(error);
+    }
+  }
+
+  /** Performs an operation. Never rejects. */
+  perform(operation: TableOperation): Promise<DiskResult> {
+    if (operation.kind !== 'tableWrite') return this.attempt(operation);
+    const write = this.lastWrite.then(() => this.attempt(operation));
+    this.lastWrite = write;
+    return write;
+  }
+
+  setAside(): boolean {
+    const { database, path } = this;
+    const isClosed = this.tryToClose();
+    let count = 1;
+    while (existsSync(path + DAMAGED + String(count))) count++;
+    try {
+      renameSync(path, path + DAMAGED + String(count));
+      // After a failed close, the binding refuses the path until it has deleted what is there.
+      if (!isClosed) database!.destroy();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Returns undefined until the table is open. */
+  status(): EngineStatus | undefined {
+    const { database, path } = this;
+    if (database === undefined) return undefined;
+    const property = (name: string) => database.getDBIntProperty(`rocksdb.${name}`) ?? 0;
+    const sizeOf = (name: string) => statSync(join(path, name), { throwIfNoEntry: false })?.size;
+    return {
+      diskBytes: readdirSync(path).reduce((sum, name) => sum + (sizeOf(name) ?? 0), 0),
+      runningCompactions: property('num-running-compactions'),
+      pendingCompactionBytes: property('estimate-pending-compaction-bytes'),
+      isStalled: database.isWriteStalled(),
+    };
+  }
+
+  async close(): Promise<void> {
+    await this.lastWrite;
+    // A failure loses nothing, because the WAL still has every change that was not flushed.
+    this.tryToClose();
+  }
+
+  private tryToClose(): boolean {
+    const { database } = this;
+    this.database = undefined;
+    this.full = undefined;
+    try {
+      database?.close();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  private async attempt(operation: TableOperation): Promise<DiskResult> {
+    const { full } = this;
+    if (full !== undefined && performance.now() - full.at < RESUME_INTERVAL_MS)
+      return resultOf(full.error);
+    try {
+      if (full !== undefined) this.database?.resume();
+      this.full = undefined;
+      await this.execute(operation);
+      return { ok: true, entries: [] };
+    } catch (error) {
+      const result = resultOf(error);
+      if (result.reason === 'full') this.full = { error, at: performance.now() };
+      return result;
+    }
+  }
+
+  private async execute(operation: TableOperation): Promise<void> {
+    switch (operation.kind) {
+      case 'tableOpen':
+        this.database ??= this.binding.open(this.path, { ...OPTIONS, ...this.options });
+        return;
+      case 'tableWrite':
+        return this.write(operation.changes);
+      case 'tableFlush':
+        return this.database!.flush();
+      case 'tableCompact':
+        return this.database!.compact({ bottommost: true });
+    }
+  }
+
+  private write(changes: readonly TableChange[]): Promise<void> {
+    return this.database!.transaction(
+      (batch) => {
+        for (const [key, value] of changes) {
+          if (value === undefined) batch.removeSync(bytesOf(key));
+          else batch.putSync(bytesOf(key), value);
+        }
+      },
+      { disableSnapshot: true },
+    );
+  }
+}
+
+function bytesOf(key: string): Buffer {
+  return Buffer.from(key, 'latin1');
+}
+
+/** The binding reports most errors only as text. */
+function failureOf(error: unknown): TableFailure {
+  return DAMAGE.test(String(error)) ? 'damaged' : 'failed';
+}
+
+function resultOf(error: unknown): DiskResult & { ok: false } {
+  const code = DISK_FULL.find(([pattern]) => pattern.test(String(error)))?.[1];
+  if (code !== undefined) return { ok: false, reason: 'full', code };
+  return { ok: false, reason: failureOf(error), code: String(error).replace(/^\w*Error: /, '') };
+}

@@ -1,0 +1,144 @@
+/** With `lsm` storage, background work on many keys tracks only a window of them, and finishes. */
+
+import type { Message } from '../../../src/node/message';
+import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
+import { firstState } from '../../../src/node/ring/consensus/ring-state';
+import { RingVersion } from '../../../src/node/ring/ring-version';
+import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
+import type { KeyVersion, StoreMessage } from '../../../src/node/store/messages';
+import type { StoredRecord } from '../../../src/node/store/record';
+import { Store, type StoreDependencies, type StoreOptions } from '../../../src/node/store/store';
+import { completeDisk, FakeHost } from '../../support/fake-host';
+import { placedRing } from '../../support/placed-ring';
+
+const VERSION = { timestamp: 0, storageId: 1, counter: 1 };
+const VALUE: StoredRecord = { version: VERSION, deleted: false, value: 'v' };
+const STEP_TICKS = 50;
+
+/** A ring in which the first node is the primary replica of nearly all keys. */
+function ringOf(...addresses: number[]) {
+  return placedRing(
+    addresses.map((address, i) => ({ address, incarnation: 0, position: i === 0 ? 511 : 0 })),
+  );
+}
+
+/** The store of node 1. The test plays its peers. */
+class TestNode {
+  readonly host = new FakeHost(1);
+  store!: Store;
+  /** The keys that each kind of message has listed. */
+  private readonly listed = new Map<string, Set<string>>();
+
+  constructor(
+    private ring: RingVersion,
+    private readonly options: Partial<StoreOptions>,
+    private readonly dependencies: Partial<StoreDependencies> = {},
+  ) {
+    this.host.maxMessageBytes = 65_536;
+    this.boot();
+  }
+
+  boot(): void {
+    const options = { replicas: 2, readQuorum: 1, writeQuorum: 1, ...this.options };
+    const all = { operationTimeoutTicks: 100, offerRetryTicks: 500, ...options };
+    const storage = { ...LOG_DEFAULTS, kind: 'lsm' } as const;
+    const runtime = { ...all, reportsRecovered: false };
+    this.store = new Store(this.host, runtime, {
+      ...this.dependencies,
+      storage,
+      ring: () => this.ring,
+    });
+    this.store.start();
+    this.store.onRing(this.ring);
+    this.run(STEP_TICKS);
+  }
+
+  fill(keys: number, record: StoredRecord): void {
+    for (let i = 0; i < keys; i++) {
+      const copy: StoreMessage = { kind: 'copy', key: `key${i}`, record };
+      this.store.onMessage(3, copy);
+    }
+    completeDisk(this.host, this.store);
+    this.host.take();
+  }
+
+  setRing(ring: RingVersion): void {
+    this.ring = ring;
+    this.store.onRing(ring);
+  }
+
+  /** @param replies the kind of message with which peers acknowledge each kind */
+  run(ticks: number, replies: Readonly<Record<string, string>> = {}): void {
+    const { host, store } = this;
+    for (let left = ticks; left > 0; left -= STEP_TICKS) {
+      host.now += STEP_TICKS;
+      for (const { kind, data } of host.dueTimers('store')) store.onTimer(kind, data);
+      completeDisk(host, store);
+      for (const { to, message } of host.take()) {
+        const { kind, entries = [] } = message as Message & { entries?: KeyVersion[] };
+        const keys = this.listed.get(kind) ?? new Set();
+        for (const { key } of entries) keys.add(key);
+        this.listed.set(kind, keys);
+        const reply = { kind: replies[kind] ?? '', entries };
+        store.onMessage(to, reply);
+      }
+    }
+  }
+
+  keysListedIn(kind: string): number {
+    return this.listed.get(kind)?.size ?? 0;
+  }
+}
+
+test('re-replication waits for a silent replica, and continues with its replacement', () => {
+  const node = new TestNode(new RingVersion(1, ringOf(1)), {});
+  node.fill(7_000, VALUE);
+  node.setRing(new RingVersion(2, ringOf(1, 2)));
+  node.run(1_000);
+  expect(node.keysListedIn('offer')).toBeGreaterThan(0);
+  expect(node.keysListedIn('offer')).toBeLessThan(5_500);
+  node.setRing(new RingVersion(3, ringOf(1, 4)));
+  node.run(2_000, { offer: 'held' });
+  expect(node.keysListedIn('offer')).toBe(7_000);
+  expect(node.store.inspect()).toMatchObject({ unacknowledged: [] });
+});
+
+test('after a restart, all values expire, and their tombstones are purged in windows', () => {
+  const node = new TestNode(new RingVersion(1, ringOf(1, 2)), {
+    graceTicks: 2_000,
+    rebalance: false,
+  });
+  node.fill(11_000, { ...VALUE, expiresAt: 1_000 });
+  node.host.restart();
+  node.boot();
+  node.run(7_000);
+  expect(node.store.status()).toMatchObject({ keys: 0, expiring: 0 });
+  expect(node.keysListedIn('tombstones')).toBeLessThan(10_500);
+  node.run(15_000, { tombstones: 'held', forget: 'forgotten' });
+  // Node 2 is the primary of the few keys that remain.
+  expect(node.store.status().table!.tombstones).toBeLessThan(100);
+});
+
+test('old keys of a gained range are deleted in batches before the ring change is stored', () => {
+  const coming = new RingVersion(2, ringOf(2), ringOf(1));
+  const rules = {
+    policy: 'operator',
+    pending: 'slot',
+    epochCheck: true,
+    streamFrom: 'any',
+  } as const;
+  const node = new TestNode(
+    new RingVersion(1, ringOf(1)),
+    { replicas: 1 },
+    { rules, ringNamed: () => coming },
+  );
+  node.fill(3_500, VALUE);
+  const state = { ...firstState(ringOf(2)), since: 2, moving: [1] };
+  const keysWhenStored: number[] = [];
+  node.store.persistRing({ state, vote: NO_VOTE, isVoter: true }, () =>
+    keysWhenStored.push(node.store.status().keys),
+  );
+  expect(node.host.recorded('removing').length).toBeLessThan(1_500);
+  node.run(1_000);
+  expect(keysWhenStored).toEqual([0]);
+});

@@ -1,0 +1,147 @@
+/** Real nodes with RocksDB. `MEGABYTES=2048` sets how much data the node with a small heap stores. */
+
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ConnectionError } from '../../../src/server/client/resp-client';
+import { APPLICATION } from '../../support/cli-program';
+import { corruptTable } from '../../support/table-files';
+import { ServeProcess } from './serve-process';
+
+const MIB = 1024 * 1024;
+const nodes: ServeProcess[] = [];
+
+jest.setTimeout(1_800_000);
+afterEach(() => Promise.all(nodes.splice(0).map((node) => node.remove())));
+
+function create(id?: string): ServeProcess {
+  const node = new ServeProcess(id);
+  nodes.push(node);
+  return node;
+}
+
+/** An incompressible value that is different for each key. */
+function valueOf(i: number, bytes: number): string {
+  return createHash('shake128', { outputLength: bytes }).update(String(i)).digest('binary');
+}
+
+function fill(node: ServeProcess, count: number, bytes: number): Promise<void> {
+  return node.forEachKey(count, async (client, i) => {
+    const reply = await client.send('SET', `key${i}`, valueOf(i, bytes));
+    if (reply.isError) throw new Error(String(reply.bytes));
+  });
+}
+
+async function wrongKeys(node: ServeProcess, keys: number[], bytes: number): Promise<number[]> {
+  const wrong: number[] = [];
+  await node.forEachKey(keys.length, async (client, at) => {
+    const i = keys[at]!;
+    const reply = await client.send('GET', `key${i}`);
+    if (reply.bytes?.toString('latin1') !== valueOf(i, bytes)) wrong.push(i);
+  });
+  return wrong;
+}
+
+const upTo = (count: number) => Array.from({ length: count }, (_, i) => i);
+
+test('a node with a 128 MB heap stores more than that, and frees the space of deleted keys', async () => {
+  const bytes = 16 * 1024;
+  const count = (Number(process.env['MEGABYTES'] ?? 160) * MIB) / bytes;
+  const node = create();
+  const options = { nodeFlags: ['--max-old-space-size=128'] };
+  await node.start(options);
+  await fill(node, count, bytes);
+  await node.kill();
+  await node.start(options);
+  expect(await wrongKeys(node, upTo(count), bytes)).toEqual([]);
+  expect(await node.metric('ringsim_keys')).toBe(count);
+  expect(await node.metric('ringsim_lsm_cache_reads_total{result="miss"}')).toBeGreaterThan(0);
+  const diskBytes = () => node.metric('ringsim_lsm_disk_bytes');
+  expect(await diskBytes()).toBeGreaterThan((count * bytes) / 2);
+  await node.forEachKey(count, async (client, i) => {
+    await client.send('DEL', `key${i}`);
+  });
+  await node.until(async () => (await diskBytes()) < 16 * MIB);
+});
+
+test('acknowledged writes survive SIGKILL during checkpoints and compactions', async () => {
+  const node = create();
+  const options = { storage: 'kind: lsm, snapshotEvery: 50' };
+  const acknowledged: number[] = [];
+  let next = 0;
+  for (const writes of [300, 470, 640]) {
+    await node.start(options);
+    const goal = acknowledged.length + writes;
+    const writing = node.forEachKey(Infinity, async (client) => {
+      const i = next++;
+      if ((await client.send('SET', `key${i}`, valueOf(i, 1_500))).isError) return;
+      if (acknowledged.push(i) === goal) void node.kill();
+    });
+    await expect(writing).rejects.toThrow(ConnectionError);
+    await node.kill();
+  }
+  await node.start(options);
+  expect(await wrongKeys(node, acknowledged, 1_500)).toEqual([]);
+});
+
+test('a directory of version 0.2 is migrated, and log storage then refuses it', async () => {
+  const node = create();
+  cpSync(join(__dirname, 'version-0.2-data'), node.directory, { recursive: true });
+  await node.start();
+  expect(node.log).toContain('migrating to lsm storage: 100%');
+  const client = await node.connect();
+  const get = async (key: string) => (await client.send('GET', key)).bytes?.toString('latin1');
+  const keys = ['key0', 'key3', 'key4', 'key24', 'ttl', 'cl\xc3\xa9'];
+  const values = ['value0', undefined, 'changed', 'value24', 'value', '\x00\xff'];
+  expect(await Promise.all(keys.map(get))).toEqual(values);
+  await client.send('SET', 'key0', 'only in the WAL');
+  client.close();
+  await node.kill();
+
+  expect(await node.run({ storage: 'kind: log' })).not.toBe(0);
+  expect(node.log).toContain('the data directory uses lsm storage');
+  const out = join(node.folder, 'dump.jsonl');
+  spawnSync(process.execPath, [APPLICATION, 'dump', '--data-dir', node.directory, '--out', out]);
+  expect(readFileSync(out, 'utf8')).toMatch(/"key0","value":"only in the WAL"[^]*"keys":26/);
+});
+
+test('recordings replay without the table', async () => {
+  const node = create();
+  const recordings = join(node.folder, 'recordings');
+  const options = { storage: 'kind: lsm, snapshotEvery: 20', serveFlags: ['--record', recordings] };
+  await node.start(options);
+  await fill(node, 100, 2_000);
+  await node.kill('SIGTERM');
+  await node.start(options);
+  expect(await wrongKeys(node, upTo(100), 2_000)).toEqual([]);
+  await node.kill('SIGTERM');
+  const replay = spawnSync(process.execPath, [APPLICATION, 'replay', recordings]);
+  expect([replay.status, String(replay.stderr)]).toEqual([0, '']);
+});
+
+test('in a mixed cluster, a node with a corrupt table rebuilds from its peers', async () => {
+  const [first, second, third] = [create('n1'), create('n2'), create('n3')];
+  const options = { storage: 'kind: lsm, snapshotEvery: 500', timeout: '5s', join: first };
+  await first.start({ storage: 'kind: log', timeout: '5s' });
+  await Promise.all([second.start(options), third.start(options)]);
+  const isSettled = async () =>
+    (await third.metric('ringsim_owners')) === 3 && (await third.metric('ringsim_moves')) === 0;
+  await third.until(isSettled);
+  await fill(first, 2_000, 200);
+  await third.until(async () => (await third.metric('ringsim_keys')) === 2_000);
+  await third.kill();
+  corruptTable(third.directory);
+  await third.spawn(options);
+  // A scan reads every row on every node.
+  await third.until(async () => {
+    await first.forEachKey(1, async (client) => {
+      await client.send('SCAN', '0', 'COUNT', '1000');
+    });
+    return third.log.includes('found corrupt data');
+  });
+  expect(await wrongKeys(first, upTo(2_000), 200)).toEqual([]);
+  await third.until(() => third.log.includes('rebuild from peers finished'));
+  expect(await third.metric('ringsim_keys')).toBe(2_000);
+  expect(readdirSync(third.directory)).toContain('table.damaged-1');
+});
