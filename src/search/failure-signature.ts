@@ -55,6 +55,8 @@ const VALUES = /"(?:[^"\\]|\\.)*"/gs;
 const NODES = /\b[cn]\d+(?:, [cn]\d+)*(?: and \d+ more)?\b/g;
 const TIMES = /\btick \d+\b|\b\d+(?:\.\d+)? (?:ticks?|us|ms|s)\b/g;
 const NUMBERS = /\d+(?:\.\d+)?/g;
+/** The list of conflicting operations that ends a failure message of the check `linearizable`. */
+const OPERATIONS = /(?<=^no order of the operations on … explains: ).*/s;
 /**
  * Maps singular words to their plurals, so that messages about one item and about several have the
  * same signature.
@@ -67,6 +69,7 @@ const PLURALS: Readonly<Record<string, string>> = { has: 'have', lacks: 'lack', 
 function generalizeReason(reason: string): string {
   const [first = ''] = reason.replace(VALUES, '…').split('; ');
   return first
+    .replace(OPERATIONS, '…')
     .replace(NODES, '…')
     .replace(TIMES, '…')
     .replace(NUMBERS, '…')

@@ -36,6 +36,11 @@ test.each([
     'a live node was suspected 12 times, more than 0',
     'a live node was suspected … times, more than …',
   ],
+  [
+    'no order of the operations on "k" explains: update "b" at tick 4, read returned "a" at tick 6',
+    'no order of the operations on "j" explains: delete at 1.2 s, read returned nothing at 2 s, and 3 earlier',
+    'no order of the operations on … explains: …',
+  ],
   ['41.5 messages per node', '7 messages per node', '… messages per node'],
   ['n2 removed n1 at 950 ms', 'n4 removed n3 at 10.072 s', '… removed … at …'],
 ])('%s has the same signature as %s', (one, other, inGeneral) => {
