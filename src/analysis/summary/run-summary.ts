@@ -1,6 +1,7 @@
 /** Formats the summary that is printed after a run. */
 
 import type { RunRecord } from '../../history/run';
+import { WIDTH, wrapLine } from '../explain/format/wrap-line';
 import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../node/events';
@@ -127,7 +128,7 @@ export function randomValueLines(drawn: Readonly<Record<string, string>>): strin
   return [`${'random values'.padEnd(13)} ${draws.slice(0, LISTED_MAX).join(', ')}${rest}`];
 }
 
-/** Returns one line that lists the fault steps that had no effect, if any. */
+/** Lists the fault steps that had no effect: on one line if they fit, and otherwise one per line. */
 export function ineffectiveStepLines(
   steps: readonly Readonly<Record<'id' | 'why', string>>[],
 ): string[] {
@@ -136,8 +137,11 @@ export function ineffectiveStepLines(
     .slice(0, LISTED_MAX)
     .map(({ id, why }) => `${id} (${describeIdleReason(why)})`);
   const more = steps.length - named.length;
-  const rest = more > 0 ? `; and ${more} more` : '';
-  return [`steps that had no effect: ${named.join('; ')}${rest}`];
+  if (more > 0) named.push(`and ${more} more`);
+  const heading = 'steps that had no effect:';
+  const line = `${heading} ${named.join('; ')}`;
+  if (line.length <= WIDTH) return [line];
+  return [heading, ...named.flatMap((step) => wrapLine(`  ${step}`))];
 }
 
 /**

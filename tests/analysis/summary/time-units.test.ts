@@ -60,13 +60,22 @@ test('the summary otherwise uses ticks, and reports dropped commands', () => {
   expect(lines).toContain('commands      1 dropped: too many were waiting for a paused node');
 });
 
-test('steps without effect share one line, which names at most ten', () => {
+test('steps without effect share one line only if they fit, and at most ten are named', () => {
   const steps = (count: number) =>
     Array.from({ length: count }, (_, i) => ({ id: `s${i}`, why: 'nothing to heal' as const }));
   expect(ineffectiveStepLines([])).toEqual([]);
   expect(ineffectiveStepLines(steps(2))).toEqual([
     'steps that had no effect: s0 (nothing to heal); s1 (nothing to heal)',
   ]);
-  const [line] = ineffectiveStepLines(steps(13));
-  expect(line).toMatch(/s9 \(nothing to heal\); and 3 more$/);
+  expect(ineffectiveStepLines(steps(13))).toEqual([
+    'steps that had no effect:',
+    ...steps(10).map(({ id }) => `  ${id} (nothing to heal)`),
+    '  and 3 more',
+  ]);
+  const id = 'generated dead ring member removal 3 missed writes';
+  expect(ineffectiveStepLines([{ id, why: 'no message was sent over its links' }])).toEqual([
+    'steps that had no effect:',
+    `  ${id} (no message was sent over`,
+    '    its links)',
+  ]);
 });

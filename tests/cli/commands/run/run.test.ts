@@ -241,14 +241,17 @@ test('reports the fault steps that had no effect, and why', async () => {
   const { here } = a;
   here.write('i.yaml', IDLE);
   const { lines, code } = await runCli(here, 'run', 'i.yaml');
-  const expected =
-    'steps that had no effect: lose at 500ms (no such message); ' +
-    'crash when removed (never triggered); crash at 900ms (no node to act on); ' +
-    'disk at 1.5s (no disk operation followed)';
-  expect(lines).toContain(expected);
+  const expected = [
+    'steps that had no effect:',
+    '  lose at 500ms (no such message)',
+    '  crash when removed (never triggered)',
+    '  crash at 900ms (no node to act on)',
+    '  disk at 1.5s (no disk operation followed)',
+  ].join('\n');
+  expect(lines.join('\n')).toContain(expected);
   expect(code).toBe(0);
   for (const flags of [['--quiet'], ['--seeds', '2'], ['--seeds', '2', '--quiet']]) {
-    expect((await runCli(here, 'run', 'i.yaml', ...flags)).lines).toContain(expected);
+    expect((await runCli(here, 'run', 'i.yaml', ...flags)).stdout).toContain(expected);
   }
   const document = (await runCli(here, 'run', 'i.yaml', '--json')).json() as {
     idleSteps: object[];

@@ -84,11 +84,15 @@ test('lists at most 20 checks and counts the rest', () => {
 
 test('lists idle steps, with a run count unless they were idle in every run', () => {
   const runs = [runOf('1', { idle: ['p', 'q'] }), runOf('2', { idle: ['p'] })];
-  const steps = 'steps that had no effect: ';
+  const steps = 'steps that had no effect:';
   expect(tallyOf(...runs).lines(true)).toEqual([
-    `${steps}p (no such message); q (no such message, in 1 of 2 runs)`,
+    steps,
+    '  p (no such message)',
+    '  q (no such message, in 1 of 2 runs)',
   ]);
   expect(tallyOf(...runs, runOf('1', { file: 'y' })).lines(true)).toEqual([
-    `${steps}p of x (no such message); q of x (no such message, in 1 of 2 runs)`,
+    steps,
+    '  p of x (no such message)',
+    '  q of x (no such message, in 1 of 2 runs)',
   ]);
 });
