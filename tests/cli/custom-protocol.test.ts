@@ -176,6 +176,12 @@ describe('an invalid module', () => {
     expect(stderr.split('\n')).toHaveLength(2);
   });
 
+  test('is rejected with advice if it is the name of a built-in protocol', async () => {
+    const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--protocol', 'swim');
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/^--protocol: .*swim is a built-in.*`cluster: { membership: swim }`/);
+  });
+
   test('is rejected if it is missing or a directory', async () => {
     const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--protocol', './none.js');
     expect([code, stderr]).toEqual([2, './none.js: cannot be loaded: no such file or directory\n']);

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { compileModule } from '../../io/compile-module';
 import { describeSystemError } from '../../io/system-error';
+import { PROTOCOLS } from '../../node/membership/protocols';
 import { evaluateModule } from '../../page/compiled-module';
 import {
   createPlugins,
@@ -39,19 +40,22 @@ export async function reloadPlugins(paths: PluginPaths): Promise<Plugins> {
   for (const kind of PLUGIN_KINDS) {
     const path = paths[kind];
     // An undefined definition would mean that no plug-in was asked for.
-    if (path !== undefined) definitions[kind] = (await loadDefinition(path)) ?? null;
+    if (path !== undefined) definitions[kind] = (await loadDefinition(kind, path)) ?? null;
   }
   return createPlugins(definitions, paths);
 }
 
-async function loadDefinition(path: string): Promise<unknown> {
+async function loadDefinition(kind: PluginKind, path: string): Promise<unknown> {
   const instantiate = TYPESCRIPT.test(path) ? compileOnce(path) : undefined;
   try {
     const exports = instantiate === undefined ? await reloadModule(resolve(path)) : undefined;
     await flushSignals();
     return withTimeLimit(() => definitionIn(instantiate?.() ?? exports));
   } catch (error) {
-    if (isModuleMissing(error, resolve(path))) throw notAModule(path);
+    if (isModuleMissing(error, resolve(path))) {
+      const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path);
+      throw isBuiltIn ? builtInProtocol(path) : notAModule(path);
+    }
     throw new UserCodeError(path, `cannot be loaded: ${formatThrown(error)}`, error);
   }
 }
@@ -65,6 +69,13 @@ function compileOnce(path: string): () => unknown {
   const instantiate = evaluateModule(compileModule(path, 'node'), createRequire(resolve(path)));
   compiled.set(path, instantiate);
   return instantiate;
+}
+
+function builtInProtocol(name: string): InputError {
+  return new InputError(
+    '--protocol',
+    `takes the path of a module, but ${name} is a built-in protocol; to run it, set \`cluster: { membership: ${name} }\` in a YAML scenario, or use \`conformance ${name}\` to test it`,
+  );
 }
 
 function notAModule(path: string): InputError {
