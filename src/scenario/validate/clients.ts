@@ -22,10 +22,11 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   requireInteger(fieldAt(place, 'firstTick'), clients.firstTick, 0, last);
   requireInteger(fieldAt(place, 'lastTick'), clients.lastTick, clients.firstTick, last);
   requireFields(place, clients, fields);
+  const cache = fieldAt('workload', 'cache');
   if (clients.cache !== undefined && (clients.libraryCount ?? 0) === 0)
-    throw new InputError(fieldAt(place, 'cache'), 'needs `libraryClients`: only they have a cache');
+    throw new InputError(cache, 'needs `libraryClients`: only they have a cache');
   if (clients.cache !== undefined && scenario.cluster.store.clock === 'vector')
-    throw new InputError(fieldAt(place, 'cache'), 'cannot be combined with `clock: vector`');
+    throw new InputError(cache, 'cannot be combined with `clock: vector`');
   const { mix } = clients;
   for (const name of ATOMIC_OPERATIONS)
     if ((mix[name] ?? 0) > 0)

@@ -125,8 +125,8 @@ test('the measures count the stale reads of library clients and their age', () =
 test('a cache needs library clients and single values', () => {
   expect(
     problemsIn(FILE.replace('production', 'production, replication: { clock: vector }')),
-  ).toEqual([expect.stringContaining('cannot be combined with `clock: vector`')]);
+  ).toEqual([expect.stringContaining('workload.cache: cannot be combined with `clock: vector`')]);
   expect(problemsIn(FILE.replace('libraryClients: 3, ', ''))).toEqual([
-    expect.stringContaining('needs `libraryClients`'),
+    expect.stringContaining('workload.cache: needs `libraryClients`'),
   ]);
 });
