@@ -19,6 +19,7 @@ import {
 } from '../node/store/record';
 import { decodeContext, INVALID_CONTEXT } from '../server/context-token';
 import { ClientError } from './client-error';
+import { checkOptions } from './options';
 import type { ClientCacheOptions } from './types';
 
 /** The longest delay that `setTimeout` supports. */
@@ -95,6 +96,14 @@ export function encodeAmount(amount: unknown): string {
 
 export function checkCache(cache: ClientCacheOptions | undefined): CacheOptions | undefined {
   if (cache === undefined) return undefined;
+  checkOptions('cache', cache, [
+    'policy',
+    'ttlMs',
+    'maxEntries',
+    'maxBytes',
+    'prefetch',
+    'prefetchDepth',
+  ]);
   const {
     policy,
     ttlMs = CACHE_DEFAULTS.ttlTicks,
@@ -102,7 +111,7 @@ export function checkCache(cache: ClientCacheOptions | undefined): CacheOptions 
     maxBytes = CACHE_DEFAULTS.maxBytes,
     prefetch = CACHE_DEFAULTS.prefetch,
     prefetchDepth = CACHE_DEFAULTS.prefetchDepth,
-  } = { ...cache };
+  } = cache;
   return {
     policy: checkChoice('cache.policy', policy, CACHE_POLICIES),
     ttlTicks: checkInteger('cache.ttlMs', ttlMs, TIMEOUT_MS_MAX),

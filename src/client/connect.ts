@@ -4,6 +4,7 @@ import { SocketHost } from '../server/client/socket-host';
 import { checkCache, checkTimeout, parseAddresses } from './arguments';
 import { ClientError } from './client-error';
 import { NodeProblems } from './node-problems';
+import { CALL_OPTIONS, checkOptions } from './options';
 import { PromiseClient } from './promise-client';
 import type { Client, ConnectOptions } from './types';
 
@@ -22,8 +23,10 @@ import type { Client, ConnectOptions } from './types';
  */
 export async function connect(
   addresses: string | readonly string[],
-  { password, tls, cache, signal, timeoutMs = CALL_TIMEOUT_TICKS }: ConnectOptions = {},
+  options: ConnectOptions = {},
 ): Promise<Client> {
+  checkOptions('connect', options, [...CALL_OPTIONS, 'password', 'tls', 'cache']);
+  const { password, tls, cache, signal, timeoutMs = CALL_TIMEOUT_TICKS } = options;
   const seeds = parseAddresses(addresses);
   checkTimeout(timeoutMs);
   const cacheOptions = checkCache(cache);
@@ -62,7 +65,9 @@ export async function connect(
 
 function tlsOptionsOf(tls: ConnectOptions['tls']): TlsOptions | undefined {
   if (tls === undefined || tls === false) return undefined;
-  return tls === true ? {} : { ca: Buffer.from(tls.ca) };
+  if (tls === true) return {};
+  checkOptions('tls', tls, ['ca']);
+  return { ca: Buffer.from(tls.ca) };
 }
 
 function aborted(): ClientError {

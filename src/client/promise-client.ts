@@ -18,6 +18,7 @@ import {
 import { ClientError } from './client-error';
 import { acquireLock } from './lock';
 import type { NodeProblems } from './node-problems';
+import { CALL_OPTIONS, checkOptions } from './options';
 import type {
   CallOptions,
   Client,
@@ -50,6 +51,7 @@ export class PromiseClient implements Client {
   }
 
   async getBytes(key: string, options?: CallOptions): Promise<Buffer | undefined> {
+    checkOptions('get', options, CALL_OPTIONS);
     const { outcome, value } = await this.call({ kind: 'read', key: checkKey(key) }, options);
     return outcome === 'ok' ? Buffer.from(value, 'latin1') : undefined;
   }
@@ -60,6 +62,7 @@ export class PromiseClient implements Client {
   }
 
   async getSiblingBytes(key: string, options?: CallOptions): Promise<Siblings<Buffer>> {
+    checkOptions('getSiblings', options, CALL_OPTIONS);
     const { siblings } = await this.call({ kind: 'read', key: checkKey(key) }, options);
     if (siblings === undefined) throw rejectionOf('no vector clocks', false);
     const values = siblings.values.map(({ value }) => Buffer.from(value, 'latin1'));
@@ -67,6 +70,7 @@ export class PromiseClient implements Client {
   }
 
   async put(key: string, value: string | Uint8Array, options?: PutOptions): Promise<void> {
+    checkOptions('put', options, ['ttlMs', 'context', ...CALL_OPTIONS]);
     const ttlTicks = checkTtl(options?.ttlMs);
     const context = parseContext(checkKey(key), options?.context);
     await this.call(
@@ -76,6 +80,7 @@ export class PromiseClient implements Client {
   }
 
   async delete(key: string, options?: WriteOptions): Promise<boolean> {
+    checkOptions('delete', options, ['context', ...CALL_OPTIONS]);
     const context = parseContext(checkKey(key), options?.context);
     const { outcome } = await this.call({ kind: 'delete', key, context }, options);
     return outcome === 'ok';
@@ -87,6 +92,7 @@ export class PromiseClient implements Client {
     value: string | Uint8Array,
     options?: CompareAndSetOptions,
   ): Promise<boolean> {
+    checkOptions('compareAndSet', options, ['ttlMs', ...CALL_OPTIONS]);
     const old = expected === undefined ? undefined : encodeValue(expected, 'expected');
     const change = compareAndSetChange(old, encodeValue(value), checkTtl(options?.ttlMs));
     return (await this.change(key, change, options)).status === 'applied';
@@ -97,6 +103,7 @@ export class PromiseClient implements Client {
     amount: number | bigint = 1,
     options?: CallOptions,
   ): Promise<bigint> {
+    checkOptions('increment', options, CALL_OPTIONS);
     const change = changeOf({ action: 'increment', operand: encodeAmount(amount) });
     const { status, number } = await this.change(key, change, options);
     if (status === 'applied') return BigInt(number);
@@ -108,6 +115,7 @@ export class PromiseClient implements Client {
   }
 
   async *scan(options?: CallOptions): AsyncIterable<string> {
+    checkOptions('scan', options, CALL_OPTIONS);
     let from = 0;
     do {
       const page = await this.call({ kind: 'scan', from, count: PAGE_KEYS }, options);

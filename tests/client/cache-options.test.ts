@@ -40,7 +40,9 @@ test.each([
 });
 
 test.each([
-  [null, 'cache.policy must be one of ttl, invalidate, validate'],
+  ['ttl', 'the options of cache must be an object such as { policy: ... }, got String'],
+  [{ policy: 'ttl', ttl: 5 }, 'cache has no option "ttl"; did you mean ttlMs?'],
+  [{}, 'cache.policy must be one of ttl, invalidate, validate'],
   [{ policy: 'lru' }, 'got "lru"'],
   [{ policy: 'ttl', ttlMs: 0 }, 'cache.ttlMs must be an integer'],
   [{ policy: 'ttl', prefetch: true }, 'cache.prefetch must be one of'],

@@ -98,6 +98,45 @@ describe('a connected client', () => {
     ['value has 1048577 bytes', () => client.put('k', new Uint8Array(1_048_577))],
     ['ttlMs must be an integer from 1', () => client.put('k', 'v', { ttlMs: 0 })],
     ['timeoutMs must be an integer from 1', () => client.get('k', { timeoutMs: Infinity })],
+    [
+      'put has no option "ttl"; did you mean ttlMs?',
+      () => client.put('k', 'v', { ttl: 5 } as never),
+    ],
+    [
+      'put must be an object such as { ttlMs: ... }, got Number',
+      () => client.put('k', 'v', 5000 as never),
+    ],
+    [
+      'get has no option "ttlMs"; expected one of timeoutMs, signal',
+      () => client.get('k', { ttlMs: 5 } as never),
+    ],
+    ['got AbortSignal', () => client.getSiblings('k', new AbortController().signal as never)],
+    ['delete must be an object', () => client.delete('k', 'other' as never)],
+    [
+      'compareAndSet has no option "context"',
+      () => client.compareAndSet('k', 'a', 'b', { context: '' } as never),
+    ],
+    ['increment has no option "ttlMs"', () => client.increment('k', 1, { ttlMs: 5 } as never)],
+    ['lock has no option "wait"', () => client.lock('k', { ttlMs: 5, wait: 5 } as never)],
+    [
+      'extend must be an object',
+      async () => (await client.lock('lock', { ttlMs: 5 }))!.extend(5 as never),
+    ],
+    [
+      'scan must be an object',
+      () => {
+        const keys = client.scan('k*' as never);
+        return keys[Symbol.asyncIterator]().next();
+      },
+    ],
+    [
+      'connect has no option "timeout"; did you mean timeoutMs?',
+      () => connect(addressOf(nodes.ports[0]!), { timeout: 5 } as never),
+    ],
+    [
+      'tls has no option "cert"',
+      () => connect(addressOf(nodes.ports[0]!), { tls: { cert: '' } as never }),
+    ],
     ['address must be host:port, got "localhost"', () => connect('localhost')],
     ['address must be host:port, got "localhost:65536"', () => connect('localhost:65536')],
     ['address must be host:port or a list', () => connect([])],
