@@ -142,7 +142,7 @@ export type {
 export type { FingerprintCheckpoint } from './node/fingerprint';
 export type { ClientOperation } from './history/operation';
 export type { IdleReason, IdleStep } from './experiment/faults/idle-steps';
-export type { CourseScenario, Rubric, Scenario } from './scenario/model/scenario';
+export type { CourseScenario, RecordedNodes, Rubric, Scenario } from './scenario/model/scenario';
 export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
 export type { DropReason } from './node/events';
