@@ -13,4 +13,4 @@ workload:
   keys: 3
   ttl: 500ms
   mix: { read: 45%, put: 15%, delete: 5%, setIfAbsent: 10%, compareAndSet: 5%, increment: 20% }
-expect: [linearizable]
+expect: [linearizable: { budget: 2000000 }]

@@ -2,13 +2,13 @@
 
 import type { PlantedBug } from './planted-bug';
 
-const scenario = 'testcases/atomic.yaml';
+const scenario = 'tests/search/planted/atomic.yaml';
 
 export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'put ignores promise',
     effect: 'A plain write lands between the read and the write of an atomic operation.',
-    scenario,
+    scenario: 'testcases/atomic.yaml',
     file: 'store/store.ts',
     right: 'conflictOf: (write) => this.atomic?.acceptor.conflictOf(write),',
     wrong: '',
@@ -57,18 +57,25 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'expiry not stored',
     effect: 'A key that one node has reported as expired reappears on a node with a slower clock.',
-    scenario: 'testcases/atomic-production.yaml',
+    scenario,
     file: 'store/coordinator/coordinator.ts',
     right: 'isChosen && !isExpired(record, this.clock.wall.now())',
     wrong: 'isChosen',
   },
   {
-    name: 'newer counts as stored',
-    effect: 'A retried put is acknowledged because a read-modify-write that missed it is newer.',
-    scenario: 'testcases/atomic-production.yaml',
+    name: 'receipt ignored',
+    effect: 'A command that a competing coordinator has adopted is applied again.',
+    scenario,
     file: 'store/atomic/batch.ts',
-    right: 'if (!isBallot(since) && (order === 0',
-    wrong:
-      "if (type === 'ordered put' && !covers(stamp, this.base?.version ?? stamp)) return success(PUT_RESULT, ballot);\n if (!isBallot(since) && (order === 0",
+    right: 'if (receipt !== undefined) return this.confirm(receipt);',
+    wrong: '',
+  },
+  {
+    name: 'read of a minority',
+    effect: 'A read returns a record that only one replica has, and a later round discards it.',
+    scenario,
+    file: 'store/coordinator/coordinator.ts',
+    right: 'isChosen && !isExpired(record',
+    wrong: '!isExpired(record',
   },
 ];

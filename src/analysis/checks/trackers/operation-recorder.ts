@@ -8,6 +8,7 @@ import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/store/ev
 import type { HistoryOperation } from '../../linearizability/model';
 import type { StoreInput, StoreOutput } from '../../linearizability/models/store';
 import { isClockFault } from './clock-fault';
+import { mergeUnobservedWrites } from './unobserved-writes';
 
 /**
  * An operation of a simulated run. The integer part of each time is the tick, and the fraction
@@ -65,7 +66,7 @@ export class OperationRecorder implements EventSink {
       const expiry = { type: 'expire', value: input.value } as const;
       return [{ key, input: expiry, output: undefined, invokedAt, completedAt: undefined, event }];
     });
-    return [...this.recorded, ...expiries];
+    return mergeUnobservedWrites([...this.recorded, ...expiries]);
   }
 
   private begin({ id, time, node }: EventView, payload: Omit<StoreAskedEvent, 'kind'>): void {

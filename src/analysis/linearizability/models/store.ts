@@ -79,7 +79,9 @@ function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect | 
 export const storeModel: Model<Value, StoreInput, StoreOutput> = {
   initial: null,
   step(state, input, output) {
-    const [value = null, origin = value] = state?.split(ORIGIN) ?? [];
+    const mark = state?.indexOf(ORIGIN) ?? -1;
+    const value = mark < 0 ? state : state!.slice(0, mark);
+    const origin = mark < 0 ? state : state!.slice(mark + 1);
     if (input.type === 'increment') {
       const sum = addIntegers(value ?? '0', input.value);
       if ('error' in sum || (output ?? sum.text) !== sum.text) return undefined;
