@@ -5,13 +5,15 @@
  */
 
 import { parseInteger } from '../../../node/store/atomic/numbers';
-import { storeModel } from '../../linearizability/models/store';
-import type { RecordedOperation } from './operation-recorder';
+import type { HistoryOperation } from '../../linearizability/model';
+import { type StoreInput, storeModel, type StoreOutput } from '../../linearizability/models/store';
+
+type Operation = HistoryOperation<StoreInput, StoreOutput>;
 
 const UNOBSERVED = '(a value that was never observed)';
 
-export function mergeUnobservedWrites(operations: RecordedOperation[]): RecordedOperation[] {
-  const byKey = new Map<string | undefined, RecordedOperation[]>();
+export function mergeUnobservedWrites<T extends Operation>(operations: T[]): T[] {
+  const byKey = new Map<string | undefined, Operation[]>();
   for (const { key, input, output } of operations)
     if (storeModel.footprint!(input, output) === undefined) byKey.set(key, []);
   for (const operation of operations) byKey.get(operation.key)?.push(operation);
@@ -24,7 +26,7 @@ export function mergeUnobservedWrites(operations: RecordedOperation[]): Recorded
   });
 }
 
-function unobservedValuesOf(operations: readonly RecordedOperation[]): Set<string> {
+function unobservedValuesOf(operations: readonly Operation[]): Set<string> {
   const seen = new Set<string>();
   const written = new Set<string>();
   /** The largest distance by which increments can move a value. */
