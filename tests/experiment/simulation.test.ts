@@ -218,7 +218,7 @@ describe('per-operation options', () => {
     [(node) => node.put('k', 'v', { ttlTicks: 0 }), 'put: ttlTicks: cannot be 0'],
     [
       (node) => node.delete('k', { ttlTicks: 5 }),
-      'delete: ttlTicks: applies only to create, update and put',
+      'delete: ttlTicks: applies only to create, update, put, setIfAbsent and compareAndSet',
     ],
     [
       (node) => node.read('k', { ttl: 5 } as never),

@@ -270,11 +270,11 @@ test.each<[Omit<ClusterOptions, 'nodes'> & { nodes?: number }, string]>([
   [{ store: true, workload: operations({ ttlTicks: -1 }) }, 's: ttlTicks: cannot be -1'],
   [
     { store: true, workload: operations({ operation: 'read', ttlTicks: 5 }) },
-    'workload.operations, s: ttlTicks: applies only to create, update and put',
+    'workload.operations, s: ttlTicks: applies only to create, update, put, setIfAbsent and compareAndSet',
   ],
   [
     { store: true, workload: operations({ operation: 'delete', ttlTicks: 5 }) },
-    'workload.operations, s: ttlTicks: applies only to create, update and put',
+    'workload.operations, s: ttlTicks: applies only to create, update, put, setIfAbsent and compareAndSet',
   ],
   [{ faults: [{ id: 'f', at: 700, crash: { draw: 'one' } }] }, 'f: at: cannot be 700'],
   [{ faults: [{ id: 'f', at: 1, crash: { nodes: [9] } }] }, 'faults, f: there is no n9'],

@@ -1042,7 +1042,7 @@ describe('the store', () => {
     ['{ at: 6s, operation: put, key: k, value: v, ttl: 0s }', 'ttl: cannot be "0s"'],
     [
       '{ at: 6s, operation: delete, key: k, ttl: 1s }',
-      'workload.operations[0].ttl: applies only to create, update and put',
+      'workload.operations[0].ttl: applies only to create, update, put, setIfAbsent and compareAndSet',
     ],
     ['{ at: 6s, operation: put, key: k, value: v, quorum: 4 }', 'quorum: cannot be 4'],
     [
