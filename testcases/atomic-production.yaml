@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Atomic operations and TTLs on nodes with the defaults of `serve`. c1 to c3 run the client library,
+# Atomic operations and TTLs on nodes with the production preset. c1 to c3 run the client library,
 # which retries writes through other nodes.
 name: atomic operations in production
 duration: 16s

@@ -87,8 +87,7 @@ export interface ReplicationWords {
   /**
    * Make every operation linearizable by running consensus on a key when needed, and allow
    * `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock:
-   * hybrid`, and the `ring` settings of the production preset. Default: false, but in `serve`
-   * true if the other settings allow it.
+   * hybrid`, and the `ring` settings of the production preset. Default: false.
    */
   readonly atomic?: boolean;
   /**

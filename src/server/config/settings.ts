@@ -2,7 +2,6 @@
 
 import { InputErrors } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
-import { missingForAtomic } from '../../node/store/atomic/requirements';
 import { YamlDocument } from '../../scenario/formats/yaml/document';
 import { YAML_BYTES_MAX } from '../../scenario/formats/yaml/read';
 import {
@@ -42,7 +41,5 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   const result = problems.length > 0 ? { problems } : readClusterSettings(yaml.tree);
   if ('problems' in result) throw toInputErrors({ place: file, linesOf }, result.problems);
   const { settings } = result;
-  const store = settings.store!;
-  const atomic = missingForAtomic(store, settings.ring) === undefined;
-  return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), atomic, ...store } };
+  return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), ...settings.store! } };
 }
