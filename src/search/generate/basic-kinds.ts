@@ -9,6 +9,7 @@ import type { Stream } from '../../simulation/random';
 import { clockJump } from './clock-jump';
 import {
   type FaultKinds,
+  type FaultTargets,
   isolating,
   links,
   missedWrites,
@@ -38,10 +39,13 @@ const TRIGGER_EVENTS = [
   'ringChanged',
 ] as const;
 
+/** The tick by which a new node has normally made its first writes durable. */
+const STORAGE_INITIALIZED_TICK = 50;
+
 export const BASIC_KINDS: FaultKinds = {
   crash: {
     faultClass: 'outages',
-    steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
+    steps: (draw, span, targets) => crashSome(draw, span, targets, {}),
   },
   'crash after an event': {
     faultClass: 'outages',
@@ -259,10 +263,8 @@ export const BASIC_KINDS: FaultKinds = {
   'power failure': {
     faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
-    steps: (draw, span, { nodes }) => {
-      const unsynced = oneOf(draw, ['lost', 'torn'] as const);
-      return crashes(draw, span, { crash: someNodes(draw, nodes), unsynced });
-    },
+    steps: (draw, span, targets) =>
+      crashSome(draw, span, targets, { unsynced: oneOf(draw, ['lost', 'torn'] as const) }),
   },
   // Cuts power while the disk is full, to test that the rollback of a failed WAL append is
   // crash-safe.
@@ -335,6 +337,21 @@ function crashes(
     { id, at, ...crash, ...atFirst, restartAfter },
     { id: `${id} again`, at: again, ...crash, restartAfter },
   ];
+}
+
+/**
+ * Crashes a random set of nodes. A node that crashes before it has initialized its storage cannot
+ * tell that from a lost disk and gives up its vote, so several ring members must not crash that early.
+ */
+function crashSome(
+  draw: Stream,
+  span: Span,
+  { nodes, hasLog, hasOperatorRing }: FaultTargets,
+  options: { readonly unsynced?: 'lost' | 'torn' },
+): FaultStep[] {
+  const crash = someNodes(draw, nodes);
+  const isTooEarly = hasLog && hasOperatorRing && span.at < STORAGE_INITIALIZED_TICK;
+  return isTooEarly && crash.nodes.length > 1 ? [] : crashes(draw, span, { crash, ...options });
 }
 
 /** Creates a fault step that fires shortly after the node emits an event in `TRIGGER_EVENTS`. */

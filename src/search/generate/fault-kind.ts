@@ -88,7 +88,7 @@ export function oneNode(draw: Stream, nodes: readonly Address[]): Target {
 }
 
 /** Selects a single random node half of the time, and otherwise a random subset of the nodes. */
-export function someNodes(draw: Stream, nodes: readonly Address[]): Target {
+export function someNodes(draw: Stream, nodes: readonly Address[]): { nodes: Address[] } {
   const count = draw.below(2) === 0 ? 1 : draw.integer(1, nodes.length);
   return { nodes: someOf(draw, nodes, count) };
 }
