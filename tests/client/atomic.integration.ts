@@ -162,3 +162,8 @@ test('in the example, a paused leader is replaced and steps down when it resumes
     for (const candidate of candidates) candidate.kill('SIGKILL');
   }
 });
+
+test('extend rejects a bare number in place of its options', async () => {
+  const lock = await client.lock('extended', { ttlMs });
+  await expect(lock!.extend(5 as never)).rejects.toThrow('extend must be an object');
+});

@@ -119,10 +119,6 @@ describe('a connected client', () => {
     ['increment has no option "ttlMs"', () => client.increment('k', 1, { ttlMs: 5 } as never)],
     ['lock has no option "wait"', () => client.lock('k', { ttlMs: 5, wait: 5 } as never)],
     [
-      'extend must be an object',
-      async () => (await client.lock('lock', { ttlMs: 5 }))!.extend(5 as never),
-    ],
-    [
       'scan must be an object',
       () => {
         const keys = client.scan('k*' as never);

@@ -111,6 +111,7 @@ test('an image includes unsynced writes, never changes, and is restored durably'
     expect(storage.copy()).toEqual({
       records: new Map([['a', 1]]),
       files: new Map([['log', Uint8Array.of(1, 2)]]),
+      table: [],
     });
   }
 });
