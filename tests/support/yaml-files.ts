@@ -39,6 +39,9 @@ export const SHIPPED_YAML = shippedIn('');
 /** Variants of the shipped scenarios, each with one setting deliberately wrong. */
 export const SHIPPED_TWINS = shippedIn('twins/');
 
+/** The scenarios that show how each anomaly is prevented. */
+export const SHIPPED_CURES = shippedIn('anomalies/').filter(([name]) => name.includes('.cure.'));
+
 function shippedIn(folder: string): Shipped {
   const path = join(ROOT, 'testcases', folder);
   const names = readdirSync(path).filter((name) => name.endsWith('.yaml'));

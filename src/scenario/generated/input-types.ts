@@ -48,9 +48,9 @@ export interface ReplicationWords {
   readonly readFrom?: 'all' | 'quorum';
   /**
    * Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later.
-   * Default: none.
+   * `none` turns it off. Default: none.
    */
-  readonly hints?: {
+  readonly hints?: 'none' | {
     /**
      * How long a replica can be down before other nodes stop storing new hints for it. Stored
      * hints expire after `tombstoneGrace`. Default: 10s.
@@ -63,10 +63,10 @@ export interface ReplicationWords {
     readonly countTowardW?: boolean;
   };
   /**
-   * Background repair: replicas compare their shared keys and exchange newer versions. Default:
-   * none.
+   * Background repair: replicas compare their shared keys and exchange newer versions. `none`
+   * turns it off. Default: none.
    */
-  readonly antiEntropy?: {
+  readonly antiEntropy?: 'none' | {
     /**
      * How replicas find differences: by comparing complete lists of keys and versions (`full`) or
      * Merkle trees (`merkle`). Default: merkle.

@@ -15,6 +15,6 @@ export function withoutRepair(scenario: Scenario, random: RandomRoot): Scenario 
   const { cluster } = scenario;
   const isChosen = random.stream('search: repair').below(3) === 0;
   if (cluster.store === undefined || !isSafe(scenario) || !isChosen) return scenario;
-  const { hints: _hints, antiEntropy: _antiEntropy, readRepair: _repair, ...store } = cluster.store;
-  return { ...scenario, cluster: { ...cluster, store } };
+  const { hints: _hints, antiEntropy: _antiEntropy, ...store } = cluster.store;
+  return { ...scenario, cluster: { ...cluster, store: { ...store, readRepair: 'none' } } };
 }

@@ -3,7 +3,7 @@ import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { failureSignature } from '../../../src/search/failure-signature';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { trialSeeds } from '../../support/trials';
-import { scenarioOf, SHIPPED_YAML } from '../../support/yaml-files';
+import { scenarioOf, SHIPPED_CURES, SHIPPED_YAML } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 import { SAFE } from './safe-scenario';
 
@@ -35,13 +35,10 @@ test('the safe scenario passes under every kind of fault that its settings toler
   expect(reached.size).toBeGreaterThan(20);
 });
 
-test.each(SHIPPED_YAML.filter(([name]) => name.includes('.cure.')))(
-  '%s raises no false alarm under generated faults',
-  (_, text) => {
-    for (const seed of ['1', '2', '3'])
-      expect([seed, failureSignature(runGenerated(scenarioOf(text, seed), seed))]).toEqual([
-        seed,
-        undefined,
-      ]);
-  },
-);
+test.each(SHIPPED_CURES)('%s raises no false alarm under generated faults', (_, text) => {
+  for (const seed of ['1', '2', '3'])
+    expect([seed, failureSignature(runGenerated(scenarioOf(text, seed), seed))]).toEqual([
+      seed,
+      undefined,
+    ]);
+});

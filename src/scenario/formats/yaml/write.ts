@@ -17,6 +17,7 @@ import { formatDurationLiteral } from '../../parts/quantities';
 
 /** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;
+const NO_REPAIR = { hints: 'none', antiEntropy: 'none' };
 
 /**
  * Serializes a scenario to YAML. Default values are written explicitly, so that the file keeps its
@@ -32,6 +33,7 @@ export function toFileObject(scenario: Scenario): object {
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
   const { network, disk, workload, faults } = scenario;
   const ticks = (count: number) => formatDurationLiteral(count, tickMicros);
+  const written = clusterKeys.write(built, ticks) as { readonly replication?: object };
   return omitUndefined({
     name,
     tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
@@ -39,7 +41,9 @@ export function toFileObject(scenario: Scenario): object {
     cluster: {
       nodes: built.nodes,
       membership: writeMembership(built.membership, ticks),
-      ...(clusterKeys.write(built, ticks) as object),
+      ...written,
+      // Without these words, the preset would turn on a feature that the scenario lacks.
+      ...(built.preset && { replication: { ...NO_REPAIR, ...written.replication } }),
     },
     network: networkKeys.write(network, ticks),
     disk: diskKeys.write(disk, ticks),

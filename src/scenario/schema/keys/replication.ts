@@ -4,14 +4,23 @@ import { COURSE_STORE, REPLICAS_MAX } from '../../validate/store';
 import { defaultReplicas } from '../../parts/ring-options';
 import { mapDefined } from '../../../common/omit-undefined';
 import { count, duration, flag, size, word } from '../core/scalar-kinds';
-import { map } from '../core/container-kinds';
+import { isShorthand, map, withShorthand } from '../core/container-kinds';
+import type { ValueKind } from '../core/value-kind';
 
 const REPLICAS = { min: 1, max: REPLICAS_MAX };
 /** Upper bound of the store's memory limit setting: 1 TiB. */
 const MEMORY_BYTES_MAX = 0x100_0000_0000;
 
+/** Lets the word `none` turn off a feature that a preset turns on. */
+function orNone<Read extends object>(key: keyof Read & string, full: ValueKind<Read, object>) {
+  const either = withShorthand(word('Turns the feature off.', ['none']), key, full);
+  const build: ValueKind<'none' | Read, object | undefined>['build'] = (found, setting, path) =>
+    isShorthand(found) ? undefined : full.build(found as Read, setting, path);
+  return { ...either, build };
+}
+
 const hints = map(
-  'Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later.',
+  'Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later. `none` turns it off.',
   {},
   {
     window: duration(
@@ -29,7 +38,7 @@ const hints = map(
 );
 
 const antiEntropy = map(
-  'Background repair: replicas compare their shared keys and exchange newer versions.',
+  'Background repair: replicas compare their shared keys and exchange newer versions. `none` turns it off.',
   {},
   {
     kind: word(
@@ -97,8 +106,8 @@ const settings = map(
       ['all', 'quorum'],
       { implicitDefault: 'all' },
     ),
-    hints,
-    antiEntropy,
+    hints: orNone('window', hints),
+    antiEntropy: orNone('kind', antiEntropy),
     clock: word(
       'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen. With `wall` and `hybrid`, the last write wins. With `vector`, concurrent writes are kept as siblings.',
       ['wall', 'hybrid', 'vector'],

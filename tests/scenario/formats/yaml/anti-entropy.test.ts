@@ -52,3 +52,11 @@ test.each([
   const options = { nodes: 5, store: { antiEntropy } } as Parameters<typeof cluster>[0];
   expect(() => cluster(options)).toThrow(problem);
 });
+
+test('none turns off the repair that the production preset turns on', () => {
+  const read = scenarioOf(`duration: 1s
+cluster: { nodes: 3, preset: production, replication: { hints: none, antiEntropy: none } }`);
+  expect(read.cluster.store).not.toHaveProperty('hints');
+  expect(read.cluster.store).not.toHaveProperty('antiEntropy');
+  expect(scenarioOf(toYaml(read))).toEqual(read);
+});
