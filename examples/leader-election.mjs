@@ -6,6 +6,8 @@
 //
 // One process leads at a time. If it stops or cannot reach the cluster, another one takes over.
 
+/* global AbortController, console */
+
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientError, connect } from 'ringsim/client';

@@ -37,7 +37,7 @@ async function inZsh(here: TempDirectory, ...words: string[]): Promise<string[]>
   test('flag values', async () => {
     const specs = await inZsh(a.here, './Application', 'run', '');
     expect(specs).toContainEqual(
-      expect.stringMatching(/^--part=\[Part .+\]:part:\(membership store\)$/),
+      expect.stringMatching(/^--part=\[Course .+\]:part:\(membership store\)$/),
     );
     expect(specs).toContain(
       '--out=[Directory for the log files (default: the current directory)]:out:_files -/',
