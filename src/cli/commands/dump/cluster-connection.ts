@@ -39,6 +39,16 @@ export class ClusterConnection {
     return Number(String((await this.request(['DBSIZE'])).bytes));
   }
 
+  async hasVectorClocks(): Promise<boolean> {
+    try {
+      await this.request(['GETSIBLINGS', 'any-key']);
+      return true;
+    } catch (error) {
+      if (error instanceof ClusterError && error.message.includes('vector')) return false;
+      throw error;
+    }
+  }
+
   /**
    * Reads every key of the cluster once. Each entry is passed on as it arrives, so that a page of
    * large values is never held in memory.

@@ -18,6 +18,8 @@ import { formatKeyCount, reportFailure } from './report';
 import { readEntries } from './read-entries';
 import type { ReadAt } from './text-scanner';
 
+const NO_SIBLINGS =
+  'the dump contains siblings, but the cluster does not use vector clocks; restore it to a cluster with replication.clock: vector, or remove the "siblings" fields to keep only the newest values';
 /** Limits on the writes in flight, which also bound memory use. */
 const BATCH_KEYS = 1_000;
 const BATCH_BYTES = 4 * 1024 * 1024;
@@ -57,11 +59,15 @@ export const restore = command({
       reading(path, () => readSync(descriptor, into, 0, into.length, position));
     try {
       printLine(`Checking ${path}`);
-      const keys = await validate(path, read, size);
+      const { keys, hasSiblings } = await validate(path, read, size);
       const cluster = await ClusterConnection.open(node, credentials);
-      return await load(cluster, readEntries(path, read), keys).finally(() => {
+      try {
+        if (hasSiblings && !(await cluster.hasVectorClocks()))
+          throw new InputError(path, NO_SIBLINGS);
+        return await load(cluster, readEntries(path, read), keys);
+      } finally {
         cluster.close();
-      });
+      }
     } finally {
       closeSync(descriptor);
     }
@@ -86,18 +92,24 @@ function reading<T>(path: string, action: () => T): T {
   }
 }
 
-/** Reads the whole file and returns the number of its entries. */
-async function validate(path: string, read: ReadAt, size: number): Promise<number> {
+/** Reads the whole file. Returns the number of its entries, and whether any has siblings. */
+async function validate(
+  path: string,
+  read: ReadAt,
+  size: number,
+): Promise<{ keys: number; hasSiblings: boolean }> {
   const progress = new Progress(Math.ceil(size / MIB), 'MiB checked', true);
   let offset = 0;
   let keys = 0;
+  let hasSiblings = false;
   try {
     const entries = readEntries(path, (into, position) => read(into, (offset = position)));
     for (const batch of batchesOf(entries)) {
       keys += batch.length;
+      hasSiblings ||= batch.some(({ siblings = [] }) => siblings.length > 0);
       await progress.update(Math.floor(offset / MIB));
     }
-    return keys;
+    return { keys, hasSiblings };
   } finally {
     progress.stop();
   }

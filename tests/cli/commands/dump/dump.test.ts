@@ -161,3 +161,25 @@ test.each([
   const { code, stderr } = await runCli(a.here, ...words.split(' '));
   expect([code, stderr]).toEqual([2, expect.stringContaining(problem)]);
 });
+
+test('a dump with siblings is rejected before any write if the cluster cannot store them', async () => {
+  const nodes = new RealNodes();
+  try {
+    await nodes.start(1);
+    const port = nodes.ports[0]!;
+    await call(port, 'SET', 'cart', 'current');
+    writeDump([
+      { key: 'plain', value: 'v' },
+      { key: 'cart', value: 'newer', siblings: [{ value: 'older' }] },
+    ]);
+    const { code, stderr } = await restore(port);
+    expect(await call(port, 'GET', 'cart')).toBe('current');
+    expect(await call(port, 'EXISTS', 'plain')).toBe(0);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining('in.json: the dump contains siblings'),
+    ]);
+  } finally {
+    await nodes.end();
+  }
+});
