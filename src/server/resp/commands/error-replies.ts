@@ -58,7 +58,8 @@ function failureCode(reason: string): string {
 /** Returns the error reply for a failed read, or undefined if the read succeeded. */
 export function readError(answer: StoreResult): string | undefined {
   if (answer.outcome === 'ok' || answer.outcome === 'missing') return undefined;
-  return error(`UNAVAILABLE the value could not be read: ${withAdvice(answer.reason)}`);
+  const code = answer.reason === 'cache with vector clocks' ? 'ERR' : 'UNAVAILABLE';
+  return error(`${code} the value could not be read: ${withAdvice(answer.reason)}`);
 }
 
 /**
