@@ -12,7 +12,7 @@ import type { Observation } from './run';
 
 const SLICE_STEPS = 10_000;
 
-/** What a real cluster did. The matchers accept it like a simulated run. */
+/** The history of a real cluster. The matchers accept it like a simulated run. */
 export class RecordedRun implements Observation {
   /** The recorded events, in causal order. */
   readonly events: History;

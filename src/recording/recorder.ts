@@ -86,7 +86,7 @@ export class Recorder implements NodeBoundary {
     this.output.write(block(BLOCK_TYPES.steps, this.encoder.take().subarray(0, finishedBytes)));
   }
 
-  /** Stops recording for good. The node keeps running. */
+  /** Ends the recording for the rest of this boot, without stopping the node. */
   stop(): void {
     this.isOn = false;
     this.isInNode = false;

@@ -1,6 +1,6 @@
 /**
  * The form in which applications see the context of a read: an opaque Base64url string. Its checksum
- * also covers the key, because the context of another key could replace values that nobody has read.
+ * also covers the key, because the context of another key could replace values that no client has read.
  */
 
 import { ByteReader, ByteWriter } from '../node/fields';

@@ -145,6 +145,6 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
   if (difference === undefined) return stored;
   throw new InputError(
     directory,
-    `${difference}: this setting cannot change after the first start`,
+    `${difference}: this setting cannot change after the first start; use the node's original --config file`,
   );
 }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A client caches a value for 5 s, and another writer overwrites it. Nothing tells the client, so it
+# A client caches a value for 5 s, and another writer overwrites it. The client is not notified, so it
 # returns the old value until its entry times out, even though read and write quorums intersect.
 name: a cache returns an overwritten value
 duration: 7s

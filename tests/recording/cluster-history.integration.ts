@@ -183,7 +183,9 @@ describe('a stale read', () => {
     cluster.get(1, 'cart');
     load(cluster, 'node3.1.rec');
     const { code, text } = await cli('check', 'rec');
-    expect(text).toContain('There is no recording of node3. Reads saw 1 write that no recorded');
+    expect(text).toContain(
+      'There is no recording of node3. Reads returned 1 write that no recorded',
+    );
     expect(code).toBe(1);
     expect((await cli('explain', 'rec', '--key', 'cart')).text).toContain(
       'n3: the request has no recorded arrival (the recordings of n3 are incomplete)',
@@ -196,7 +198,7 @@ test('bad arguments are reported', async () => {
   new RecordedCluster({ ids: ['other', 'another'] }).save(a.here.at('foreign'));
   cpSync(a.here.at('rec'), a.here.at('copy'), { recursive: true });
   const errors = {
-    'explain rec': 'choose what to explain',
+    'explain rec': 'specify an operation or event',
     'explain rec --key k': 'no reply for the key "k"',
     'explain rec --at noon': 'must be a time of day',
     'explain rec --at 2h': 'is outside the recordings',

@@ -28,7 +28,7 @@ export type LinearizabilityResult<Operation = HistoryOperation> =
     };
 
 const BUDGET = { base: 20_000_000, perOperation: 200 };
-/** What a key may use in the first round: steps per operation, and steps without progress. */
+/** The step limits for each key in the first round: per operation, and without progress. */
 const FIRST_ROUND = { perOperation: 256, stalled: 50_000 };
 const ROUND_GROWTH = 4;
 
@@ -51,7 +51,7 @@ export function checkLinearizability<
   const meter: Meter = { steps: 0 };
   const undecided = new Map<string | undefined, Operation[]>();
   for (const operation of operations) append(undecided, operation.key, operation);
-  // Keys take turns with growing allowances, so that a hard key cannot hide a violation on another.
+  // Search the keys in rounds with growing step limits, so that a hard key cannot hide a violation on another.
   for (let scale = 1; undecided.size > 0; scale *= ROUND_GROWTH) {
     for (const [key, ofKey] of undecided) {
       if (meter.steps >= budget)

@@ -1,6 +1,6 @@
 /**
  * Reduces a violation to a minimal conflict. Deleting operations would reduce almost any violation
- * to a read of a value that nobody wrote, so operations are made optional instead.
+ * to a read of a value that was never written, so operations are made optional instead.
  */
 
 import { minimize } from '../../common/delta-debugging';

@@ -14,7 +14,7 @@ import {
 import { valueKey } from './value-key';
 import { findZoneConflict } from './zones';
 
-/** What the model says about an operation, with states as numbers. */
+/** The model's description of an operation, with states as numbers. */
 interface Traits extends Pick<
   Entry,
   'index' | 'call' | 'deadline' | 'isReadOnly' | 'requires' | 'writes'

@@ -13,7 +13,7 @@ export interface CacheMeasures {
   readonly hits: number;
   /** Number of reads whose result had been superseded by an acknowledged write when they began. */
   readonly staleReads: number;
-  /** How long before the stale reads that had happened, in ticks; undefined if there were none. */
+  /** Time from the superseding write to the stale read, in ticks; undefined if no read was stale. */
   readonly staleTicks: { readonly mean: number; readonly max: number } | undefined;
   /** Number of invalidations that clients received. */
   readonly invalidations: number;

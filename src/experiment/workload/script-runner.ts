@@ -77,7 +77,7 @@ export class ScriptRunner {
     for (const line of step.announce ?? []) simulation.note(0, line);
     if (coordinator === undefined) return;
     const { operation, key, value, basedOn } = step;
-    // A write that is based on an unfinished read has seen nothing.
+    // A write that is based on an unfinished read has an empty context.
     const context =
       basedOn === undefined ? undefined : (this.contexts.get(basedOn) ?? tombstone(NO_VERSION));
     const options = withExpected(

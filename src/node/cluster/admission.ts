@@ -254,7 +254,7 @@ export class Admission {
   }
 
   private enableAtomicIfReady(isEnabledByPeer: boolean): void {
-    // Tell the peers at once, because they make no promises until they have enabled it too.
+    // Notify the peers immediately, because they make no promises until they enable consensus too.
     this.identityStore.enableAtomicIfReady(isEnabledByPeer, () => {
       this.session.greet(this.peers.present, this.profile, false);
     });

@@ -8,7 +8,7 @@
  * cluster while any listed node still has its data, even if that node is down.
  *
  * A DNS name or port range may show each node only some of the others. Every node then remembers
- * whom it has heard from and includes that in its replies, and the creator must account for all of
+ * the nodes that contacted it and lists them in its replies, and the creator must account for all of
  * those nodes. Of two would-be creators that share a founder, the one that reached it second learns
  * of the other and waits for it, so only the one with the lower id can create a cluster.
  */

@@ -49,7 +49,7 @@ export class IdentityStore {
   }
 
   /**
-   * Enables atomic operations for good, if every node supports them or a peer has enabled them.
+   * Permanently enables atomic operations once every node supports them or a peer has enabled them.
    * @param then called once the change is on disk, unless the node has not booted yet
    */
   enableAtomicIfReady(isEnabledByPeer: boolean, then?: () => void): void {

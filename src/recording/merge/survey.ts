@@ -1,4 +1,4 @@
-/** The first pass over a cluster's recordings. It collects what events need to know of the future. */
+/** The first pass over a cluster's recordings. It collects the data that the event playback must know in advance. */
 
 import type { Kinded } from '../../node/message';
 import type { Ending, Recording } from '../recording';
@@ -9,7 +9,7 @@ import { ClockBounds } from './clock-bounds';
 import { Coverage } from './coverage';
 import { type UnrecordedWrite, UnrecordedWrites } from './unrecorded-writes';
 
-/** What became of the messages that one boot sent to recorded boots. */
+/** The delivery status of the messages that one boot sent to recorded boots. */
 interface Deliveries {
   /** The serial numbers of the messages without a recorded arrival. */
   readonly missing: Set<number>;

@@ -341,7 +341,7 @@ function crashes(
 
 /**
  * Crashes a random set of nodes. A node that crashes before it has initialized its storage cannot
- * tell that from a lost disk and gives up its vote, so several ring members must not crash that early.
+ * distinguish the crash from a lost disk and abstains from ring votes, so only one node may crash that early.
  */
 function crashSome(
   draw: Stream,

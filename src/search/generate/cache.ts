@@ -12,7 +12,7 @@ export function withGeneratedCache(scenario: Scenario, random: RandomRoot): Scen
   const { cache, keys } = workload.clients;
   const draw = random.stream('search: cache');
   const clients = {
-    // Values that expire before their entries do test that the cache observes their expiry.
+    // Give some values a shorter TTL than the cache's, to test that the cache honors expiry.
     ...(draw.below(4) === 0 && { ttlTicks: draw.integer(1, cache.ttlTicks) }),
     ...workload.clients,
     keys: {

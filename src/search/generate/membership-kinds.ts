@@ -74,7 +74,7 @@ function leaveAndRejoin({ id, at, ticks }: Span, nodes: Target): FaultStep[] {
   ];
 }
 
-/** Stops nodes for good. Under the operator ring policy, sometimes removes one of them from the ring. */
+/** Stops nodes permanently. With the operator ring policy, it may also remove one from the ring. */
 function permanent(
   stop: (nodes: readonly Address[]) => { crash: Target } | { leave: Target },
   ...conflicts: readonly string[]

@@ -76,7 +76,8 @@ async function unlock(request: UnlockRequest, context: CallContext) {
 }
 
 function ownerOf({ owner }: UnlockRequest): string {
-  if (owner === '') throw invalidArgument('owner must be a string that no other holder uses');
+  if (owner === '')
+    throw invalidArgument('owner must be a non-empty string that is unique to the lock holder');
   return valueOf({ value: owner, value_bytes: Buffer.alloc(0) }, 'owner');
 }
 

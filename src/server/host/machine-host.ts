@@ -138,7 +138,7 @@ export class MachineHost implements ClusterHost {
   }
 
   discard(): void {
-    // Only a recording takes note of this call.
+    // This call has no effect, except that it is recorded.
   }
 
   reply(id: number, reply: unknown): void {

@@ -102,7 +102,7 @@ export class RocksTable implements Table {
     while (existsSync(path + DAMAGED + String(count))) count++;
     try {
       renameSync(path, path + DAMAGED + String(count));
-      // After a failed close, the binding refuses the path until it has deleted what is there.
+      // After a failed close, the binding rejects the path until the files there are deleted.
       if (!isClosed) database!.destroy();
       return true;
     } catch {

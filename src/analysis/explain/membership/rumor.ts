@@ -94,7 +94,7 @@ export class RumorExplainer implements Explainer {
     ];
   }
 
-  /** Says who told the observer that the member was alive after it had gone down. */
+  /** Names the node that reported the member as alive after the member had gone down. */
   private describeRevival(path: readonly Opinion[], context: ExplainContext): string[] {
     const informant = path[0]?.informant;
     if (informant === undefined) return [];
@@ -109,7 +109,7 @@ export class RumorExplainer implements Explainer {
     ];
   }
 
-  /** Says that a rumor was stale, if the member had since refuted it or restarted. */
+  /** Reports a rumor as stale if the member had since refuted it or restarted. */
   private describeStaleness(origin: Opinion['event'], context: ExplainContext): string[] {
     const { member, latest } = this;
     if (latest === undefined) return [];
@@ -125,12 +125,12 @@ export class RumorExplainer implements Explainer {
   private onOpinion(view: EventView): void {
     const { delivery } = this;
     const event = toSimulationEvent(view) as Opinion['event'];
-    const isTold = view.cause === delivery.id && delivery.id > 0;
-    const told = isTold ? this.opinions.get(delivery.from) : undefined;
-    const source = told?.findLast((each) => each.event.id < delivery.sent);
+    const isReported = view.cause === delivery.id && delivery.id > 0;
+    const senderOpinions = isReported ? this.opinions.get(delivery.from) : undefined;
+    const source = senderOpinions?.findLast((each) => each.event.id < delivery.sent);
     const agrees = source !== undefined && isUp(source) === UP_KINDS.includes(event.kind);
     const earlier = this.opinions.get(view.node)?.slice(1 - OPINIONS_MAX) ?? [];
-    const informant = isTold ? nodeName(delivery.from) : undefined;
+    const informant = isReported ? nodeName(delivery.from) : undefined;
     this.opinions.set(view.node, [
       ...earlier,
       { event, informant, source: agrees ? source : undefined },

@@ -81,7 +81,7 @@ export class ClusterConnection {
       toByteString(key),
       value.toString('latin1'),
       ...(expiresAt === undefined ? [] : ['PXAT', String(expiresAt)]),
-      // The oldest value overwrites the key. The others have seen nothing, so they become siblings.
+      // The oldest value overwrites the key. The others have an empty context and become siblings.
       ...(i === 0 ? [] : ['CONTEXT', encodeContext(key, siblingRecord(NO_VERSION, [], []))]),
     ]);
     await this.request(...commands);

@@ -19,7 +19,10 @@ export async function explainRecordings(
   svg: string | undefined,
 ): Promise<void> {
   if ((event ?? check ?? key ?? at) === undefined)
-    throw new InputError(PROGRAM, 'choose what to explain with --key, --at, --event or --check');
+    throw new InputError(
+      PROGRAM,
+      'specify an operation or event with --key, --at, --event or --check',
+    );
   const id = event === undefined ? undefined : parseEventId(event);
   const opened = openRecordings(paths);
   const history = await loadHistory(opened, paths);

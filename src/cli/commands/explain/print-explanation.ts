@@ -29,13 +29,13 @@ export interface ExplainRequest {
 
 function writeDiagram(
   { picture, about }: ExplainRequest,
-  told: RenderedExplanation | undefined,
+  explanation: RenderedExplanation | undefined,
   what: string,
 ): void {
   if (picture === undefined) return;
-  if (told?.picture === undefined)
+  if (explanation?.picture === undefined)
     throw new InputError('--svg', `no diagram is available for ${what}`);
-  picture.write(renderExplanationSvg(told.picture, about, readViewerAsset('colours.css')));
+  picture.write(renderExplanationSvg(explanation.picture, about, readViewerAsset('colours.css')));
   printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
   printLine('');
 }

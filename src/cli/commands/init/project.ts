@@ -71,7 +71,7 @@ function manifest({ plugin, graded }: Template): object {
     jest: { preset: 'ts-jest' },
     devDependencies: {
       ...Object.fromEntries(TOOLS.map((tool) => [tool, own.devDependencies[tool]])),
-      // ringsim is not on the npm registry.
+      // The project depends on this copy by path, because ringsim is not published on npm.
       ringsim: `file:${PACKAGE_ROOT}`,
     },
   };

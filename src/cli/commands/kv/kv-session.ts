@@ -21,7 +21,7 @@ export interface KvResult {
 const FAILED = 1;
 const BAD_INPUT = 2;
 
-/** What a command can use of its session. */
+/** The session operations that are available to a command. */
 interface CommandContext {
   /** Sends a request. Resolves with the reply, or undefined for a null reply. */
   readonly send: (...words: readonly string[]) => Promise<string | undefined>;

@@ -37,7 +37,7 @@ export function cacheFlags<T>(flags: Argv<T>) {
     } as const)
     .option('cache-ttl', {
       ...text,
-      describe: `How long a cache entry may be used; ${ttlTicks / 1000}s by default`,
+      describe: `Maximum age of a cache entry; ${ttlTicks / 1000}s by default`,
     })
     .option('cache-entries', {
       ...text,
@@ -51,7 +51,7 @@ export function cacheFlags<T>(flags: Argv<T>) {
       choices: PREFETCH_MODES,
       requiresArg: true,
       describe:
-        'Keys to read ahead after a cache miss: "sequential" increments the last number in the key, and "successor" takes the key that followed it last time',
+        'Prefetch mode for cache misses: "sequential" increments the last number in the key, and "successor" fetches the key that was read next the previous time',
     } as const)
     .option('prefetch-depth', {
       ...text,

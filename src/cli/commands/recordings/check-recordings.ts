@@ -38,7 +38,9 @@ export async function checkRecordings(
   printHistory(history);
   if (unrecordedWrites > 0) {
     const writes = unrecordedWrites === 1 ? '1 write' : `${unrecordedWrites} writes`;
-    printProse(`Reads saw ${writes} that no recorded operation made. The check allows for that.`);
+    printProse(
+      `Reads returned ${writes} that no recorded operation made. The check accounts for unrecorded writes.`,
+    );
   }
   const color = await loadColors();
   const subject = `The history of ${operations} operation${operations === 1 ? '' : 's'}`;

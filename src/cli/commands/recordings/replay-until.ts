@@ -47,7 +47,9 @@ export async function replayUntil(paths: readonly string[], id: number): Promise
     printProse(escapeControlCharacters(`The state of ${node} just before ${what}:`));
     print(`${formatJson(replayer.inspect())}\n`);
     if (inspector.url() === undefined) return;
-    warn('Waiting for a debugger. When it pauses, step out to reach the code of the node.');
+    warn(
+      'Waiting for a debugger to attach. When execution pauses, step out to reach the node code.',
+    );
     inspector.waitForDebugger();
     // eslint-disable-next-line no-debugger -- pausing here is the purpose of --until
     debugger;

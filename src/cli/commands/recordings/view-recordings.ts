@@ -23,7 +23,9 @@ export async function loadRecordedWindow(
   const notes = [
     `The window lasts from ${span}, and its times count from its start.`,
     ...(window.isShortened
-      ? [`It is full; to see later events, use --from ${formatTime(end, 1000).replace(' ', '')}.`]
+      ? [
+          `The window has reached its event limit; to see later events, use --from ${formatTime(end, 1000).replace(' ', '')}.`,
+        ]
       : []),
     ...(window.idOffset === 0
       ? []

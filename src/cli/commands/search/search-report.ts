@@ -82,13 +82,13 @@ export async function printSearch(
   if (unknown > 0 || missing.length > 0) results.push('unknown');
   const code = exitCodeOf(results);
   if (isJson) {
-    const told = [];
+    const withCommands = [];
     for (const failure of failures) {
-      told.push({ ...failure, ...(await buildCommands(failure, report)) });
+      withCommands.push({ ...failure, ...(await buildCommands(failure, report)) });
     }
     const passed = runs - short - unknown;
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
-    const groups = { failures: told, undecided: open };
+    const groups = { failures: withCommands, undecided: open };
     printLine(formatJson({ runs, passed, unknown, ...groups, goals, missing, skipped, coverage }));
     return code;
   }

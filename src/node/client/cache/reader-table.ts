@@ -56,7 +56,7 @@ export class ReaderTable {
 
   constructor(private readonly host: Pick<Host, 'monotonicNow' | 'random'>) {}
 
-  /** Tracks a key that a client has read. Returns its session, or 0 if there is no room. */
+  /** Tracks a key that a client has read. Returns its session, or 0 if the table is full. */
   track(reader: string, key: string, version: Version): number {
     while (this.bytes + bytesOf(key) > BYTES_MAX) this.overflow(this.largestSession());
     const session = this.byReader.get(reader) ?? this.open(reader);

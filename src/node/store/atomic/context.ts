@@ -1,4 +1,4 @@
-/** What the parts of per-key consensus need from the rest of the node. */
+/** The node services that the components of per-key consensus depend on. */
 
 import type { Address } from '../../address';
 import type { Host } from '../../host';

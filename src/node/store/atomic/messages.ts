@@ -76,7 +76,7 @@ export interface Prepare extends Proposal {
   readonly ids: readonly string[];
 }
 
-/** What an acceptor knows about a command ID. */
+/** An acceptor's record of a command ID. */
 export interface KnownRequest {
   /** The lowest ballot that was prepared for the ID. */
   readonly firstBallot: Version;

@@ -428,7 +428,7 @@ export class Coordinator {
     }
     const record = isRead(operation) ? mergeFound(this.conflicts, replies) : undefined;
     if (record === undefined) return undefined;
-    // Repairing a stale replica would not do, because it may have promised to reject the record. An
+    // Read repair is not sufficient, because the stale replica may have promised to reject the record. An
     // expiry must be stored too, or a node with a slower clock would return the value again.
     const stale = findStaleNodes(this.conflicts, replies, record);
     const isChosen = quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node)));

@@ -45,7 +45,7 @@ interface Preparation {
   readonly rejected: Address[];
   /** The replica that was asked for a dot; undefined until a quorum has been read. */
   issuer: Address | undefined;
-  /** Whether a replica that rejected the write may apply it all the same. */
+  /** Whether a replica that rejected the write may still apply it. */
   mayBeApplied: boolean;
 }
 

@@ -58,7 +58,7 @@ const KEYS_PER_BATCH = 1_000;
  * With a table, no further keys are checked while this many are being re-replicated or removed.
  */
 const WINDOW_KEYS = 4_000;
-/** The interval at which a full window is checked for room. */
+/** The interval at which a full window is checked for free capacity. */
 const WINDOW_TICKS = 20;
 
 export class Stabilizer {

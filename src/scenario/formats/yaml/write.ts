@@ -42,7 +42,7 @@ export function toFileObject(scenario: Scenario): object {
       nodes: built.nodes,
       membership: writeMembership(built.membership, ticks),
       ...written,
-      // Without these words, the preset would turn on a feature that the scenario lacks.
+      // Write `none` explicitly, or the preset would enable repair that the scenario disables.
       ...(built.preset && { replication: { ...NO_REPAIR, ...written.replication } }),
     },
     network: networkKeys.write(network, ticks),
