@@ -59,8 +59,8 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     effect: 'A key that one node has reported as expired reappears on a node with a slower clock.',
     scenario,
     file: 'store/coordinator/coordinator.ts',
-    right: 'isChosen && !isExpired(record, this.clock.wall.now())',
-    wrong: 'isChosen',
+    right: "hasExpired && typeof progress.requester === 'function'",
+    wrong: 'false',
   },
   {
     name: 'receipt ignored',
@@ -75,7 +75,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     effect: 'A read returns a record that only one replica has, and a later round discards it.',
     scenario,
     file: 'store/coordinator/coordinator.ts',
-    right: 'isChosen && !isExpired(record',
-    wrong: '!isExpired(record',
+    right: "return isChosen ? undefined : 'contended';",
+    wrong: 'return undefined;',
   },
 ];

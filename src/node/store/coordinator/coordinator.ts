@@ -428,18 +428,22 @@ export class Coordinator {
     }
     const record = isRead(operation) ? mergeFound(this.conflicts, replies) : undefined;
     if (record === undefined) return undefined;
-    // Read repair is not sufficient, because the stale replica may have promised to reject the record. An
-    // expiry must be stored too, or a node with a slower clock would return the value again.
+    // Read repair is not sufficient, because the stale replica may have promised to reject the record.
     const stale = findStaleNodes(this.conflicts, replies, record);
     const isChosen = quorum.isMetBy(acknowledged.filter((node) => !stale.includes(node)));
-    return isChosen && !isExpired(record, this.clock.wall.now()) ? undefined : 'contended';
+    return isChosen ? undefined : 'contended';
   }
 
   private endRead(progress: OperationInProgress, found: StoredRecord | undefined): void {
     const { wall } = this.clock;
-    if (found?.expiresAt !== undefined && !wall.isKnown())
+    // Read the clock only once, because a real clock could pass the expiry time in between.
+    const hasExpired = found !== undefined && isExpired(found, wall.now());
+    // A round must store the expiry, or a node with a slower clock would return the value again.
+    if (hasExpired && typeof progress.requester === 'function')
+      this.end(progress, 'unknown', 'contended');
+    else if (found?.expiresAt !== undefined && !wall.isKnown())
       this.end(progress, 'unknown', 'clock skew');
-    else this.end(progress, isAlive(found, wall.now()) ? 'ok' : 'fail');
+    else this.end(progress, found?.deleted === false && !hasExpired ? 'ok' : 'fail');
   }
 
   /**

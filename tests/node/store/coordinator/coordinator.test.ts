@@ -664,3 +664,19 @@ test('replies after the deadline are ignored even if the timer has not fired yet
   coordinator.onReply(REPLICAS[1], madeAt(1));
   expect(completed()).toEqual([]);
 });
+
+test('the fast path never reports an expiry, even if the clock advances during the read', () => {
+  const reasons = [0, 1, 2, 3].map((readings) => {
+    const { host, coordinator } = coordinate();
+    const reply = replyOf(true, { ...recordOf(1), expiresAt: 100 });
+    let reason: Reason | undefined;
+    coordinator.onOperation(operationOf('read'), (response) => (reason = response.reason));
+    coordinator.onReply(11, reply);
+    // Unlike a simulated clock, a real one advances while an event is being handled.
+    let now = 100 - readings;
+    host.wallNow = () => now++;
+    coordinator.onReply(12, reply);
+    return reason;
+  });
+  expect(new Set(reasons)).toEqual(new Set(['contended', '']));
+});
