@@ -465,7 +465,7 @@ const streamList = struct<StreamList>({
   first: word,
   last: word,
   sum: word,
-  // A stream also lists the system records of promises.
+  // A stream also lists promises, and may mark tombstones, under names with a prefix.
   entries: listOf(struct<KeyVersion>({ key: storageKeyField, version: versionField }), LIST_MAX),
 });
 

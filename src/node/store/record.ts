@@ -156,6 +156,11 @@ export function covers(a: Version, b: Version): boolean {
   return b.vector === undefined || coversVector(a.vector ?? [], b.vector);
 }
 
+/** A value does not cover the tombstone of its own version, which its expiry leaves. */
+export function coversTombstone(stored: StoredRecord, version: Version): boolean {
+  return covers(stored.version, version) && (stored.deleted || !covers(version, stored.version));
+}
+
 export function isSameVersion(a: Version, b: Version): boolean {
   return covers(a, b) && covers(b, a);
 }

@@ -71,8 +71,6 @@ export interface StoreOptions
   readonly hints?: HintOptions;
   /** Anti-entropy settings; disabled by default. */
   readonly antiEntropy?: AntiEntropyOptions;
-  /** Whether every operation is linearizable, which atomic operations need; false by default. */
-  readonly atomic?: boolean;
 }
 
 /** Starts the rebuild after a loss of storage. */
@@ -238,6 +236,7 @@ export class Store {
       epoch: () => dependencies.ring().epoch,
       compareWith: (node) => dependencies.onRingMismatch?.(node),
       promises: () => this.atomic?.acceptor.promises,
+      marksTombstones: () => this.isAtomic,
       isIntact: (ranges) => intersectRanges(mergeRanges(ranges), this.missingRanges).length === 0,
     });
     this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {

@@ -58,14 +58,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'streaming skips a key',
     effect: 'A joining node skips streaming a key if it has any version of it, even an older one.',
     file: 'store/streaming/sessions.ts',
-    right: 'return stored !== undefined && covers(stored.version, version);',
-    wrong: 'return stored !== undefined && covers(version, version);',
+    right: 'key === name ? covers(stored.version, version)',
+    wrong: 'key === name ? true',
   },
   {
     name: 'streaming accepts old copy',
     effect: 'A joining node stops waiting for a key when any copy arrives, even an older one.',
     file: 'store/streaming/sessions.ts',
-    right: 'if (version === undefined || !this.hasVersion(key, version)) continue;',
+    right: 'if (version === undefined || !this.hasVersion(name, version)) continue;',
     wrong: 'if (version === undefined) continue;',
   },
   {

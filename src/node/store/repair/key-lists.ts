@@ -27,15 +27,21 @@ export interface RangeListing extends TokenRange {
   readonly lists: readonly (readonly KeyVersion[])[];
 }
 
-/** The keys in a token range, with their versions and tokens, in no particular order. */
+/**
+ * The keys in a token range, with their versions and tokens, in no particular order.
+ * @param tombstonePrefix prepended to the keys of tombstones
+ */
 export function entriesIn(
   { index, replica }: KeyListDependencies,
   range: TokenRange,
+  tombstonePrefix = '',
 ): TokenEntry[] {
   const entries: TokenEntry[] = [];
   index.visit(range, (key, point) => {
     const record = replica.peek(key);
-    if (record !== undefined) entries.push({ point, entry: { key, version: record.version } });
+    if (record === undefined) return;
+    const name = record.deleted ? tombstonePrefix + key : key;
+    entries.push({ point, entry: { key: name, version: record.version } });
   });
   return entries;
 }
@@ -44,17 +50,16 @@ export function entriesIn(
  * Splits a token range into subranges whose keys each fit in a message. Keys with the same token
  * cannot be separated by range, so they span several lists if they exceed one message.
  * @param headerBytes the size of a message before the first entry of its first list
- * @param others entries to list in addition to the replica's keys; any outside the range are ignored
+ * @param listed the entries of the range; by default, the replica's keys
  */
 export function listRange(
   state: KeyListDependencies,
   range: TokenRange,
   headerBytes: number,
-  others: readonly TokenEntry[] = [],
+  listed = entriesIn(state, range),
 ): RangeListing[] {
   const { exchange } = state;
-  const inRange = others.filter(({ point }) => point >= range.first && point <= range.last);
-  const byToken = groupByToken([...entriesIn(state, range), ...inRange]);
+  const byToken = groupByToken(listed);
   const groups = exchange.splitIntoMessages(byToken, bytesOfGroup, headerBytes);
   if (groups.length === 0) return [{ ...range, lists: [[]] }];
   let { first } = range;
@@ -62,13 +67,13 @@ export function listRange(
     const placed = group.flat();
     const last = i === groups.length - 1 ? range.last : placed.at(-1)!.point;
     const entries = placed.map(({ entry }) => entry);
-    const listed = {
+    const listing = {
       first,
       last,
       lists: exchange.splitIntoMessages(entries, bytesOfEntry, headerBytes),
     };
     first = last + 1;
-    return listed;
+    return listing;
   });
 }
 

@@ -16,6 +16,8 @@ export interface TombstoneGraceOptions {
    * never purged.
    */
   readonly graceTicks?: number;
+  /** Whether every operation is linearizable, which atomic operations need; false by default. */
+  readonly atomic?: boolean;
 }
 
 /** The scheduler's interface to the replica. */
@@ -154,7 +156,10 @@ export class ExpiryScheduler {
     this.onRemoved(key);
     const record = this.listener.get(key);
     if (record === undefined) return;
-    if (this.isPurgeable(record)) this.listener.graceEnded(key);
+    // An atomic store always replaces an expired value with a tombstone. Once the other replicas
+    // have purged theirs, a node with a slower clock could otherwise read the value again.
+    const needsTombstone = !record.deleted && this.options.atomic === true;
+    if (!needsTombstone && this.isPurgeable(record)) this.listener.graceEnded(key);
     else if (!record.deleted && isExpired(record, this.clock.now())) {
       this.listener.expire(key, record);
     } else this.onStored(key, record);

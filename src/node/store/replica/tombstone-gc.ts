@@ -9,7 +9,7 @@
 import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import { bytesOfEntry, type RecordExchange } from '../repair/record-exchange';
-import { covers, isSameVersion, type StoredRecord, tombstone, type Version } from '../record';
+import { coversTombstone, isSameVersion, type StoredRecord, tombstone } from '../record';
 import type { Replica } from './replica';
 import type { KeyVersion, TombstoneMessage } from '../messages';
 
@@ -255,9 +255,4 @@ export class TombstoneGc {
       this.host.send(to, message);
     }
   }
-}
-
-/** A value does not cover the tombstone of its own version, which its expiry leaves. */
-function coversTombstone(stored: StoredRecord, version: Version): boolean {
-  return covers(stored.version, version) && (stored.deleted || !covers(version, stored.version));
 }

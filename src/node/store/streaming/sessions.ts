@@ -12,12 +12,13 @@ import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placemen
 import { promisedKeyOf, type Promises } from '../atomic/promises';
 import {
   bytesOfEntries,
+  entriesIn,
   listRange,
   type KeyListDependencies,
   checksumKeys,
   type TokenEntry,
 } from '../repair/key-lists';
-import { covers, type Version } from '../record';
+import { covers, coversTombstone, INTERNAL_KEY_PREFIX, type Version } from '../record';
 import {
   STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
@@ -74,6 +75,12 @@ export interface StreamsView {
    * receiver takes the place of a replica that may have made them.
    */
   promises?(): Promises | undefined;
+  /**
+   * Whether key lists tell tombstones from values, which older releases do not support. An expiry
+   * leaves a tombstone with the version of the value. The receiver must not keep that value in its
+   * place, because a read may already have reported the expiry.
+   */
+  marksTombstones?(): boolean;
 }
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
@@ -92,6 +99,9 @@ const KEYS_PER_PAGE = 1_000;
  * retry.
  */
 const DEFERRED_MAX = 100;
+
+/** Precedes the key of a tombstone in a key list. */
+const TOMBSTONE_MARK = `${INTERNAL_KEY_PREFIX}tombstone/`;
 
 const STREAM: TimerKind = { name: 'stream', layer: 'store' };
 
@@ -201,7 +211,7 @@ export class StreamSessions {
     const wanted: string[] = [];
     for (const { key: name, version } of missingEntries) {
       const key = promisedKeyOf(name);
-      if (key === undefined) wanted.push(name);
+      if (key === undefined) wanted.push(withoutMark(name));
       else this.view.promises?.()?.add(key, version, this.onCopyStored.bind(this, name));
     }
     this.state.exchange.sendWant(from, wanted);
@@ -211,10 +221,12 @@ export class StreamSessions {
   /** Called when a streamed record was stored, or the local record was already at least as new. */
   onCopyStored(key: string): void {
     for (const stream of this.open.values()) {
-      const version = stream.missing.get(key);
-      if (version === undefined || !this.hasVersion(key, version)) continue;
-      stream.missing.delete(key);
-      stream.hasProgressed = true;
+      for (const name of [key, TOMBSTONE_MARK + key]) {
+        const version = stream.missing.get(name);
+        if (version === undefined || !this.hasVersion(name, version)) continue;
+        stream.missing.delete(name);
+        stream.hasProgressed = true;
+      }
     }
     this.advance();
   }
@@ -285,21 +297,28 @@ export class StreamSessions {
 
   private listsOf(range: TokenRange, promises: readonly TokenEntry[]): StreamList[] {
     const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
-    return listRange(this.state, range, headerBytes, promises).flatMap(({ first, last, lists }) => {
+    const mark = this.view.marksTombstones?.() === true ? TOMBSTONE_MARK : '';
+    const listed = [
+      ...entriesIn(this.state, range, mark),
+      ...promises.filter(({ point }) => point >= range.first && point <= range.last),
+    ];
+    return listRange(this.state, range, headerBytes, listed).flatMap(({ first, last, lists }) => {
       const sum = checksumKeys(lists.flat().map(({ key }) => key));
       return lists.map((entries) => ({ first, last, sum, entries }));
     });
   }
 
   private tokenOf(name: string): number {
-    return this.state.index.tokenOf(promisedKeyOf(name) ?? name);
+    return this.state.index.tokenOf(promisedKeyOf(name) ?? withoutMark(name));
   }
 
-  private hasVersion(key: string, version: Version): boolean {
-    const promised = promisedKeyOf(key);
+  private hasVersion(name: string, version: Version): boolean {
+    const promised = promisedKeyOf(name);
     if (promised !== undefined) return this.view.promises?.()?.isStored(promised, version) ?? true;
+    const key = withoutMark(name);
     const stored = this.state.replica.get(key);
-    return stored !== undefined && covers(stored.version, version);
+    if (stored === undefined) return false;
+    return key === name ? covers(stored.version, version) : coversTombstone(stored, version);
   }
 
   /**
@@ -334,4 +353,8 @@ function recordList(stream: StreamSession, { first, last, sum, entries }: Stream
   if (checksumKeys(keys) !== sum) return;
   stream.partialLists.delete(name);
   stream.remaining = subtractRange(stream.remaining, { first, last });
+}
+
+function withoutMark(name: string): string {
+  return name.startsWith(TOMBSTONE_MARK) ? name.slice(TOMBSTONE_MARK.length) : name;
 }

@@ -152,6 +152,46 @@ test('a key that a fast clock has seen expire does not reappear', () => {
   expect(sim.wait(2).request(spare, 'read', 'k')).toBe('no such key');
 });
 
+describe('a key that two replicas have expired by their own clocks', () => {
+  /**
+   * Stores a value, and sets the clocks of all replicas but the third past its expiry time. A
+   * replica notices that once it restarts, because its timers use the monotonic clock.
+   */
+  function withExpiredKey(ageSeconds: number) {
+    const replication = { atomic: true, timeout: '500ms', tombstoneGrace: '30s' } as const;
+    const sim = new ProductionCluster({ nodes: 3, replication }).wait(3);
+    const [primary, second, third] = replicasOf(sim);
+    const time = 1_000 * ageSeconds + 7_000;
+    change(sim, primary, changeOf({ action: 'set', operand: 'v', expiry: 'after', time }));
+    sim.wait(ageSeconds).inject({ clock: { nodes: [primary, second] }, stepTicks: 8_000 });
+    return { sim, primary, second, third };
+  }
+
+  test('does not reappear after one of them is rebuilt', () => {
+    const { sim, primary, second } = withExpiredKey(0);
+    sim.inject({ crash: { nodes: [primary, second] }, restartAfter: 10 }).wait(1);
+    expect(sim.request(primary, 'read', 'k')).toBe('no such key');
+    sim.inject(
+      { crash: { nodes: [second] }, restartAfter: 10, wipe: true },
+      { clock: { nodes: [second] }, stepTicks: -8_000 },
+      // The value of the third replica arrives first.
+      { ...lose('streamKeys'), from: { nodes: [primary] }, for: 1_500 },
+    );
+    sim.wait(5.5).inject({ crash: { nodes: [primary] } });
+    expect(sim.request(second, 'read', 'k')).toBe('no such key');
+  });
+
+  test('does not reappear while its tombstone is being purged', () => {
+    const { sim, primary, second, third } = withExpiredKey(30);
+    sim.inject({ crash: { nodes: [primary] }, restartAfter: 10 }).wait(1);
+    sim.inject({ ...lose('replicaReply'), from: { nodes: [primary] } });
+    expect(sim.request(second, 'read', 'k')).toBe('no such key');
+    sim.inject({ ...lose('forgotten'), for: 10_000 }).wait(4.5);
+    expect(sim.active(third)!.node.recordOf('k')).toBeUndefined();
+    expect(sim.request(third, 'read', 'k')).toBe('no such key');
+  });
+});
+
 test('fencing tokens grow across deletions, nodes and clock skew', () => {
   const sim = start();
   const lock = changeOf({ condition: 'absent', action: 'set', operand: 'me', returns: 'token' });
