@@ -50,7 +50,10 @@ export interface NodeStatus {
   readonly clock?: ClockStatus | undefined;
 }
 
-export interface NodeOptions extends Pick<StoreDependencies, 'isConnected' | 'isAtomicEnabled'> {
+export interface NodeOptions extends Pick<
+  StoreDependencies,
+  'isConnected' | 'isAtomicEnabled' | 'markUsed'
+> {
   readonly membership: MembershipOptions;
   /**
    * The key-value store's settings; undefined for a node that runs only the membership protocol.
@@ -141,6 +144,7 @@ export class Node implements Program {
         isUp,
         isConnected: options.isConnected,
         isAtomicEnabled: options.isAtomicEnabled,
+        markUsed: options.markUsed,
         clock: this.clockGuard,
         storage: options.storage,
         rules: settings,

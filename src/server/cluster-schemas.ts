@@ -104,6 +104,7 @@ export const identitySchema = z.union([
     restores: count,
     address: contact.optional(),
     claimedBy: contact.optional(),
+    isNew: z.boolean().optional(),
     isAtomic: z.boolean().optional(),
   }),
   z.object({ id: name, storageId: count, rejoin: z.array(contact) }),

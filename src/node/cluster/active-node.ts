@@ -69,6 +69,10 @@ export class ActiveNode {
       isLegacyPeer,
       isConnected,
       isAtomicEnabled: () => identityStore.isAtomic,
+      markUsed:
+        identity.isNew === true
+          ? identityStore.change.bind(identityStore, { isNew: false })
+          : undefined,
       // Use the known peers as gossip seeds, and this node itself only if there are none. A node
       // that is not a seed keeps resending its join request until a peer responds.
       membership: {

@@ -332,11 +332,10 @@ export class Bootstrap {
       this.session.halt(
         'some nodes still run version 0.2. Upgrade them first, or choose a --node-id that ends in an unused number.',
       );
-    // Give a returning node a boot number above 1. On boot 1, the store treats empty storage as new
-    // and would not rebuild the lost data.
-    const isFirstBoot = known === undefined || (known.boot === 0 && known.storageId === storageId);
-    const boot = isFirstBoot ? 0 : known.boot + BOOTS_SKIPPED;
+    // A returning node is not new and has a boot number above 1, so its store rebuilds the lost data.
+    const isNew = known === undefined || (known.boot === 0 && known.storageId === storageId);
+    const boot = isNew ? 0 : known.boot + BOOTS_SKIPPED;
     const isMember = known !== undefined && known.hasLeft !== true;
-    this.done({ ...cluster, peers, number, id, storageId, boot, history: [], isMember });
+    this.done({ ...cluster, peers, number, id, storageId, boot, history: [], isMember, isNew });
   }
 }

@@ -85,6 +85,11 @@ export interface Identity {
    * is true, the node never asks to be added to the ring automatically.
    */
   readonly isMember: boolean;
+  /**
+   * Whether the node has never served a request or voted on a ring change. Its store may then be
+   * empty after a crash without having lost anything.
+   */
+  readonly isNew?: boolean | undefined;
   readonly peers: readonly Peer[];
   /**
    * The settings that cannot change once data is stored, such as the replication factor. Undefined

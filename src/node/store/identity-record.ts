@@ -77,7 +77,8 @@ export class IdentityRecord {
    */
   initialize(then: () => void): void {
     this.onInitialized = then;
-    this.setState(MARKER_INTACT);
+    if (this.isFound) this.notifyInitialized();
+    else this.setState(MARKER_INTACT);
   }
 
   markDataMissing(): void {

@@ -142,6 +142,11 @@ export interface StoreDependencies {
    * @param hasForgotten whether some ring state may have been lost with the node's storage
    */
   recovered?(ring: PersistedRing | undefined, hasForgotten: boolean): void;
+  /**
+   * Set only if the node has never served requests or voted, so that empty storage is not a loss.
+   * Must durably record that this no longer holds, and then call its argument.
+   */
+  readonly markUsed?: ((then: () => void) => void) | undefined;
   /** Called once recovery has finished. */
   serving?(): void;
   /**
@@ -626,6 +631,12 @@ export class Store {
   }
 
   private onRecovered(): void {
+    const { markUsed } = this.dependencies;
+    if (markUsed === undefined) this.beginServing();
+    else this.identity.initialize(markUsed.bind(undefined, this.beginServing.bind(this)));
+  }
+
+  private beginServing(): void {
     this.clock.observe(this.storage.table?.newest ?? NO_VERSION);
     const isFirst = !this.identity.isFound && this.host.boot === 1;
     this.dependencies.recovered?.(this.ringRecord.recovered, !isFirst && !this.identity.isIntact);

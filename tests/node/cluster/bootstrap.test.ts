@@ -38,6 +38,19 @@ describe('--bootstrap-expect', () => {
     expect(sim.active(1)!.status().store).toMatchObject({ keys: 1, isRebuilding: false });
   });
 
+  test('nodes that lose power before their first write has been synced have lost nothing', () => {
+    const sim = new ProductionCluster({ nodes: 4, later: ['n4'], disk: { latency: '200ms' } });
+    const running = new Set([2, 3]);
+    for (; running.size > 0; sim.wait(0.01)) {
+      const nodes = [...running].filter((node) => sim.active(node) !== undefined);
+      for (const node of nodes) running.delete(node);
+      if (nodes.length > 0) sim.inject({ crash: { nodes }, unsynced: 'lost', restartAfter: 10 });
+    }
+    expect(sim.wait(3).active(2)!.status().store).toMatchObject({ isRebuilding: false });
+    sim.inject({ start: { nodes: [4] } }).wait(10);
+    expect(sim.active(1)!.status().ring!.owners).toHaveLength(4);
+  });
+
   test('two wiped nodes do not create a cluster while the third is down', () => {
     const sim = new ProductionCluster({ nodes: 3 }).wait(3);
     sim
