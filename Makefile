@@ -123,7 +123,6 @@ bench: build
 	node --expose-gc dist/bench.js
 
 # Compares three nodes with etcd and Redis: five minutes, or QUICK=1 for a smoke test. Needs Go.
-# ATOMIC=1 turns on atomic operations and adds loads that use them.
 bench-cluster: build
 	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
 	node dist/bench-cluster.js
@@ -151,7 +150,7 @@ test-slow: build
 	$(BIN)/jest --ci --testMatch '**/*.slow.ts'
 
 # Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
-# STORAGE=lsm tests that engine, and ATOMIC=1 adds atomic operations.
+# STORAGE=lsm tests that engine.
 test-cluster: build
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
 	node dist/test-cluster.js

@@ -1,7 +1,5 @@
-// Leader election with a lock. Start a cluster with atomic operations, and then run this program in
-// several terminals:
+// Leader election with a lock. Start a cluster, and then run this program in several terminals:
 //
-//   ringsim cluster --config examples/atomic-config.yaml
 //   node examples/leader-election.mjs localhost:7001 alice
 //
 // One process leads at a time. If it stops or cannot reach the cluster, another one takes over.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../scenario.schema.json
-# Atomic operations and TTLs on nodes with the production preset. c1 to c3 run the client library,
+# Atomic operations and TTLs on nodes with the defaults of `serve`. c1 to c3 run the client library,
 # which retries writes through other nodes.
 name: atomic operations in production
 duration: 16s
-cluster: { nodes: 5, preset: production, replication: { atomic: true } }
+cluster: { nodes: 5, preset: production }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
   clients: 5

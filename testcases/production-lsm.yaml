@@ -18,4 +18,4 @@ workload:
   mix: { read: 50%, put: 35%, delete: 15% }
   timeout: 1s
   retries: 0
-expect: [viewsAgree, acknowledgedWritesSurvive]
+expect: [viewsAgree, linearizable]

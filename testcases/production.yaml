@@ -17,4 +17,4 @@ workload:
   # Like Redis clients, c3 and c4 leave retries and failover to the node.
   retries: 0
 # The search adds every other check that these settings guarantee.
-expect: [viewsAgree, acknowledgedWritesSurvive]
+expect: [viewsAgree, linearizable]

@@ -3,7 +3,7 @@
 import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
 import { median, printRow } from './report';
-import { IS_ATOMIC, type Cluster, type System, SYSTEMS } from './systems';
+import { type Cluster, type System, SYSTEMS } from './systems';
 
 /** QUICK=1 only checks that the benchmark runs. */
 const PLAN =
@@ -15,7 +15,8 @@ const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   SET: { reads: 0 },
   GET: { reads: 1 },
   mixed: { reads: 0.5 },
-  ...(IS_ATOMIC && { CAS: { reads: 0, write: 'cas' }, 'hot INCR': { reads: 0, write: 'incr' } }),
+  CAS: { reads: 0, write: 'cas' },
+  'hot INCR': { reads: 0, write: 'incr' },
 };
 const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
   [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),

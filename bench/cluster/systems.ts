@@ -24,17 +24,12 @@ export interface Cluster {
 }
 
 export const HOST = '127.0.0.1';
-/** ATOMIC=1 turns on `replication.atomic` and adds the loads that need it. */
-export const IS_ATOMIC = process.env['ATOMIC'] === '1';
 const NODES = [0, 1, 2];
 
 export async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
   const ports = await freePorts(NODES.length);
   const config = join(processes.directory('config'), 'cluster.yaml');
-  writeFileSync(
-    config,
-    `cluster: { replication: { atomic: ${IS_ATOMIC} }, storage: { kind: log, fsync: ${fsync} } }\n`,
-  );
+  writeFileSync(config, `cluster: { storage: { kind: log, fsync: ${fsync} } }\n`);
   const program = join(__dirname, 'ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;

@@ -16,4 +16,4 @@ workload:
   operations:
     - { at: 4s..5s, operation: put, key: k1, value: v2, coordinator: n2 }
 expect:
-  - acknowledgedWritesSurvive
+  - linearizable

@@ -17,7 +17,7 @@ let client: Client;
 let other: Client;
 
 beforeAll(async () => {
-  await nodes.startAtomic(3);
+  await nodes.startSettled(3);
   address = `${LOOPBACK}:${nodes.ports[0]}`;
   [client, other] = await Promise.all([connect(address), connect(address)]);
 });

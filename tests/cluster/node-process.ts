@@ -17,7 +17,6 @@ import { promisify } from 'node:util';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import { freePort } from '../support/free-port';
 import { CLOCK_SHIM_FLAG } from './clock-shim';
-import { IS_ATOMIC } from './operations';
 
 /**
  * Simulates a full disk with a file size limit, in 512-byte blocks: a write that crosses the limit
@@ -29,7 +28,7 @@ const BLOCK_BYTES = 512;
 const STORAGE =
   process.env['STORAGE'] === 'lsm' ? '{ kind: lsm, snapshotEvery: 500 }' : '{ kind: log }';
 /** A short timeout, so that requests without a quorum do not stall the clients. */
-const SETTINGS = `cluster: { replication: { timeout: 1s, atomic: ${IS_ATOMIC} }, storage: ${STORAGE} }`;
+const SETTINGS = `cluster: { replication: { timeout: 1s }, storage: ${STORAGE} }`;
 const POLL_MS = 50;
 /** Number of log lines per node in a failure report. */
 const LOG_LINES_MAX = 10;

@@ -15,9 +15,6 @@ interface Operation {
  */
 type OperationFactory = (key: string, serial: number, seen: string) => Operation;
 
-/** `ATOMIC=1` turns on `replication.atomic` and adds the atomic commands. */
-export const IS_ATOMIC = process.env['ATOMIC'] === '1';
-
 /** Every second write has this TTL, which outlasts any trial. */
 export const TTL_SECONDS = 30 * 86_400;
 const TTL = ['EX', String(TTL_SECONDS)];
@@ -45,8 +42,7 @@ export const OPERATIONS = {
   }),
   delete: (key) => ({
     args: ['DEL', key],
-    // Without consensus, DEL is a read followed by a write, so its count is not atomic.
-    input: IS_ATOMIC ? { type: 'delete' } : { type: 'delete', isBlind: true },
+    input: { type: 'delete' },
     outputOf: (reply) => reply === '1',
   }),
   setIfAbsent: (key, serial) => ({
@@ -72,17 +68,8 @@ export const OPERATIONS = {
 
 export type Kind = keyof typeof OPERATIONS;
 
-const ATOMIC_KINDS: readonly Kind[] = [
-  'readAndExpire',
-  'setIfAbsent',
-  'compareAndSet',
-  'compareAndSet',
-  'increment',
-  'increment',
-];
-
 /** Sampled uniformly, so repeats act as weights. */
 export const KINDS: readonly Kind[] = [
-  ...(['read', 'read', 'read', 'read', 'put', 'put', 'put', 'delete'] as const),
-  ...(IS_ATOMIC ? ATOMIC_KINDS : []),
+  ...(['read', 'read', 'read', 'read', 'readAndExpire', 'put', 'put', 'put', 'delete'] as const),
+  ...(['setIfAbsent', 'compareAndSet', 'compareAndSet', 'increment', 'increment'] as const),
 ];

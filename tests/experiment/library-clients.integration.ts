@@ -2,8 +2,19 @@
 
 import { cluster, runScenario } from '../../src';
 
+type Options = Record<string, unknown> & { readonly replication?: object };
+
 /** Runs four library clients that contend for few keys, and returns the checks that did not pass. */
-function failedChecks(options: object, workload: object = {}): string[] {
+function failedChecks(atomic: boolean, options: Options, workload: object = {}): string[] {
+  const plainChecks = [
+    'acknowledgedWritesSurvive',
+    'deletesStayDeleted',
+    'oneVersionPerRequest',
+  ] as const;
+  const checks = [
+    'readsAreMonotone',
+    ...(atomic ? ['linearizable' as const] : plainChecks),
+  ] as const;
   const scenario = cluster({
     preset: 'production',
     nodes: 3,
@@ -19,45 +30,46 @@ function failedChecks(options: object, workload: object = {}): string[] {
       mix: { read: '40%', put: '45%', delete: '15%' },
       ...workload,
     },
-    expect: [
-      { availability: { atLeast: '100%' } },
-      'acknowledgedWritesSurvive',
-      'deletesStayDeleted',
-      'readsAreMonotone',
-      'oneVersionPerRequest',
-    ],
+    expect: [{ availability: { atLeast: '100%' } }, ...checks],
     ...options,
+    replication: { atomic, ...options.replication },
   });
   const { expected, operations } = runScenario(scenario, { seed: '1' });
   expect(operations.length).toBeGreaterThan(100);
   expect(operations.filter(({ outcome }) => outcome === 'unknown')).toEqual([]);
-  expect(expected).toHaveLength(5);
+  expect(expected).toHaveLength(1 + checks.length);
   return expected.filter(({ result }) => result !== 'pass').map(({ verdict }) => verdict.check);
 }
 
-test.each(['n1', 'n2', 'n3'])(
-  'every operation on a contended key succeeds if %s crashes',
-  (nodes) => {
-    expect(failedChecks({ faults: [{ at: '2s', crash: { nodes } }] })).toEqual([]);
-  },
-);
+describe.each([true, false])('with atomic: %s', (atomic) => {
+  test.each(['n1', 'n2', 'n3'])(
+    'every operation on a contended key succeeds if %s crashes',
+    (nodes) => {
+      // An atomic delete reports whether it found the key. A retry cannot determine that once a put
+      // has replaced the key's receipts, so it may end as unknown.
+      const workload = atomic ? { mix: { read: '40%', put: '60%' } } : {};
+      const faults = [{ at: '2s', crash: { nodes } }];
+      expect(failedChecks(atomic, { faults }, workload)).toEqual([]);
+    },
+  );
 
-test('wrong clocks on the clients and on one node affect neither writes nor TTLs', () => {
-  const faults = [
-    { at: '500ms', clock: { nodes: 'c1', step: '60min' } },
-    { at: '500ms', clock: { nodes: 'c2', step: '-60min' } },
-    { at: '2s', clock: { nodes: 'n2', step: '60min' } },
-  ];
-  expect(failedChecks({ faults }, { ttl: '30s' })).toEqual([]);
-});
+  test('wrong clocks on the clients and on one node affect neither writes nor TTLs', () => {
+    const faults = [
+      { at: '500ms', clock: { nodes: 'c1', step: '60min' } },
+      { at: '500ms', clock: { nodes: 'c2', step: '-60min' } },
+      { at: '2s', clock: { nodes: 'n2', step: '60min' } },
+    ];
+    expect(failedChecks(atomic, { faults }, { ttl: '30s' })).toEqual([]);
+  });
 
-test('an unreplicated cluster serves every operation while a node joins', () => {
-  const options = {
-    later: ['n3'],
-    replication: { n: 1, r: 1, w: 1 },
-    faults: [{ at: '2s', start: 'n3' }],
-  };
-  expect(failedChecks(options, { keys: 12, to: '5s' })).toEqual([]);
+  test('an unreplicated cluster serves every operation while a node joins', () => {
+    const options = {
+      later: ['n3'],
+      replication: { n: 1, r: 1, w: 1 },
+      faults: [{ at: '2s', start: 'n3' }],
+    };
+    expect(failedChecks(atomic, options, { keys: 12, to: '5s' })).toEqual([]);
+  });
 });
 
 test('library clients need the production preset', () => {

@@ -60,7 +60,6 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/index.js',
     'entry/jest.js',
     'entry/vitest.mjs',
-    'examples/atomic-config.yaml',
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',

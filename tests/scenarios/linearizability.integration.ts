@@ -5,7 +5,7 @@ import { guaranteedChecks } from '../../src/search/guaranteed-checks';
 import { scenarioOf } from '../support/yaml-files';
 
 const CONTENDED = `duration: 5s
-cluster: { nodes: 5, preset: production }
+cluster: { nodes: 5, preset: production, replication: { atomic: false } }
 network: { loss: 2%, latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
   clients: 6
@@ -18,6 +18,7 @@ workload:
   retries: 0
 `;
 const EXPIRING = `${CONTENDED.replace('50%, put: 25%, delete: 25%', '95%, put: 5%')}  ttl: 300ms\n`;
+const atomic = (text: string) => text.replace('atomic: false', 'atomic: true');
 const SKEW = 'faults: [{ at: 2s, clock: { nodes: n5, step: 200ms } }]\n';
 
 function verdictOf(text: string, check = 'linearizable', seed = '1') {
@@ -28,7 +29,7 @@ test('reads, puts and deletes are linearizable despite loss and clock skew', () 
   expect(verdictOf(CONTENDED + SKEW).verdict).toBe('pass');
 });
 
-test('concurrent deletes can all report that they found the key', () => {
+test('without atomic operations, concurrent deletes can all report that they found the key', () => {
   const oneKey = CONTENDED.replace('5s', '3s')
     .replace('loss: 2%, ', '')
     .replace('libraryClients: 2', 'libraryClients: 6')
@@ -38,11 +39,13 @@ test('concurrent deletes can all report that they found the key', () => {
   expect(verdict).toBe('fail');
   expect(reason).toMatch(/delete at .*, delete at /);
   expect(verdictOf(oneKey, 'linearizable', '2').verdict).toBe('pass');
+  expect(verdictOf(atomic(oneKey), 'linearizable', '2').verdict).toBe('pass');
 });
 
-test('a value with a TTL can reappear, but only if clocks differ', () => {
+test('a value with a TTL can reappear, but only without atomic operations and if clocks differ', () => {
   expect(verdictOf(EXPIRING).verdict).toBe('pass');
   expect(verdictOf(EXPIRING + SKEW).reason).toMatch(/read returned nothing at .*, read returned "/);
+  expect(verdictOf(atomic(EXPIRING + SKEW)).verdict).toBe('pass');
 });
 
 test('a search adds the check only where it is guaranteed', () => {
@@ -50,5 +53,6 @@ test('a search adds the check only where it is guaranteed', () => {
     guaranteedChecks(scenarioOf(text)).some(({ check }) => check === 'linearizable');
   const withoutReadRepair =
     'duration: 1s\ncluster: { nodes: 3, replication: { readRepair: async } }\n';
-  expect([CONTENDED, EXPIRING, withoutReadRepair].map(isAdded)).toEqual([true, false, false]);
+  const scenarios = [CONTENDED, atomic(EXPIRING), EXPIRING, withoutReadRepair];
+  expect(scenarios.map(isAdded)).toEqual([true, true, false, false]);
 });

@@ -3,13 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as poll } from 'node:timers/promises';
 import { RunningNode, type ServeOptions } from '../../src/server/running-node';
-import { defaultSettings, readSettings } from '../../src/server/config/settings';
+import { defaultSettings } from '../../src/server/config/settings';
 import { freePort } from './free-port';
 
 export const LOOPBACK = '127.0.0.1';
-
-export const atomicSettings = () =>
-  readSettings('config', Buffer.from('cluster: { replication: { atomic: true } }'));
 
 /** Real nodes in this process, each with a temporary data directory. Call `end` to clean up. */
 export class RealNodes {
@@ -37,10 +34,9 @@ export class RealNodes {
     return node;
   }
 
-  /** Starts a cluster with atomic operations, and waits until all of its nodes are healthy ring owners. */
-  async startAtomic(count: number): Promise<void> {
-    const settings = atomicSettings();
-    for (let number = 1; number <= count; number++) await this.start(number, { settings });
+  /** Starts a cluster, and waits until all of its nodes are healthy ring owners. */
+  async startSettled(count: number): Promise<void> {
+    for (let number = 1; number <= count; number++) await this.start(number);
     const isReady = (node: RunningNode) =>
       node.status().ring?.owners.length === count && node.healthProblem() === undefined;
     while (!this.running.every(isReady)) await poll(20);

@@ -60,7 +60,9 @@ export function* explainEvent(
   const stale = ledger.staleReads.find((read) => read.event === id);
   if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed'))
     return yield* explainWith(scenario, event, ancestry, new CustomStoreExplainer(event, stale));
-  if (scenario.cluster.store?.atomic && (event.kind === 'answered' || event.kind === 'completed'))
+  const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, id) : undefined;
+  const isAtomic = scenario.cluster.store?.atomic === true && hit === undefined;
+  if (isAtomic && (event.kind === 'answered' || event.kind === 'completed'))
     return yield* explainWith(scenario, event, ancestry, new AtomicOutcomeExplainer(event));
   const earlier = earlierReads.get(id);
   const wrong = siblings.wrongReads.find((read) => read.event === id);
@@ -75,7 +77,6 @@ export function* explainEvent(
     const update = new LostUpdateExplainer(event as OperationEndEvent, lost, winner);
     return yield* explainWith(scenario, event, ancestry, update);
   }
-  const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, id) : undefined;
   if (hit !== undefined) {
     const write = newer === 0 ? undefined : yield* findOperationEnd(scenario, newer);
     return yield* explainWith(scenario, event, ancestry, new CachedReadExplainer(hit, write));

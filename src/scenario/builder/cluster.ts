@@ -18,7 +18,7 @@ import {
 } from '../model/expectation';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { requireAtomicChecks, requireAtomicSettings } from '../validate/atomic';
+import { atomicByDefault, requireAtomicChecks, requireAtomicSettings } from '../validate/atomic';
 import { membershipOptions, requireMembership } from './membership';
 import { requireOwnerChanges } from '../validate/owner-changes';
 import {
@@ -136,6 +136,8 @@ export function cluster(
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
   requireInteger('nodes', nodes, 1, NODES_MAX);
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
+  const store = storeOptions(options.store, defaultReplicas(presetOf(options.ring)));
+  const ring = ringSettings(options.ring);
   const scenario: Scenario = {
     name,
     tickMicros: options.tickMicros,
@@ -150,10 +152,10 @@ export function cluster(
       later: options.later ?? [],
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
-      store: storeOptions(options.store, defaultReplicas(presetOf(options.ring))),
+      store: store && options.preset ? atomicByDefault(store, ring) : store,
       ...(plugins.store === undefined ? {} : { customStore: referenceTo(plugins.store) }),
       storage: storageOptions(options.storage),
-      ring: ringSettings(options.ring),
+      ring,
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
     },
     network: {

@@ -87,7 +87,8 @@ export interface ReplicationWords {
   /**
    * Make every operation linearizable by running consensus on a key when needed, and allow
    * `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock:
-   * hybrid`, and the `ring` settings of the production preset. Default: false.
+   * hybrid`, and the `ring` settings of the production preset. Default: false, but with `serve`
+   * or the production preset, true if the other settings allow it.
    */
   readonly atomic?: boolean;
   /**

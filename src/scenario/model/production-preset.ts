@@ -1,6 +1,7 @@
 /**
  * The `production` preset: the settings that `serve` uses by default, as the `cluster` section of a scenario file.
- * Real nodes and simulated ones both read this definition.
+ * Real nodes and simulated ones both read this definition. `replication.atomic` depends on the other
+ * settings, so `atomicByDefault` adds it.
  */
 export const PRODUCTION = {
   membership: { protocol: 'lifeguard' },

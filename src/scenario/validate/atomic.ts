@@ -2,12 +2,18 @@
 
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
+import type { RingSettings } from '../../node/ring/ring-settings';
 import { missingForAtomic } from '../../node/store/atomic/requirements';
 import type { StoreOptions } from '../../node/store/store';
 import { assumesPlainWrites } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
 
 const ATOMIC = fieldAt('store', 'atomic');
+
+/** Applies the default of `serve` and the production preset: atomic, if the other settings allow it. */
+export function atomicByDefault(store: StoreOptions, ring: RingSettings): StoreOptions {
+  return { ...store, atomic: store.atomic ?? missingForAtomic(store, ring) === undefined };
+}
 
 /** @throws InputError if the store is atomic, but another setting rules that out */
 export function requireAtomicSettings({
@@ -26,7 +32,8 @@ export function requireAtomicChecks(scenario: Scenario): void {
   for (const place of ['expect', 'expectFailure'] as const) {
     const unsupported = scenario[place].find(({ check }) => assumesPlainWrites(check));
     if (unsupported === undefined) continue;
-    const why = 'cannot be combined with `replication.atomic`; use linearizable, which is stricter';
+    const why =
+      'cannot be combined with `replication.atomic`, which the production preset turns on; use linearizable, which is stricter';
     throw new InputError(place, `${unsupported.check} ${why}`);
   }
 }

@@ -12,7 +12,7 @@ import { CA, NODE_TLS } from '../../support/certificates';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { freePort } from '../../support/free-port';
 import { call, until } from '../../support/node-client';
-import { atomicSettings, LOOPBACK, RealNodes } from '../../support/real-nodes';
+import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 
 const SECRET = 'a secret of enough characters';
 const bearer = (credential: string) => ['-H', `authorization: Bearer ${credential}`];
@@ -60,24 +60,19 @@ class GrpcNode {
 
 const nanoseconds = (offsetMs = 0) => `${Date.now() + offsetMs}000000`;
 
-async function startThree(nodes: RealNodes, settings: ServeOptions['settings']) {
-  const start = (number: number) => GrpcNode.start(nodes, number, { secret: SECRET, settings });
-  const started = [await start(1), await start(2), await start(3)] as const;
-  const isSettled = ({ running }: GrpcNode) =>
-    running.status().ring!.owners.length === 3 &&
-    running.status().members.length === 3 &&
-    running.healthProblem() === undefined;
-  await until(() => started.every(isSettled));
-  return started;
-}
-
 describe('a cluster of three', () => {
   const nodes = new RealNodes();
   let one: GrpcNode, two: GrpcNode, three: GrpcNode;
 
   beforeAll(async () => {
     const settings = readSettings('', Buffer.from('cluster: { replication: { timeout: 2s } }'));
-    [one, two, three] = await startThree(nodes, settings);
+    const start = (number: number) => GrpcNode.start(nodes, number, { secret: SECRET, settings });
+    [one, two, three] = [await start(1), await start(2), await start(3)];
+    const isSettled = ({ running }: GrpcNode) =>
+      running.status().ring!.owners.length === 3 &&
+      running.status().members.length === 3 &&
+      running.healthProblem() === undefined;
+    await until(() => [one, two, three].every(isSettled));
   });
 
   afterAll(() => nodes.end());
@@ -143,6 +138,43 @@ describe('a cluster of three', () => {
     expect(await two.call('KVStore/Put', other)).toMatchObject({ old_value: 'later' });
   });
 
+  test('CompareAndSet and Increment are applied once, even if they are retried', async () => {
+    const swap = (fields: object) => one.call('KVStore/CompareAndSet', { key: 'n', ...fields });
+    expect(await swap({ value: 'a missing key is not empty' })).toEqual({});
+    expect(await swap({ expect_absent: true, value_bytes: BINARY })).toEqual({ succeeded: true });
+    expect(await swap({ expect_absent: true })).toEqual({});
+    expect(await swap({ expect_absent: true, expected: '1' })).toMatch(/^InvalidArgument: set/);
+    const add = { key: 'n', amount: '-9007199254740993', client_id: 7 };
+    expect(await one.call('KVStore/Increment', add)).toMatch(/^FailedPrecondition: the key's/);
+    const retried = { expected_bytes: BINARY, value: '0', ttl_ms: 100_000, client_id: 7 };
+    for (let attempt = 0; attempt < 2; attempt++)
+      expect(await swap(retried)).toEqual({ succeeded: true });
+    for (const node of [one, two]) {
+      const sum = await node.call('KVStore/Increment', { ...add, request_id: 1 });
+      expect(sum).toEqual({ value: add.amount });
+    }
+    expect(await call(nodes.ports[0]!, 'PTTL', 'n')).toBeGreaterThan(50_000);
+  });
+
+  test('only the owner of a lock extends and releases it, and tokens increase', async () => {
+    const ann = { key: 'lock', owner: 'ann', ttl_ms: 100_000, client_id: 8 };
+    const bob = { key: 'lock', owner: 'bob', ttl_ms: 100_000 };
+    const first = (await one.call('KVStore/Lock', ann)) as { token: string };
+    expect(await two.call('KVStore/Lock', ann)).toEqual({ acquired: true, token: first.token });
+    expect(await two.call('KVStore/Lock', bob)).toEqual({});
+    expect(await two.call('KVStore/ExtendLock', bob)).toEqual({});
+    expect(await two.call('KVStore/Unlock', { key: 'lock', owner: 'bob' })).toEqual({});
+    const longer = { ...ann, ttl_ms: 900_000 };
+    expect(await two.call('KVStore/ExtendLock', longer)).toEqual({ extended: true });
+    expect(await call(nodes.ports[0]!, 'PTTL', 'lock')).toBeGreaterThan(100_000);
+    const released = await three.call('KVStore/Unlock', { key: 'lock', owner: 'ann' });
+    expect(released).toEqual({ released: true });
+    const second = (await two.call('KVStore/Lock', bob)) as { token: string };
+    expect(BigInt(second.token)).toBeGreaterThan(BigInt(first.token));
+    expect(await one.call('KVStore/Lock', { ...bob, ttl_ms: 0 })).toMatch(/^InvalidArgument: ttl/);
+    expect(await one.call('KVStore/Lock', { ...bob, owner: '' })).toMatch(/^InvalidArgument: own/);
+  });
+
   test('values of 1 MiB are accepted, and invalid requests are explained', async () => {
     const value = 'x'.repeat(1 << 20);
     await one.call('KVStore/Put', { key: 'large', value, client_id: 1 });
@@ -199,12 +231,11 @@ describe('a cluster of three', () => {
       version: `${one.running.status().ring!.epoch}`,
       nodes: { node1: true, node2: true, node3: true },
     });
-    // The peers answer the read of the previous value, but never receive the write.
+    // The replicas promise, but never receive the write.
     const { onMessage: receive } = ActiveNode.prototype as { onMessage: ActiveNode['onMessage'] };
     const spy = jest.spyOn(ActiveNode.prototype, 'onMessage');
     spy.mockImplementation(function (this: ActiveNode, from, message) {
-      const isWrite = 'operation' in message && message.operation !== 'read';
-      if (!isWrite || this.host.self === 1) receive.call(this, from, message);
+      if (message.kind !== 'keyAccept') receive.call(this, from, message);
     });
     const put = { key: 'k', value: 'v' };
     expect(await one.call('KVStore/Put', put)).toMatch(/^Unknown: the write may or may not/);
@@ -219,54 +250,6 @@ describe('a cluster of three', () => {
       'Aborted: the write failed and had no effect: no quorum',
       'Unavailable: the request failed: no quorum',
     ]);
-  });
-});
-
-describe('a cluster with atomic operations', () => {
-  const nodes = new RealNodes();
-  let one: GrpcNode, two: GrpcNode, three: GrpcNode;
-
-  beforeAll(async () => {
-    [one, two, three] = await startThree(nodes, atomicSettings());
-  });
-
-  afterAll(() => nodes.end());
-
-  test('CompareAndSet and Increment are applied once, even if they are retried', async () => {
-    const swap = (fields: object) => one.call('KVStore/CompareAndSet', { key: 'n', ...fields });
-    expect(await swap({ value: 'a missing key is not empty' })).toEqual({});
-    expect(await swap({ expect_absent: true, value_bytes: BINARY })).toEqual({ succeeded: true });
-    expect(await swap({ expect_absent: true })).toEqual({});
-    expect(await swap({ expect_absent: true, expected: '1' })).toMatch(/^InvalidArgument: set/);
-    const add = { key: 'n', amount: '-9007199254740993', client_id: 7 };
-    expect(await one.call('KVStore/Increment', add)).toMatch(/^FailedPrecondition: the key's/);
-    const retried = { expected_bytes: BINARY, value: '0', ttl_ms: 100_000, client_id: 7 };
-    for (let attempt = 0; attempt < 2; attempt++)
-      expect(await swap(retried)).toEqual({ succeeded: true });
-    for (const node of [one, two]) {
-      const sum = await node.call('KVStore/Increment', { ...add, request_id: 1 });
-      expect(sum).toEqual({ value: add.amount });
-    }
-    expect(await call(nodes.ports[0]!, 'PTTL', 'n')).toBeGreaterThan(50_000);
-  });
-
-  test('only the owner of a lock extends and releases it, and tokens increase', async () => {
-    const ann = { key: 'lock', owner: 'ann', ttl_ms: 100_000, client_id: 8 };
-    const bob = { key: 'lock', owner: 'bob', ttl_ms: 100_000 };
-    const first = (await one.call('KVStore/Lock', ann)) as { token: string };
-    expect(await two.call('KVStore/Lock', ann)).toEqual({ acquired: true, token: first.token });
-    expect(await two.call('KVStore/Lock', bob)).toEqual({});
-    expect(await two.call('KVStore/ExtendLock', bob)).toEqual({});
-    expect(await two.call('KVStore/Unlock', { key: 'lock', owner: 'bob' })).toEqual({});
-    const longer = { ...ann, ttl_ms: 900_000 };
-    expect(await two.call('KVStore/ExtendLock', longer)).toEqual({ extended: true });
-    expect(await call(nodes.ports[0]!, 'PTTL', 'lock')).toBeGreaterThan(100_000);
-    const released = await three.call('KVStore/Unlock', { key: 'lock', owner: 'ann' });
-    expect(released).toEqual({ released: true });
-    const second = (await two.call('KVStore/Lock', bob)) as { token: string };
-    expect(BigInt(second.token)).toBeGreaterThan(BigInt(first.token));
-    expect(await one.call('KVStore/Lock', { ...bob, ttl_ms: 0 })).toMatch(/^InvalidArgument: ttl/);
-    expect(await one.call('KVStore/Lock', { ...bob, owner: '' })).toMatch(/^InvalidArgument: own/);
   });
 });
 
@@ -344,9 +327,10 @@ describe('a single node', () => {
 test('atomic methods explain which settings they need', async () => {
   const nodes = new RealNodes();
   try {
-    const node = await GrpcNode.start(nodes, 1);
+    const settings = readSettings('', Buffer.from('cluster: { replication: { r: 1, w: 3 } }'));
+    const node = await GrpcNode.start(nodes, 1, { settings });
     expect(await node.call('KVStore/Increment', { key: 'n' })).toMatch(
-      /^FailedPrecondition: the write failed and had no effect: not atomic .*replication\.atomic/,
+      /^FailedPrecondition: the write failed and had no effect: not atomic .*r and w/,
     );
   } finally {
     await nodes.end();

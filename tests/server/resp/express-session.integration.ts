@@ -49,7 +49,7 @@ afterAll(async () => {
 });
 
 test('a session is shared between nodes, kept alive by requests, and destroyed', async () => {
-  await nodes.startAtomic(3);
+  await nodes.startSettled(3);
   const one = await startApplication(nodes.ports[0]!);
   const two = await startApplication(nodes.ports[1]!);
   let cookie = '';

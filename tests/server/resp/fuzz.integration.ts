@@ -107,7 +107,7 @@ async function expectOneReplyEach(requests: readonly (readonly Word[])[]): Promi
 }
 
 beforeAll(async () => {
-  await cluster.startAtomic(3);
+  await cluster.startSettled(3);
   await send('SET canary intact\r\n');
 });
 

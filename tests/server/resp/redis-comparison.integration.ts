@@ -38,7 +38,7 @@ async function startRedis(port: number): Promise<ChildProcess> {
 beforeAll(async () => {
   redisPort = await freePort();
   redis = await startRedis(redisPort);
-  await nodes.startAtomic(3);
+  await nodes.startSettled(3);
   proxyPort = await freePort();
   proxy = await ProxyServer.start({
     host: LOOPBACK,

@@ -57,6 +57,8 @@ export class AtomicOutcomeExplainer implements Explainer {
   /** The end of the operation on the node that received it. */
   private end: OutcomeEvent | undefined;
   private hasBegun = false;
+  /** Whether a node has started to execute the operation. */
+  private isInvoked = false;
 
   constructor(private readonly event: AnsweredEvent | OutcomeEvent) {}
 
@@ -66,6 +68,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     const isOwn = data.client === this.event.client && data.request === this.event.request;
     this.hasBegun ||= isOwn && (kind === 'asked' || kind === 'invoked');
     if (!this.hasBegun || id > this.event.id) return;
+    this.isInvoked ||= isOwn && kind === 'invoked';
     const isOnKey = data.key === this.event.key;
     if (kind === 'sent') {
       if (isOnKey) this.requests.add(requestOf(data));
@@ -110,11 +113,18 @@ export class AtomicOutcomeExplainer implements Explainer {
   private reason(): string {
     const { event, end } = this;
     if (event.reason !== '') return CAUSES[event.reason] ?? '';
-    if (event.outcome !== 'ok') return 'The client timed out waiting for a response.';
+    if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     if (event.operation === 'read') return 'A majority of the replicas had stored this value.';
     return event.operation === 'put' && end !== undefined && !isBallot(end.version)
       ? 'A majority of the replicas stored the value in one round trip.'
       : 'A majority of the replicas promised a round of consensus and stored its result.';
+  }
+
+  private progress(): string {
+    if (this.end !== undefined) return 'The operation had ended, but its response did not arrive.';
+    return this.isInvoked
+      ? "The operation was still waiting for the key's coordinator or a majority of its replicas."
+      : 'No node had started to execute the request.';
   }
 }
 

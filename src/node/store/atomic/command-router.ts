@@ -113,13 +113,19 @@ export class CommandRouter {
   sweep(): void {
     const now = this.context.host.monotonicNow();
     for (const pending of [...this.pending]) {
-      if (now >= pending.endsAt) this.end(pending, failure('unknown', 'no quorum', NO_VERSION));
-      else if (now - pending.sentAt >= this.failoverTicks) this.failOver(pending);
+      // The coordinator has the same deadline. Wait one more sweep for its response, which may show
+      // that the command had no effect.
+      if (now >= pending.endsAt + this.context.sweepTicks)
+        this.end(pending, failure('unknown', 'no quorum', NO_VERSION));
+      else if (this.needsFailover(pending, now)) this.failOver(pending);
     }
   }
 
-  private get failoverTicks(): number {
-    return FAILOVER_SWEEPS * this.context.sweepTicks;
+  private needsFailover({ coordinator, command, sentAt, endsAt }: Pending, now: number): boolean {
+    const { host, sweepTicks } = this.context;
+    if (now >= endsAt || now - sentAt < FAILOVER_SWEEPS * sweepTicks) return false;
+    // Sending a command to this node again cannot help, and would make a failure uncertain.
+    return coordinator !== host.self || this.coordinatorsOf(command.key).length > 1;
   }
 
   private begin(request: CommandRequest, done: Done): void {

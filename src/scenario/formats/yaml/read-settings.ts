@@ -15,7 +15,7 @@ import { ring } from '../../schema/keys/ring';
 import { storage } from '../../schema/keys/storage';
 import { membershipOptions, requireMembership } from '../../builder/membership';
 import { PRODUCTION } from '../../model/production-preset';
-import { requireAtomicSettings } from '../../validate/atomic';
+import { atomicByDefault, requireAtomicSettings } from '../../validate/atomic';
 import { requireRing } from '../../validate/ring';
 import { COURSE_STORE, requireStore } from '../../validate/store';
 import { ringSettings } from '../../parts/ring-options';
@@ -124,11 +124,12 @@ function buildConfig(document: ConfigDocument): { config: BuiltConfig; values: V
  * @throws InputError for the first conflict
  */
 function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
+  const ring = ringSettings(cluster.ring);
   const settings = {
     membership: membershipOptions(cluster.membership),
-    store: { ...COURSE_STORE, ...cluster.store },
+    store: atomicByDefault({ ...COURSE_STORE, ...cluster.store }, ring),
     storage: storageOptions(cluster.storage),
-    ring: ringSettings(cluster.ring),
+    ring,
   };
   requireMembership(settings.membership, NODES_MAX, ROUND_TRIP_TICKS);
   requireStore(settings.store);

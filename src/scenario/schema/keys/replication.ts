@@ -115,7 +115,10 @@ const settings = map(
     ),
     atomic: flag(
       'Make every operation linearizable by running consensus on a key when needed, and allow `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
-      { implicitDefault: 'false' },
+      {
+        implicitDefault:
+          'false, but with `serve` or the production preset, true if the other settings allow it',
+      },
     ),
     maxSiblings: count(
       'With `clock: vector`, a write fails with `too many siblings` if it would leave its key with more siblings than this.',

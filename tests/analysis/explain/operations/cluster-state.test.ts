@@ -85,10 +85,26 @@ test('attempts whose request never arrived count in the number of an attempt', (
   expect(text).toContain(`Replica responses in attempt ${last} of 4:`);
 });
 
+test('with atomic operations, a timeout is traced to a lost request or a missing quorum', () => {
+  const withFault = (fault: string) =>
+    explanationOf(
+      `duration: 6s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 1, from: 3s, ratePerClient: 3/s, keys: 1 }
+faults: [{ at: 2s, ${fault} }]
+expect: [{ availability: { atLeast: 99% } }]`,
+      'availability',
+    );
+  expect(withFault('crash: [n1, n2, n3]')).toMatch(/No node had started.* was dropped .* crashed/s);
+  expect(withFault('link: { loss: 100%, messages: [keyPromise] }')).toMatch(
+    /still waiting for .* a majority .* keyPromise to n\d was lost/s,
+  );
+});
+
 test('with the production preset, a forwarded request is followed to its coordinator', () => {
   const text = explanationOf(
     `duration: 14s
-cluster: { nodes: 4, preset: production }
+cluster: { nodes: 4, preset: production, replication: { atomic: false } }
 workload: { clients: 1, ratePerClient: 3/s, keys: 5 }
 faults:
   - { at: 8s, crash: n1 }

@@ -9,7 +9,7 @@ const INCREMENT = changeOf({ action: 'increment', operand: '1' });
 const lose = (...messages: string[]): Action => ({ link: { loss: 1 }, messages, for: 400 });
 
 function start(nodes = 3): ProductionCluster {
-  return new ProductionCluster({ nodes, replication: { atomic: true } }).wait(3);
+  return new ProductionCluster({ nodes }).wait(3);
 }
 
 function change(sim: ProductionCluster, node: Address, what: Change): ChangeResponse {
@@ -212,7 +212,7 @@ test('a change of a missing key that does nothing leaves no tombstone', () => {
 });
 
 test('at the memory limit, only changes that add data fail', () => {
-  const replication = { atomic: true, maxMemory: '4KiB' } as const;
+  const replication = { maxMemory: '4KiB' } as const;
   const sim = new ProductionCluster({ nodes: 3, replication }).wait(3);
   const append = changeOf({ action: 'append', operand: 'x'.repeat(1_000) });
   const reasons = Array.from({ length: 5 }, () => change(sim, 1, append).reason);
@@ -221,14 +221,25 @@ test('at the memory limit, only changes that add data fail', () => {
 });
 
 test('changes are refused if the settings rule them out', () => {
-  const sim = new ProductionCluster({ nodes: 3 }).wait(3);
+  const sim = new ProductionCluster({ nodes: 3, replication: { r: 1, w: 3 } }).wait(3);
   expect(change(sim, 1, INCREMENT)).toMatchObject({ outcome: 'fail', reason: 'not atomic' });
+});
+
+test('a change that finds no quorum fails, because it cannot have taken effect', () => {
+  const sim = start()
+    .inject({ crash: { nodes: [2, 3] } })
+    .wait(10);
+  expect(change(sim, 1, INCREMENT)).toMatchObject({ outcome: 'fail', reason: 'no quorum' });
 });
 
 test('a rolling upgrade enables changes after the last node, and then refuses old nodes', () => {
   const old = new Set([1, 2, 3]);
-  const { cluster: settings } = cluster({ nodes: 3, preset: 'production' });
-  const sim = new ProductionCluster({ nodes: 3, replication: { atomic: true } }, '1', {
+  const { cluster: settings } = cluster({
+    nodes: 3,
+    preset: 'production',
+    replication: { atomic: false },
+  });
+  const sim = new ProductionCluster({ nodes: 3 }, '1', {
     flags: (node) => (old.has(node) ? { settings } : {}),
     lookup: () => [],
   }).wait(3);

@@ -1,3 +1,0 @@
-# A config file for `serve --config` or `cluster --config` that turns on atomic operations.
-cluster:
-  replication: { atomic: true }
