@@ -76,6 +76,9 @@ export class Acceptor {
       this.refuse(from, prepare, ballot, 'stale');
     else if (isNew && !replica.memory.admitsCopy(recordBytes(key, { value: '' })))
       this.refuse(from, prepare, ballot, 'out of memory');
+    // Rounds without writes are exempt, because they close the promises of other replicas.
+    else if (prepare.growth > 0 && !this.promises.hasRoomFor(key))
+      this.refuse(from, prepare, ballot, 'no quorum');
     else {
       this.promises.add(key, ballot, (isStored) => {
         if (!isStored) this.refuse(from, prepare, ballot, 'full');

@@ -11,6 +11,8 @@ import type { Replica } from '../replica/replica';
 import type { StoredCallback, SystemRecords } from '../system-records';
 
 const PREFIX = `${INTERNAL_KEY_PREFIX}promise/`;
+/** The number of overdue promises at which a replica stops making promises for further keys. */
+const OVERDUE_MAX = 10_000;
 
 /** The key that a promise's system record refers to; undefined for any other record. */
 export function promisedKeyOf(name: string): string | undefined {
@@ -25,10 +27,13 @@ interface HeldPromise {
   writes: number;
   /** When the key was last promised or settled, on the monotonic clock. */
   touchedAt: number;
+  readonly addedAt: number;
 }
 
 export class Promises {
   private readonly byKey = new Map<string, HeldPromise>();
+  /** The number of promises that had outlasted a round's timeout at the latest sweep. */
+  private overdue = 0;
 
   /** @param onAdded called when there is a new promise for `sweep` to examine */
   constructor(
@@ -40,6 +45,11 @@ export class Promises {
 
   get size(): number {
     return this.byKey.size;
+  }
+
+  /** Whether a write may add a promise. Promises pile up while rounds cannot reach a quorum. */
+  hasRoomFor(key: string): boolean {
+    return this.overdue < OVERDUE_MAX || this.byKey.has(key);
   }
 
   /** The ballot of the key's open promise, if it has one. */
@@ -100,6 +110,8 @@ export class Promises {
         settle(key);
       }
     }
+    this.overdue = 0;
+    for (const { addedAt } of this.byKey.values()) if (now - addedAt >= ticks) this.overdue++;
   }
 
   private entryOf(key: string): HeldPromise {
@@ -108,6 +120,7 @@ export class Promises {
       stored: NO_VERSION,
       writes: 0,
       touchedAt: 0,
+      addedAt: this.host.monotonicNow(),
     };
     promise.touchedAt = this.host.monotonicNow();
     this.byKey.set(key, promise);

@@ -141,6 +141,23 @@ describe('the promise of an abandoned round', () => {
   });
 });
 
+test('promises stop piling up while rounds fail, and writes resume afterward', () => {
+  const sim = start().inject({ ...lose('keyAccept'), for: 8_000 });
+  const increment = (prefix: string, keys: number) => {
+    sim.await<undefined>((done) => {
+      for (let i = 0; i < keys; i++)
+        sim.active(1)!.router.change({ key: prefix + String(i), change: INCREMENT }, jest.fn());
+      done(undefined);
+    });
+  };
+  increment('early', 10_000);
+  sim.wait(6);
+  increment('late', 100);
+  expect(acceptorOf(sim.wait(0.5), 1).promises.size).toBe(10_000);
+  expect(acceptorOf(sim.wait(15), 1).promises.size).toBe(0);
+  expect(change(sim, 1, INCREMENT).result?.number).toBe('1');
+});
+
 test('a key that a fast clock has seen expire does not reappear', () => {
   const sim = start(4);
   const spare = [1, 2, 3, 4].find((node) => !replicasOf(sim).includes(node))!;
