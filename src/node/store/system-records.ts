@@ -15,8 +15,12 @@ export function collectionOf(name: string): string | undefined {
 /** Receives true if the record was stored, and false if the disk was full. */
 export type StoredCallback = (ok: boolean) => void;
 
+/** With a table, the number of removals in flight at which work on collections pauses. */
+const REMOVALS_MAX = 4_000;
+
 export class SystemRecords {
   private readonly storing = new Map<StorageToken, StoredCallback>();
+  private readonly removals = new Set<StorageToken>();
 
   constructor(private readonly storage: Storage) {}
 
@@ -38,8 +42,14 @@ export class SystemRecords {
     return this.storage.table?.collection(prefix);
   }
 
+  /** Whether to postpone further removals, because each takes memory until the disk has stored it. */
+  get isBacklogged(): boolean {
+    return this.removals.size >= REMOVALS_MAX;
+  }
+
   remove(name: string): void {
-    this.storage.remove(name);
+    const token = this.storage.remove(name);
+    if (this.hasTable) this.removals.add(token);
   }
 
   /**
@@ -48,6 +58,7 @@ export class SystemRecords {
   onDone(token: StorageToken, ok: boolean): void {
     const then = this.storing.get(token);
     this.storing.delete(token);
+    this.removals.delete(token);
     then?.(ok);
   }
 }

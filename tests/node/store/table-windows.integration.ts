@@ -6,7 +6,8 @@ import { firstState } from '../../../src/node/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import type { KeyVersion, StoreMessage } from '../../../src/node/store/messages';
-import type { StoredRecord } from '../../../src/node/store/record';
+import { operationOptions } from '../../../src/node/store/operation-options';
+import { type StoredRecord, tombstone } from '../../../src/node/store/record';
 import { Store, type StoreDependencies, type StoreOptions } from '../../../src/node/store/store';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { placedRing } from '../../support/placed-ring';
@@ -85,6 +86,15 @@ class TestNode {
     }
   }
 
+  /** Lets time pass while the disk completes nothing. */
+  stall(ticks: number): void {
+    const { host, store } = this;
+    for (let left = ticks; left > 0; left -= STEP_TICKS) {
+      host.now += STEP_TICKS;
+      for (const { kind, data } of host.dueTimers('store')) store.onTimer(kind, data);
+    }
+  }
+
   keysListedIn(kind: string): number {
     return this.listed.get(kind)?.size ?? 0;
   }
@@ -117,6 +127,81 @@ test('after a restart, all values expire, and their tombstones are purged in win
   node.run(15_000, { tombstones: 'held', forget: 'forgotten' });
   // Node 2 is the primary of the few keys that remain.
   expect(node.store.status().table!.tombstones).toBeLessThan(100);
+});
+
+describe('while the disk is stalled, only a window of removals is queued', () => {
+  const KEYS = 13_000;
+
+  test('by the primary replica of tombstones', () => {
+    const node = new TestNode(new RingVersion(1, ringOf(1)), { replicas: 1, graceTicks: 1_000 });
+    node.fill(KEYS, tombstone(VERSION));
+    node.stall(20_000);
+    expect(node.host.recorded('removing').length).toBeLessThan(10_500);
+    node.run(10_000);
+    expect(node.store.status().table!.tombstones).toBe(0);
+  });
+
+  test('by the other replicas of tombstones', () => {
+    const node = new TestNode(new RingVersion(1, ringOf(2, 1)), { rebalance: false });
+    node.fill(KEYS, tombstone(VERSION));
+    for (let i = 0; i < KEYS; i++) {
+      const forget: StoreMessage = {
+        kind: 'forget',
+        entries: [{ key: `key${i}`, version: VERSION }],
+      };
+      node.store.onMessage(2, forget);
+    }
+    expect(node.host.recorded('removing')).toHaveLength(10_000);
+    expect(node.host.take()).toHaveLength(10_000);
+  });
+
+  function withHints(graceTicks: number): TestNode {
+    const hints = { windowTicks: 1, countTowardW: true };
+    const node = new TestNode(new RingVersion(1, ringOf(1, 2)), { graceTicks, hints });
+    for (let i = 0; i < 9_000; i++) {
+      const write = { client: 9, request: i, key: `key${i}`, value: 'v', version: VERSION };
+      const options = { ...operationOptions({ quorum: 1 })!, home: 2, ring: 0, expiresAt: 0 };
+      const request: StoreMessage = {
+        kind: 'replicaRequest',
+        operation: 'put',
+        ...write,
+        replicas: [],
+        options,
+      };
+      node.store.onMessage(3, request);
+    }
+    completeDisk(node.host, node.store);
+    node.host.take();
+    return node;
+  }
+
+  test('for expired hints', () => {
+    const node = withHints(1_000);
+    node.stall(3_000);
+    expect(node.host.recorded('hintExpired')).toHaveLength(4_000);
+    node.run(1_000);
+    expect(node.host.recorded('hintExpired')).toHaveLength(9_000);
+  });
+
+  test('for delivered hints', () => {
+    const node = withHints(100_000);
+    const deliver = (pass: (ticks: number) => void) => {
+      const { host } = node;
+      const send = jest.spyOn(host, 'send');
+      for (let round = 0; round < 10; round++) {
+        pass(500);
+        for (const [, message] of send.mock.calls.splice(0)) {
+          const { kind, key } = message as Message & { key: string };
+          const held: StoreMessage = { kind: 'held', entries: [{ key, version: VERSION }] };
+          if (kind === 'copy') node.store.onMessage(2, held);
+        }
+      }
+      return host.recorded('hintDelivered').length;
+    };
+    // The batches that were sent before the window filled up are still acknowledged.
+    expect(deliver(node.stall.bind(node))).toBeLessThan(8_000);
+    expect(deliver(node.run.bind(node))).toBe(9_000);
+  });
 });
 
 test('old keys of a gained range are deleted in batches before the ring change is stored', () => {

@@ -64,6 +64,8 @@ const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
  * because a node may store millions of hints.
  */
 const HINTS_PER_BATCH = 1_000;
+/** How long the expiry scan pauses if storage is behind with removing hints. */
+const BACKLOG_TICKS = 20;
 
 /** Hints in memory, for storage without a table. */
 class HeapHints extends HashTrie<StoredRecord> implements RecordCollection {
@@ -265,7 +267,7 @@ export class HintedHandoff {
   private handOff(home: Address, replicaHints: ReplicaHints): void {
     // Do not deliver hints until peers have confirmed this node's clock. Without a reliable clock,
     // an expired hint could be sent and resurrect a deleted key.
-    if (!this.clock.isKnown()) return;
+    if (!this.clock.isKnown() || this.systemRecords.isBacklogged) return;
     replicaHints.unsent ??= replicaHints.records.entries();
     replicaHints.inFlight = 0;
     let bytes = 0;
@@ -292,6 +294,10 @@ export class HintedHandoff {
   }
 
   private expireNextBatch(): void {
+    if (this.systemRecords.isBacklogged) {
+      this.host.setTimer(BACKLOG_TICKS, EXPIRE_NEXT_BATCH);
+      return;
+    }
     for (let count = 0; count < HINTS_PER_BATCH; count++) {
       const next = this.expiryScan!.next();
       if (next.done === true) {

@@ -33,7 +33,10 @@ const KEYS_PER_BATCH = 1000;
  */
 const BATCH_TICKS = 100;
 
-/** With a table, the number of tombstones in GC above which further ones wait on disk. */
+/**
+ * With a table, the number of tombstones in GC above which further ones wait on disk. It includes
+ * those whose removal is in flight, which pile up if the disk is slow or full.
+ */
 const WINDOW_KEYS = 10_000;
 
 const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
@@ -96,7 +99,7 @@ export class TombstoneGc {
   }
 
   get hasRoom(): boolean {
-    return this.eligible.size < WINDOW_KEYS;
+    return this.eligible.size + this.replica.removalCount < WINDOW_KEYS;
   }
 
   /**
@@ -140,6 +143,8 @@ export class TombstoneGc {
 
   /** Phase 2: purges tombstones that all replicas have stored. */
   onForget(from: Address, entries: readonly KeyVersion[]): void {
+    // The primary repeats a request that is not acknowledged.
+    if (this.replica.table !== undefined && this.replica.removalCount >= WINDOW_KEYS) return;
     for (const { key, version } of entries) {
       const stored = this.replica.get(key);
       const isSameTombstone = stored?.deleted === true && isSameVersion(stored.version, version);
