@@ -9,6 +9,7 @@ import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { parseRecordFlags } from '../../flags/record-flags';
+import { keepHeapCompact } from '../../process/compact-heap';
 import { PROGRAM, VERSION } from '../../process/program-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
@@ -42,6 +43,7 @@ export const serve = command({
     const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
     const { RunningNode } = await import('../../../server/running-node.js');
     const settings = await loadSettings(flags.config);
+    if (settings.storage?.kind === 'lsm') keepHeapCompact();
     const log = new ServeLog(nodeId, flags.log);
     const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
     log.write(
