@@ -29,8 +29,11 @@ export type TableOperation =
   | { readonly kind: 'tableWrite'; readonly changes: readonly TableChange[] }
   /** Makes all batches durable that completed before this operation was submitted. */
   | { readonly kind: 'tableFlush' }
-  /** Frees the disk space of deleted and overwritten rows. */
-  | { readonly kind: 'tableCompact' };
+  /**
+   * Frees the disk space of deleted and overwritten rows. It needs space for a copy of the others,
+   * which take about `liveBytes`.
+   */
+  | { readonly kind: 'tableCompact'; readonly liveBytes: number };
 
 /** The synchronous operations on a table. A read never reports a corrupt row as missing. */
 export interface Table {

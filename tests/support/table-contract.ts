@@ -66,7 +66,8 @@ export function describeTableContract(create: () => TableSubject): void {
         if (value === undefined) model.delete(name);
         else model.set(name, value);
       }
-      if (then !== undefined) expect(await subject.perform({ kind: then })).toBe('ok');
+      if (then !== undefined)
+        expect(await subject.perform({ kind: then, liveBytes: 0 })).toBe('ok');
       const sorted = [...model].sort(([a], [b]) => (a < b ? -1 : 1));
       expect(scan()).toEqual(sorted);
       const inRange = sorted.filter(([name]) => name >= from && name < to);
@@ -114,7 +115,7 @@ export function describeTableContract(create: () => TableSubject): void {
     await fill();
     await subject.corrupt();
     await open();
-    expect(await subject.perform({ kind: 'tableCompact' })).toBe('damaged');
+    expect(await subject.perform({ kind: 'tableCompact', liveBytes: 0 })).toBe('damaged');
     expect(subject.table.setAside()).toBe(true);
     expect(await open()).toBe('ok');
     expect(await write(['key', bytes('new')])).toBe('ok');

@@ -3,7 +3,7 @@
  * corrupt log without an error and silently lose writes, which the node's WAL detects.
  */
 
-import { existsSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DiskResult } from '../../node/host';
 import { DAMAGED } from '../../node/storage/file-names';
@@ -34,9 +34,13 @@ const OPTIONS = {
 /** Resuming after a full disk blocks the node while RocksDB flushes, so it is rate-limited. */
 const RESUME_INTERVAL_MS = 1_000;
 
+/** RocksDB cannot resume after an error of this severity, which includes an exceeded quota. */
+const FATAL_SEVERITY = 3;
+
 const DAMAGE = /Corruption|No such file/;
 const DISK_FULL: readonly (readonly [RegExp, code: string])[] = [
-  [/No space left/i, 'ENOSPC'],
+  // After the disk has been full once, RocksDB declines compactions that might not fit.
+  [/No space left|Compaction too large/i, 'ENOSPC'],
   [/quota exceeded/i, 'EDQUOT'],
   [/File too large/i, 'EFBIG'],
 ];
@@ -112,12 +116,11 @@ export class RocksTable implements Table {
 
   /** Returns undefined until the table is open. */
   status(): EngineStatus | undefined {
-    const { database, path } = this;
+    const { database } = this;
     if (database === undefined) return undefined;
     const property = (name: string) => database.getDBIntProperty(`rocksdb.${name}`) ?? 0;
-    const sizeOf = (name: string) => statSync(join(path, name), { throwIfNoEntry: false })?.size;
     return {
-      diskBytes: readdirSync(path).reduce((sum, name) => sum + (sizeOf(name) ?? 0), 0),
+      diskBytes: this.diskBytes(),
       runningCompactions: property('num-running-compactions'),
       pendingCompactionBytes: property('estimate-pending-compaction-bytes'),
       isStalled: database.isWriteStalled(),
@@ -128,6 +131,18 @@ export class RocksTable implements Table {
     await this.lastWrite;
     // A failure loses nothing, because the WAL still has every change that was not flushed.
     this.tryToClose();
+  }
+
+  private diskBytes(): number {
+    const { path } = this;
+    const sizeOf = (name: string) => statSync(join(path, name), { throwIfNoEntry: false })?.size;
+    return readdirSync(path).reduce((sum, name) => sum + (sizeOf(name) ?? 0), 0);
+  }
+
+  /** A compaction that runs out of space frees nothing, and makes writes fail while it runs. */
+  private hasSpaceToCompact(liveBytes: number): boolean {
+    const { bavail, bsize } = statfsSync(this.path);
+    return bavail * bsize > Math.min(liveBytes, this.diskBytes());
   }
 
   private tryToClose(): boolean {
@@ -145,16 +160,37 @@ export class RocksTable implements Table {
   private async attempt(operation: TableOperation): Promise<DiskResult> {
     const { full } = this;
     if (full !== undefined && performance.now() - full.at < RESUME_INTERVAL_MS)
-      return resultOf(full.error);
+      return this.resultOf(full.error);
     try {
-      if (full !== undefined) this.database?.resume();
+      if (operation.kind === 'tableCompact' && !this.hasSpaceToCompact(operation.liveBytes))
+        return { ok: false, reason: 'full', code: 'ENOSPC' };
+      if (full !== undefined) this.resume();
       this.full = undefined;
       await this.execute(operation);
       return { ok: true, entries: [] };
     } catch (error) {
-      const result = resultOf(error);
+      const result = this.resultOf(error);
       if (result.reason === 'full') this.full = { error, at: performance.now() };
       return result;
+    }
+  }
+
+  private resultOf(error: unknown): DiskResult & { ok: false } {
+    const text = String(error);
+    const code = DISK_FULL.find(([pattern]) => pattern.test(text))?.[1];
+    if (code === undefined)
+      return { ok: false, reason: failureOf(error), code: text.replace(/^\w*Error: /, '') };
+    const isFatal = (this.database?.getLastError()?.severity ?? 0) >= FATAL_SEVERITY;
+    const advice = isFatal ? ', so writes resume only after a restart' : '';
+    return { ok: false, reason: 'full', code: code + advice };
+  }
+
+  private resume(): void {
+    try {
+      this.database?.resume();
+    } catch (error) {
+      // RocksDB is already waiting for space. The next operation shows whether it accepts writes.
+      if (!String(error).includes('Recovery in progress')) throw error;
     }
   }
 
@@ -192,10 +228,4 @@ function bytesOf(key: string): Buffer {
 /** The binding reports most errors only as text. */
 function failureOf(error: unknown): TableFailure {
   return DAMAGE.test(String(error)) ? 'damaged' : 'failed';
-}
-
-function resultOf(error: unknown): DiskResult & { ok: false } {
-  const code = DISK_FULL.find(([pattern]) => pattern.test(String(error)))?.[1];
-  if (code !== undefined) return { ok: false, reason: 'full', code };
-  return { ok: false, reason: failureOf(error), code: String(error).replace(/^\w*Error: /, '') };
 }

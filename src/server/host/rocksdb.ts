@@ -20,6 +20,7 @@ export interface RocksDatabase {
   compact(options: object): Promise<void>;
   /** Clears a background error. Throws if its cause persists. */
   resume(): void;
+  getLastError(): { readonly severity: number } | null;
   getDBIntProperty(name: string): number | undefined;
   isWriteStalled(): boolean;
   close(): void;

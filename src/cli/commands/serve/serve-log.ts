@@ -115,7 +115,7 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
 );
 
 function formatDiskError({ operation, file, code }: Fields): string {
-  return `${String(operation)} ${String(file)} (${String(code)})`;
+  return [operation, file, `(${String(code)})`].filter((part) => part !== '').join(' ');
 }
 
 function formatRing({ owners, movement }: WithIds<RingStatus>): string {

@@ -48,8 +48,6 @@ export class TableState implements WalState {
   private isCheckpointing = false;
   private isCompacting = false;
   private hasRotationFailed = false;
-  /** After a compaction has failed on a full disk, the next one waits until this much is freed. */
-  private retryAtFreed = 0;
 
   /** @param onProgress called when a commit that had to wait may be able to start, or must fail */
   constructor(
@@ -156,18 +154,16 @@ export class TableState implements WalState {
   /** The engine compacts only as it receives writes, so deletes alone would not free disk space. */
   private get isCompactionDue(): boolean {
     const { freedBytes, liveBytes } = this.records.summary;
-    const threshold = this.retryAtFreed + FREED_BYTES_MIN + liveBytes / 4;
-    return !this.isCompacting && freedBytes >= threshold;
+    return !this.isCompacting && freedBytes >= FREED_BYTES_MIN + liveBytes / 4;
   }
 
   private compact(): void {
     const { summary } = this.records;
     const { freedBytes } = summary;
     this.isCompacting = true;
-    this.disk.start(this.writer.attempt({ kind: 'tableCompact' }), (ok) => {
+    this.disk.start(this.writer.compact(), () => {
       this.isCompacting = false;
-      if (ok) summary.freedBytes -= freedBytes;
-      this.retryAtFreed = ok ? 0 : freedBytes;
+      summary.freedBytes -= freedBytes;
       this.onProgress();
     });
   }

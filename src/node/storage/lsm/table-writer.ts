@@ -4,6 +4,9 @@ import type { TableOperation } from '../../table';
 import type { DiskTask } from '../disk-task';
 import type { TableRecords } from './table-records';
 
+/** The limits of the pause between two attempts to compact, in backoff intervals. */
+const COMPACTION_BACKOFFS = { min: 25, max: 1_500 };
+
 export class TableWriter {
   /** The number of operations that are waiting for disk space. */
   private blocked = 0;
@@ -27,6 +30,16 @@ export class TableWriter {
   *flush(): DiskTask<void> {
     yield* this.writeBatch();
     yield* this.untilDone(() => this.attempt({ kind: 'tableFlush' }));
+  }
+
+  /** Compacts the table once the disk has space for that. Writes continue meanwhile. */
+  *compact(): DiskTask<void> {
+    const { min, max } = COMPACTION_BACKOFFS;
+    for (let backoffs = min; ; backoffs = Math.min(2 * backoffs, max)) {
+      const { liveBytes } = this.records.summary;
+      if (yield* this.attempt({ kind: 'tableCompact', liveBytes })) return;
+      for (let i = 0; i < backoffs; i++) yield 'backoff';
+    }
   }
 
   /** Returns false if the disk is full. */

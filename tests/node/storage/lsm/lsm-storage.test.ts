@@ -133,6 +133,21 @@ test('deleting most of the data compacts the table once', () => {
   expect(machine.file('log') ?? machine.file('log.old')).toBeUndefined();
 });
 
+test('a compaction that lacks disk space is repeated, and writes continue meanwhile', () => {
+  const machine = filled({ ...LSM, snapshotEvery: 10_000 }, 12, LARGE);
+  const { table } = machine.host.files;
+  const perform = table.perform.bind(table);
+  let attempts = 0;
+  jest.spyOn(table, 'perform').mockImplementation((operation) => {
+    const isRefused = operation.kind === 'tableCompact' && ++attempts < 3;
+    if (isRefused) machine.storage.put('meanwhile', recordOf(attempts));
+    return isRefused ? 'full' : perform(operation);
+  });
+  for (let i = 0; i < 12; i++) machine.storage.remove(`key${i}`);
+  expect(machine.settle().done.filter(({ ok }) => ok)).toHaveLength(26);
+  expect(attempts).toBe(3);
+});
+
 describe('damage', () => {
   function expectEmptyStart(machine: StorageMachine): void {
     expect(machine.crash('kept').settle().recovered!.size).toBe(0);
