@@ -16,12 +16,12 @@ import {
 import type { Version } from '../record';
 import { isPastGrace } from '../replica/expiry';
 import { recordBytes } from '../replica/memory-budget';
-import { bytesOfReceipts, bytesOfResult } from './batch';
 import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../expiring-table';
 import type { Accept, AtomicEvent, AtomicMessage, KnownRequest } from './messages';
 import type { Prepare, Receipt, Receipts } from './messages';
 import { Promises } from './promises';
+import { appendReceipts, bytesOfReceipts, bytesOfResult, type HeldReceipts } from './receipts';
 
 /** How long receipts are kept, in operation timeouts. It covers the retries of the client library. */
 const RECEIPT_TIMEOUTS = 3;
@@ -32,7 +32,7 @@ export class Acceptor {
   readonly promises: Promises;
   readonly requests: ExpiringTable<KnownRequest>;
   /** By key. Losing receipts is safe: a retry that needs them ends with an unknown outcome. */
-  private readonly receipts: ExpiringTable<Receipts & { readonly ballot: Version }>;
+  private readonly receipts: ExpiringTable<HeldReceipts>;
 
   constructor(private readonly context: AtomicContext) {
     const { host, options, replica, systemRecords } = context;
@@ -52,6 +52,11 @@ export class Acceptor {
   floorOf(key: string): Version {
     const version = this.context.replica.stateOf(key)?.version ?? NO_VERSION;
     return laterVersion(version, this.promises.openOf(key) ?? NO_VERSION);
+  }
+
+  /** The receipts of the key's most recently accepted record, if they are still in memory. */
+  heldReceiptsOf(key: string): HeldReceipts | undefined {
+    return this.receipts.get(key);
   }
 
   /** Returns the version that forbids a plain write, if there is one. */
@@ -89,7 +94,7 @@ export class Acceptor {
   }
 
   onAccept(from: Address, accept: Accept): void {
-    const { key, record, receipts } = accept;
+    const { key, record } = accept;
     const { replica } = this.context;
     const ballot = record.version;
     if (!this.admits(from, accept, ballot)) return;
@@ -98,7 +103,7 @@ export class Acceptor {
       this.refuse(from, accept, ballot, 'out of memory');
       return;
     }
-    this.receipts.set(key, { ...receipts, ballot }, bytesOfReceipts(receipts.list));
+    this.keepReceipts(accept);
     this.context.scheduleSweep();
     replica.accept(from, key, record, (isStored) => {
       if (isStored) this.send(from, { kind: 'keyAccepted', ballot });
@@ -139,14 +144,33 @@ export class Acceptor {
     return covers(ballot, this.floorOf(key)) || this.refuse(from, proposal, ballot, 'stale');
   }
 
-  private promise(to: Address, { key, ballot, growth, ids }: Prepare): void {
+  private keepReceipts({ key, record, receipts, isIncremental }: Accept): void {
+    const ballot = record.version;
+    // The receipts that a duplicate accept would extend have already been replaced.
+    if (this.receiptsOf(key, ballot) !== undefined) return;
+    const earlier = isIncremental ? this.receiptsOf(key, receipts.since) : undefined;
+    const { since, list } =
+      earlier === undefined ? receipts : appendReceipts(earlier, receipts.list);
+    this.receipts.set(key, { since, list, ballot }, bytesOfReceipts(list));
+  }
+
+  private receiptsOf(key: string, version: Version): Receipts | undefined {
+    const known = this.receipts.get(key);
+    return known !== undefined && isSameVersion(known.ballot, version) ? known : undefined;
+  }
+
+  private promise(to: Address, { key, ballot, growth, ids, held }: Prepare): void {
     const { host, replica } = this.context;
     const record = replica.stateOf(key);
     const version = record?.version ?? NO_VERSION;
     // This is a duplicate of a prepare whose round has already stored its record.
     if (isSameVersion(version, ballot)) return;
-    const known = this.receipts.get(key);
-    const hasReceipts = known !== undefined && isSameVersion(known.ballot, version);
+    const none = { since: version, list: [] };
+    const receipts = this.receiptsOf(key, version) ?? none;
+    const isHeld =
+      held !== undefined &&
+      isSameVersion(held.ballot, version) &&
+      covers(receipts.since, held.since);
     const event: AtomicEvent = { kind: 'promised', key, ballot };
     host.record(event);
     this.send(to, {
@@ -154,7 +178,7 @@ export class Acceptor {
       ballot,
       isFull: growth > 0 && !replica.memory.admitsWrite(growth),
       requests: this.register(ids, ballot),
-      receipts: hasReceipts ? known : { since: version, list: [] },
+      receipts: isHeld ? none : receipts,
       record,
     });
   }

@@ -51,6 +51,7 @@ export class AtomicStore {
       fastPath,
       rounds: new Map(),
       floorOf: (key) => this.acceptor.floorOf(key),
+      heldReceiptsOf: (key) => this.acceptor.heldReceiptsOf(key),
       onIdle: (key) => this.queues.delete(key),
     };
   }

@@ -17,10 +17,11 @@ import {
 } from '../record';
 import { type StoredRecord, tombstone, type Version } from '../record';
 import { applyChange, type Entry } from './apply-change';
-import { asBallot, isBallot, tokenOf } from './ballot';
+import { isBallot, tokenOf } from './ballot';
 import type { ChangeResult } from './change';
 import { type ChangeResponse, failure, success } from './messages';
 import type { KeyCommand, KeyPromise, KnownRequest, Receipt, Receipts } from './messages';
+import { appendReceipts, bytesOfResult, type HeldReceipts } from './receipts';
 
 export interface BatchInput {
   readonly ballot: Version;
@@ -28,6 +29,8 @@ export interface BatchInput {
   /** The IDs that the prepare listed. */
   readonly ids: readonly string[];
   readonly promises: readonly KeyPromise[];
+  /** The receipts that the prepare asked the acceptors to omit. */
+  readonly held: HeldReceipts | undefined;
   /** The wall-clock time. */
   readonly now: number;
   /** The version below which a command's effect may have been deleted and purged. */
@@ -40,6 +43,10 @@ export interface BatchOutput {
   readonly changes: number;
   readonly record: StoredRecord;
   readonly receipts: Receipts;
+  /** The receipts of this batch's commands. */
+  readonly added: readonly Receipt[];
+  /** Whether the whole quorum has the base record, and the coordinator already had its receipts. */
+  readonly isInSync: boolean;
   /**
    * The responses to the first commands, which hold once a quorum has accepted the record. Any
    * further commands wait for the next round.
@@ -55,19 +62,8 @@ export const PUT_RESULT: ChangeResult = {
   number: '',
 };
 
-const RECEIPT_BYTES = 200;
 /** A batch ends once its receipts reach this size. */
 const BATCH_BYTES = 512 * 1024;
-/** The size of the receipts kept from earlier rounds. Every round transmits them. */
-const EARLIER_BYTES = 128 * RECEIPT_BYTES;
-
-export function bytesOfResult({ previous, number }: ChangeResult): number {
-  return RECEIPT_BYTES + previous.length + number.length;
-}
-
-export function bytesOfReceipts(receipts: readonly Receipt[]): number {
-  return receipts.reduce((sum, { result }) => sum + bytesOfResult(result), 0);
-}
 
 export function applyBatch(input: BatchInput): BatchOutput {
   return new Batch(input).run();
@@ -78,21 +74,24 @@ class Batch {
   private readonly earlier: Receipts;
   /** The receipts of this batch's commands, whether they took effect now or earlier. */
   private readonly receipts = new Set<Receipt>();
+  private readonly isInSync: boolean;
   private entry: Entry | undefined;
   private bytes = 0;
   private changes = 0;
   private hasIssuedToken = false;
 
   constructor(private readonly input: BatchInput) {
-    const { promises, now } = input;
+    const { promises, held, now } = input;
     const base = promises.map(({ record }) => record).reduce(newest);
-    const isBase = ({ record }: KeyPromise) =>
-      isSameVersion(record?.version ?? NO_VERSION, base?.version ?? NO_VERSION);
+    const isBase = (version = NO_VERSION) => isSameVersion(version, base?.version ?? NO_VERSION);
+    const candidates = promises
+      .filter(({ record }) => isBase(record?.version))
+      .map(({ receipts }) => receipts);
+    const isUnanimous = candidates.length === promises.length;
+    if (held !== undefined && isBase(held.ballot)) candidates.unshift(held);
     this.base = base;
-    this.earlier = promises
-      .filter(isBase)
-      .map(({ receipts }) => receipts)
-      .reduce((a, b) => (covers(b.since, a.since) ? a : b));
+    this.earlier = candidates.reduce((a, b) => (covers(b.since, a.since) ? a : b));
+    this.isInSync = isUnanimous && this.earlier === held;
     this.entry = isAlive(base, now) ? base : undefined;
   }
 
@@ -112,6 +111,8 @@ class Batch {
         response ??
         success(applyChange(commands[i]!.change, entry, now).result, ballot, entry?.expiresAt),
     );
+    const added = [...this.receipts];
+    const others = this.earlier.list.filter((receipt) => !this.receipts.has(receipt));
     return {
       base: this.base?.version ?? NO_VERSION,
       changes: this.changes,
@@ -119,7 +120,9 @@ class Batch {
         entry === undefined
           ? tombstone(ballot)
           : { version: ballot, deleted: false, value: entry.value, expiresAt: entry.expiresAt },
-      receipts: this.keptReceipts(),
+      receipts: appendReceipts({ since: this.earlier.since, list: others }, added),
+      added,
+      isInSync: this.isInSync,
       responses,
     };
   }
@@ -178,18 +181,5 @@ class Batch {
   private requestsOf({ id }: KeyCommand): KnownRequest[] {
     const index = this.input.ids.indexOf(id);
     return index < 0 ? [] : this.input.promises.map(({ requests }) => requests[index]!);
-  }
-
-  /** Drops the oldest receipts, and raises `since` above them. */
-  private keptReceipts(): Receipts {
-    const others = this.earlier.list.filter((receipt) => !this.receipts.has(receipt));
-    let { since } = this.earlier;
-    let dropped = 0;
-    for (let bytes = bytesOfReceipts(others); bytes > EARLIER_BYTES; dropped++) {
-      const { stamp, result } = others[dropped]!;
-      bytes -= bytesOfResult(result);
-      since = laterVersion(since, asBallot(stamp));
-    }
-    return { since, list: [...others.slice(dropped), ...this.receipts] };
   }
 }

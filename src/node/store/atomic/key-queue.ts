@@ -19,7 +19,8 @@ import type { AtomicContext } from './context';
 import { FastPath } from './fast-path';
 import { type AtomicEvent, type AtomicMessage, type ChangeResponse, failure } from './messages';
 import type { KeyCommand, KeyPromise, Prepare } from './messages';
-import { Round } from './round';
+import type { HeldReceipts } from './receipts';
+import { type ProposedState, Round } from './round';
 
 export interface QueueContext extends AtomicContext {
   readonly fastPath: FastPath;
@@ -27,6 +28,8 @@ export interface QueueContext extends AtomicContext {
   readonly rounds: Map<number, Round>;
   /** See `Acceptor.floorOf`. */
   floorOf(key: string): Version;
+  /** See `Acceptor.heldReceiptsOf`. */
+  heldReceiptsOf(key: string): HeldReceipts | undefined;
   /** Called when a key's queue has nothing left to do or to remember. */
   onIdle(key: string): void;
 }
@@ -148,11 +151,18 @@ export class KeyQueue {
       this.abandon(batch, 'clock skew');
       return;
     }
-    const prepare = this.prepareFor(batch.map(({ command }) => command));
+    const held = context.heldReceiptsOf(this.key);
+    const prepare = this.prepareFor(
+      batch.map(({ command }) => command),
+      held,
+    );
     const { key, ballot } = prepare;
     let output: BatchOutput | undefined;
     const round: Round = new Round(context, prepare, {
-      propose: (promises) => (output = this.propose(prepare, batch, promises)),
+      propose: (promises) => {
+        output = this.propose(prepare, batch, promises, held);
+        return this.stateToSend(batch, output);
+      },
       ended: (reason, conflict) => {
         context.rounds.delete(ballot.counter);
         this.record({ kind: 'roundEnded', key, ballot, reason });
@@ -175,7 +185,7 @@ export class KeyQueue {
     return false;
   }
 
-  private prepareFor(commands: readonly KeyCommand[]): Prepare {
+  private prepareFor(commands: readonly KeyCommand[], held: HeldReceipts | undefined): Prepare {
     const { context, key } = this;
     const writes = commands.filter(({ type }) => type !== 'read');
     const floor = laterVersion(this.conflict, context.floorOf(key));
@@ -188,24 +198,48 @@ export class KeyQueue {
       0,
     );
     const ids = writes.map(({ id }) => id).filter((id) => id !== '');
-    return { kind: 'keyPrepare', key, ring: context.ring().requestTag, ballot, growth, ids };
+    return {
+      kind: 'keyPrepare',
+      key,
+      ring: context.ring().requestTag,
+      ballot,
+      growth,
+      ids,
+      held: held && { ballot: held.ballot, since: held.since },
+    };
   }
 
   private propose(
     { key, ballot, ids }: Prepare,
     batch: readonly Queued[],
     promises: readonly KeyPromise[],
+    held: HeldReceipts | undefined,
   ): BatchOutput {
     const now = this.context.clock.wall.now();
     // Half of the tombstone grace period is left as a margin for clock skew.
     const { graceTicks = Infinity } = this.context.options;
     const horizon = versionAt({ timestamp: Math.max(0, now - Math.ceil(graceTicks / 2)) }, 0, 0);
     const commands = batch.map(({ command }) => command);
-    const output = applyBatch({ ballot, commands, ids, promises, now, horizon });
+    const output = applyBatch({ ballot, commands, ids, promises, held, now, horizon });
     const { base, responses } = output;
     for (const [i, { outcome }] of responses.entries()) batch[i]!.isProposed ||= outcome === 'ok';
     this.record({ kind: 'proposed', key, ballot, base, changes: output.changes });
     return output;
+  }
+
+  /**
+   * Omits the earlier receipts unless there is a sign of a fault or of another coordinator. A replica
+   * may then lack them, and they are likely to be needed.
+   */
+  private stateToSend(batch: readonly Queued[], output: BatchOutput): ProposedState {
+    const { record, receipts, base, added, isInSync } = output;
+    const isIncremental =
+      isInSync && this.failures === 0 && !batch.some(({ command }) => command.isRetry);
+    return {
+      record,
+      receipts: isIncremental ? { since: base, list: added } : receipts,
+      isIncremental,
+    };
   }
 
   private onChosen({ prepare, quorum }: Round, batch: Queued[], output: BatchOutput): void {

@@ -61,6 +61,12 @@ export interface Receipts {
   readonly list: readonly Receipt[];
 }
 
+export interface ReceiptsSummary {
+  /** The version of the record that the receipts belong to. */
+  readonly ballot: Version;
+  readonly since: Version;
+}
+
 interface Proposal {
   readonly key: string;
   /** The proposer's `RingVersion.requestTag`. */
@@ -74,6 +80,8 @@ export interface Prepare extends Proposal {
   readonly growth: number;
   /** The IDs of the commands in the round that have one. */
   readonly ids: readonly string[];
+  /** Describes the receipts that the coordinator already has, which a promise need not repeat. */
+  readonly held?: ReceiptsSummary | undefined;
 }
 
 /** An acceptor's record of a command ID. */
@@ -100,6 +108,11 @@ export interface Accept extends Proposal {
   readonly kind: 'keyAccept';
   readonly record: StoredRecord;
   readonly receipts: Receipts;
+  /**
+   * Whether `receipts` has only this round's receipts. Its `since` is then the version of the record
+   * that the round built on, and an acceptor that has that record's receipts keeps them.
+   */
+  readonly isIncremental: boolean;
 }
 
 export interface Refusal {
@@ -184,7 +197,13 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
   keyPrepare: {
     number: 132,
     isDivisible: true,
-    fields: { ...proposal, ballot, growth: counter, ids: listOf(id, LIST_MAX) },
+    fields: {
+      ...proposal,
+      ballot,
+      growth: counter,
+      ids: listOf(id, LIST_MAX),
+      held: optional(struct<ReceiptsSummary>({ ballot, since: versionField })),
+    },
   },
   keyPromise: {
     number: 133,
@@ -200,7 +219,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
   keyAccept: {
     number: 134,
     isDivisible: true,
-    fields: { ...proposal, record: recordField, receipts },
+    fields: { ...proposal, record: recordField, receipts, isIncremental: flag },
   },
   keyAccepted: { number: 135, fields: { ballot } },
   keyRefusal: {

@@ -10,9 +10,11 @@ import { NO_VERSION, type Version } from '../record';
 import type { AtomicContext } from './context';
 import type { Accept, AcceptorReply, KeyPromise, Prepare, Refusal } from './messages';
 
+export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'isIncremental'>;
+
 export interface RoundListener {
   /** Returns the state to propose, given the promises of a quorum. */
-  propose(promises: readonly KeyPromise[]): Pick<Accept, 'record' | 'receipts'>;
+  propose(promises: readonly KeyPromise[]): ProposedState;
   /**
    * Called once. The reason is empty if a quorum accepted the record.
    * @param conflict for a `stale` ballot, the version that the next ballot must exceed
@@ -98,8 +100,8 @@ export class Round {
 
   private beginAccept(): void {
     const { key, ring } = this.prepare;
-    const { record, receipts } = this.listener.propose(this.promises);
-    this.request = { kind: 'keyAccept', key, ring, record, receipts };
+    const { record, receipts, isIncremental } = this.listener.propose(this.promises);
+    this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental };
     this.agreed = [];
     this.refused = [];
     this.send();

@@ -1,7 +1,7 @@
 import { cluster } from '../../../../src/experiment/cluster';
 import type { Address } from '../../../../src/node/address';
 import { type Change, changeOf } from '../../../../src/node/store/atomic/change';
-import type { ChangeResponse } from '../../../../src/node/store/atomic/messages';
+import type { AtomicMessage, ChangeResponse } from '../../../../src/node/store/atomic/messages';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
 import { ProductionCluster } from '../../../support/production-cluster';
 
@@ -90,6 +90,59 @@ test('an increment is applied once if its coordinator crashes before it responds
     .wait(4);
   expect(responses.map(({ result }) => result?.number)).toEqual(['1']);
   expect(sim.request(second, 'read', 'k')).toBe('1');
+});
+
+describe('the receipts of a key that has been changed many times', () => {
+  function withReceipts() {
+    const sim = start();
+    for (let i = 0; i < 140; i++) change(sim, 1, INCREMENT);
+    return sim.wait(0.1);
+  }
+
+  test('are not sent again in later rounds, but every replica keeps them', () => {
+    const sim = withReceipts();
+    const sends = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
+    change(sim, 1, INCREMENT);
+    sim.wait(0.1);
+    const sent = sends.flatMap(({ mock }) => mock.calls.map(([, each]) => each as AtomicMessage));
+    const counts = sent.flatMap((each) =>
+      'receipts' in each && 'list' in each.receipts ? [each.receipts.list.length] : [],
+    );
+    expect(counts.sort()).toEqual([0, 0, 0, 1, 1, 1]);
+    const held = [1, 2, 3].map((node) => acceptorOf(sim, node).heldReceiptsOf('k'));
+    expect(held[0]!.list).toHaveLength(127);
+    expect(held).toEqual([held[0], held[0], held[0]]);
+  });
+
+  test('survive a duplicate of an accept', () => {
+    const sim = withReceipts().inject({ ...lose('keyAccepted'), for: 100 });
+    expect(change(sim, 1, INCREMENT).result?.number).toBe('141');
+    for (const node of [1, 2, 3])
+      expect(acceptorOf(sim, node).heldReceiptsOf('k')!.list).toHaveLength(127);
+  });
+
+  test('are not extended by a replica that missed a round', () => {
+    const sim = withReceipts();
+    const [primary, , third] = replicasOf(sim);
+    sim.inject({
+      ...lose('keyAccept'),
+      from: { nodes: [primary] },
+      to: { nodes: [third] },
+      for: 100,
+    });
+    const missed = change(sim, primary, INCREMENT).version;
+    sim.wait(0.2).inject({
+      ...lose('keyPromise'),
+      from: { nodes: [third] },
+      to: { nodes: [primary] },
+      for: 100,
+    });
+    change(sim, primary, INCREMENT);
+    expect(acceptorOf(sim.wait(0.1), third).heldReceiptsOf('k')).toMatchObject({
+      since: missed,
+      list: [{ result: { number: '142' } }],
+    });
+  });
 });
 
 test('a retry ends as unknown once a put has replaced its receipt', () => {
