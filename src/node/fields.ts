@@ -199,12 +199,12 @@ export class ByteReader {
    * enough bytes remain.
    */
   utf8(bytes: number): string | undefined {
-    return utf8Text(this.next(bytes));
+    return bytes === 0 ? '' : utf8Text(this.next(bytes));
   }
 
   /** Reads a Latin-1 string. The caller must first check that enough bytes remain. */
   narrow(bytes: number): string {
-    return decodeLatin1(this.next(bytes));
+    return bytes === 0 ? '' : decodeLatin1(this.next(bytes));
   }
 
   private next(bytes: number): Uint8Array {

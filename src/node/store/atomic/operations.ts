@@ -161,5 +161,12 @@ function resultOf(request: OperationRequest, response: ChangeResponse): Operatio
     result === undefined ? { outcome, reason, value: request.value } : endOfChange(request, result);
   // The value of a read that found nothing is empty, even if the client stated what it expects.
   const value = request.operation === 'read' && end.outcome !== 'ok' ? '' : end.value;
-  return { ...end, value, version, expiresAt: expiresAt === 0 ? undefined : expiresAt };
+  // V8 is very slow to add properties to a spread copy, so all of them are listed.
+  return {
+    outcome: end.outcome,
+    reason: end.reason,
+    value,
+    version,
+    expiresAt: expiresAt === 0 ? undefined : expiresAt,
+  };
 }
