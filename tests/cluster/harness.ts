@@ -1,6 +1,5 @@
 /** Runs clients and faults against a cluster of real processes, and checks the client history. */
 
-import { spawnSync } from 'node:child_process';
 import { checkLinearizability } from '../../src/analysis/linearizability/check';
 import { formatConflict } from '../../src/analysis/linearizability/format-conflict';
 import { storeModel } from '../../src/analysis/linearizability/models/store';
@@ -8,6 +7,7 @@ import type { RandomRoot } from '../../src/simulation/random';
 import { Clients, type HistoryEntry } from './clients';
 import { FAULTS, type FaultStep } from './faults';
 import { NodeProcess } from './node-process';
+import { requireRecording, verifyRecordings } from './recordings';
 
 interface HarnessOptions {
   /** Path of the `Application` launcher. */
@@ -81,6 +81,7 @@ export class ClusterHarness {
       throw new Error([(error as Error).message, ...reports].join('\n'), { cause: error });
     }
     this.check(await clients.pause());
+    if (this.options.recordings !== undefined) requireRecording(this.options);
     this.counts.faults++;
     this.survived.set(fault, this.survived.get(fault)! + 1);
     if (this.counts.operations < this.nextKeySetAt) return;
@@ -115,21 +116,10 @@ export class ClusterHarness {
     await this.clients.pause().catch(() => undefined);
   }
 
-  /**
-   * Stops all nodes, replays every recording, and checks the history that the recordings contain.
-   * @returns the output of both commands
-   * @throws Error if a replay differs or the check does not pass
-   */
+  /** Stops all nodes, and then replays and checks their recordings. Returns the output. */
   async verifyRecordings(): Promise<string> {
     await Promise.all(this.all.map((node) => node.stop('SIGTERM')));
-    const { application, recordings } = this.options;
-    const outputs = ['replay', 'check'].map((command) => {
-      const args = [application, command, recordings!];
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-      if (status !== 0) throw new Error(`${stdout}${stderr}${command} exited with code ${status}`);
-      return stdout;
-    });
-    return outputs.join('').trimEnd();
+    return verifyRecordings(this.options);
   }
 
   private get all(): readonly NodeProcess[] {

@@ -29,6 +29,8 @@ const STORAGE =
   process.env['STORAGE'] === 'lsm' ? '{ kind: lsm, snapshotEvery: 500 }' : '{ kind: log }';
 /** A short timeout, so that requests without a quorum do not stall the clients. */
 const SETTINGS = `cluster: { replication: { timeout: 1s }, storage: ${STORAGE} }`;
+/** High enough that a long run keeps the recording of every boot. */
+const RECORD_LIMIT = '1000000MiB';
 const POLL_MS = 50;
 /** Number of log lines per node in a failure report. */
 const LOG_LINES_MAX = 10;
@@ -78,7 +80,13 @@ export class NodeProcess {
     writeFileSync(settings, SETTINGS);
     const serve = ['serve', '--node-id', id, '--port', port, '--data-dir', directory];
     const options = ['--metrics-addr', metricsPort, '--config', settings];
-    if (recordings !== undefined) options.push('--record', join(recordings, basename(directory)));
+    if (recordings !== undefined)
+      options.push(
+        '--record',
+        join(recordings, basename(directory)),
+        '--record-limit',
+        RECORD_LIMIT,
+      );
     const joins = founders.flatMap((founder) => ['--join', `localhost:${founder.port}`]);
     if (founders.some((founder) => founder.id === id))
       joins.push('--bootstrap-expect', String(founders.length));
