@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import { loadRecording } from '../../../src/io/load-recording';
 import { RespClient } from '../../../src/server/client/resp-client';
+import { CA, NODE_TLS } from '../../support/certificates';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 
@@ -25,10 +26,15 @@ afterEach(async () => {
 async function start(number = 1, maxBytes = 1024 * MIB, directory = a.here.at('rec')) {
   const onStop = (problem: string) => problems.push(problem);
   const record = { directory, maxBytes, onStart: () => undefined, onStop };
-  await nodes.start(number, { record, password: PASSWORD, secret: SECRET });
+  await nodes.start(number, {
+    record,
+    password: PASSWORD,
+    secret: SECRET,
+    certificates: NODE_TLS,
+  });
   const address = { host: LOOPBACK, port: nodes.ports.at(-1)! };
   return async (...words: string[]) => {
-    const client = await RespClient.connect(address, { password: PASSWORD });
+    const client = await RespClient.connect(address, { password: PASSWORD, ca: CA });
     const reply = await client.send(...words);
     client.close();
     return String(reply.bytes);
@@ -59,9 +65,13 @@ test('recordings replay, contain no credentials, and are private', async () => {
   expect(run.operations).toMatchObject([{ key: 'key', value: 'some user data' }]);
   expect([...run.gaps, ...problems]).toEqual([]);
   const file = a.here.at('rec', 'node1.000001.rec');
-  const content = readFileSync(file, 'latin1');
-  const found = ['some user data', PASSWORD, SECRET].map((text) => content.includes(text));
-  expect(found).toEqual([true, false, false]);
+  const content = Buffer.concat(
+    Object.keys(sizes()).map((name) => readFileSync(a.here.at('rec', name))),
+  );
+  const keyLine = String(NODE_TLS.key).split('\n')[2]!;
+  const credentials = [PASSWORD, SECRET, keyLine, Buffer.from(keyLine, 'base64')];
+  expect(content.includes('some user data')).toBe(true);
+  expect(credentials.filter((each) => content.includes(each))).toEqual([]);
   expect([file, a.here.at('rec')].map((path) => statSync(path).mode & 0o777)).toEqual([
     0o600, 0o700,
   ]);
