@@ -187,6 +187,7 @@ export type {
   PreparedEvent,
   PromisedEvent,
   ProposedEvent,
+  RecordedChange,
   RoundEndedEvent,
   ReplyForgottenEvent,
   ClockSkewedEvent,
@@ -304,6 +305,7 @@ export type { StoreOptions, StoreStatus } from './node/store/store';
 export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';
+export type { CommandEffect } from './node/store/atomic/messages';
 export type { Version } from './node/store/record';
 export type { ClockStatus } from './node/cluster/clock-guard';
 export type { ClockState } from './node/cluster/clock-messages';

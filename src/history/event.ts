@@ -9,6 +9,7 @@ import type { DiskOperation } from '../node/host';
 import type { LogFile } from '../node/storage/file-names';
 import type { Outcome } from '../node/store/events';
 import type { Version } from '../node/store/record';
+import type { CommandEffect } from '../node/store/atomic/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/store/messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/events';
 
@@ -198,9 +199,19 @@ export interface InvokedEvent extends NodeEvent {
   readonly options?: OperationOptions;
 }
 
+/** What the recordings of a real cluster show about an atomic change. Null stands for no value. */
+export interface RecordedChange {
+  /** The value that the change found; undefined if it is not known. */
+  readonly found?: string | null | undefined;
+  /** The value that the change left; undefined if it wrote nothing, or that is not known. */
+  readonly written?: string | null | undefined;
+}
+
 /** A client started an operation. `node` is the client. */
 export interface AskedEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'asked';
+  /** Set for an atomic change in a recording. */
+  readonly change?: RecordedChange | undefined;
 }
 
 /** An operation finished on the client. The outcome is `unknown` if it timed out. */
@@ -211,6 +222,8 @@ export interface AnsweredEvent extends Omit<InvokedEvent, 'kind'> {
   readonly reason: Reason;
   /** For a read under vector clocks, all values that it returned, newest first. */
   readonly siblings?: readonly string[] | undefined;
+  /** Set for an atomic change in a recording. */
+  readonly change?: RecordedChange | undefined;
 }
 
 /**
@@ -342,6 +355,8 @@ export interface ProposedEvent extends Omit<PromisedEvent, 'kind'> {
   readonly base: Version;
   /** The number of writes that were applied. If it is 0, the ballot only replaces the version. */
   readonly changes: number;
+  /** The writes that were executed, in order, including those whose condition was not met. */
+  readonly effects: readonly CommandEffect[];
 }
 
 /** A round of consensus on a key ended at its coordinator. */

@@ -11,6 +11,7 @@ import {
 } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
 
+const MODES = ['{ atomic: true }', '{ atomic: false }'];
 const a = tempDirectoryPerTest();
 
 async function cli(...args: string[]) {
@@ -64,23 +65,26 @@ test('asymmetric latency, which misleads the clock estimate, raises no false ala
   expect(run).toBeLinearizable();
 });
 
-test('missing recordings are named, and their writes raise no false alarm', () => {
-  const cluster = new RecordedCluster();
-  for (const value of ['a', 'b', 'a']) {
-    cluster.put(0, 'k', 'recorded');
-    cluster.put(2, 'k', value);
-    cluster.get(1, 'k');
-  }
-  cluster.execute(2, 'route', { operation: 'delete', key: 'k', value: '' });
-  cluster.get(0, 'k');
-  const run = load(cluster, 'node3.1.rec');
-  expect(run.gaps).toEqual(['There is no recording of node3.']);
-  // At startup, nodes discard the messages to peers that they have not admitted yet.
-  const losses = run.events.where({ kind: ['lost', 'dropped'] });
-  expect(losses.filter(({ time }) => time > 1000)).toEqual([]);
-  expect(run).toBeLinearizable();
-  expect(run).acknowledgedWritesSurvive();
-});
+test.each(MODES)(
+  'missing recordings are named, and their writes raise no false alarm, with %s',
+  (replication) => {
+    const cluster = new RecordedCluster({ replication });
+    for (const value of ['a', 'b', 'a']) {
+      cluster.put(0, 'k', 'recorded');
+      cluster.put(2, 'k', value);
+      cluster.get(1, 'k');
+    }
+    cluster.execute(2, 'route', { operation: 'delete', key: 'k', value: '' });
+    cluster.get(0, 'k');
+    const run = load(cluster, 'node3.1.rec');
+    expect(run.gaps).toEqual(['There is no recording of node3.']);
+    // At startup, nodes discard the messages to peers that they have not admitted yet.
+    const losses = run.events.where({ kind: ['lost', 'dropped'] });
+    expect(losses.filter(({ time }) => time > 1000)).toEqual([]);
+    expect(run).toBeLinearizable();
+    expect(run).acknowledgedWritesSurvive();
+  },
+);
 
 test('a killed node loses the end of its recording without causing a false alarm', () => {
   const cluster = new RecordedCluster();
@@ -96,29 +100,32 @@ test('a killed node loses the end of its recording without causing a false alarm
   expect(run).toBeLinearizable();
 });
 
-test('a write of the client library begins at its prepare step and survives retries', () => {
-  const cluster = new RecordedCluster();
-  const write = { cluster: 0, client: 7, request: 99, operation: 'put', key: 'k' } as const;
-  const prepare = { ...write, kind: 'clientPrepare', ttlTicks: 0, expiresAt: 0 } as const;
-  const { version } = cluster.execute(0, 'library', prepare) as ClientReply;
-  cluster.put(1, 'k', 'newer');
-  const commit = {
-    ...write,
-    kind: 'clientCommit',
-    value: 'late',
-    version,
-    expiresAt: 0,
-    isRetry: false,
-  } as const;
-  for (const node of [1, 2])
-    expect(cluster.execute(node, 'library', commit)).toMatchObject({ outcome: 'ok' });
-  expect(cluster.get(2, 'k').value).toBe('newer');
-  const run = load(cluster);
-  expect(run.operations.map(({ value }) => value)).toEqual(['late', 'newer', 'newer']);
-  expect(run).toBeLinearizable();
-  rmSync(a.here.at('rec', 'node1.1.rec'));
-  expect(loadRecording(a.here.at('rec'))).toBeLinearizable();
-});
+test.each(MODES)(
+  'a write of the client library begins at its prepare step and survives retries, with %s',
+  (replication) => {
+    const cluster = new RecordedCluster({ replication });
+    const write = { cluster: 0, client: 7, request: 99, operation: 'put', key: 'k' } as const;
+    const prepare = { ...write, kind: 'clientPrepare', ttlTicks: 0, expiresAt: 0 } as const;
+    const { version } = cluster.execute(0, 'library', prepare) as ClientReply;
+    cluster.put(1, 'k', 'newer');
+    const commit = {
+      ...write,
+      kind: 'clientCommit',
+      value: 'late',
+      version,
+      expiresAt: 0,
+      isRetry: false,
+    } as const;
+    for (const node of [1, 2])
+      expect(cluster.execute(node, 'library', commit)).toMatchObject({ outcome: 'ok' });
+    expect(cluster.get(2, 'k').value).toBe('newer');
+    const run = load(cluster);
+    expect(run.operations.map(({ value }) => value)).toEqual(['late', 'newer', 'newer']);
+    expect(run).toBeLinearizable();
+    rmSync(a.here.at('rec', 'node1.1.rec'));
+    expect(loadRecording(a.here.at('rec'))).toBeLinearizable();
+  },
+);
 
 test('a read whose reply omits the cached value still has that value', () => {
   const cluster = new RecordedCluster();
@@ -129,19 +136,22 @@ test('a read whose reply omits the cached value still has that value', () => {
   expect(load(cluster).operations[1]).toMatchObject({ outcome: 'ok', value: 'cached' });
 });
 
-test('a retried gRPC write and an expired key raise no false alarm', () => {
-  const cluster = new RecordedCluster();
-  const write = { operation: 'put', key: 'k', value: 'first', ttlTicks: 0, id: '1/1' } as const;
-  cluster.execute(0, 'write', write);
-  cluster.execute(1, 'write', { ...write, value: 'second', ttlTicks: 300, id: undefined });
-  cluster.execute(2, 'write', write);
-  expect(cluster.get(1, 'k').value).toBe('second');
-  cluster.wait(400);
-  expect(cluster.get(1, 'k').outcome).toBe('fail');
-  expect(load(cluster)).toBeLinearizable();
-  rmSync(a.here.at('rec', 'node1.1.rec'));
-  expect(loadRecording(a.here.at('rec'))).toBeLinearizable();
-});
+test.each(MODES)(
+  'a retried gRPC write and an expired key raise no false alarm, with %s',
+  (replication) => {
+    const cluster = new RecordedCluster({ replication });
+    const write = { operation: 'put', key: 'k', value: 'first', ttlTicks: 0, id: '1/1' } as const;
+    cluster.execute(0, 'write', write);
+    cluster.execute(1, 'write', { ...write, value: 'second', ttlTicks: 300, id: undefined });
+    cluster.execute(2, 'write', write);
+    expect(cluster.get(1, 'k').value).toBe('second');
+    cluster.wait(400);
+    expect(cluster.get(1, 'k').outcome).toBe('fail');
+    expect(load(cluster)).toBeLinearizable();
+    rmSync(a.here.at('rec', 'node1.1.rec'));
+    expect(loadRecording(a.here.at('rec'))).toBeLinearizable();
+  },
+);
 
 describe('a stale read', () => {
   test('fails the matchers, which can explain it', () => {
@@ -183,9 +193,7 @@ describe('a stale read', () => {
     cluster.get(1, 'cart');
     load(cluster, 'node3.1.rec');
     const { code, text } = await cli('check', 'rec');
-    expect(text).toContain(
-      'There is no recording of node3. Reads returned 1 write that no recorded',
-    );
+    expect(text).toContain('There is no recording of node3. Operations saw 1 write whose success');
     expect(code).toBe(1);
     expect((await cli('explain', 'rec', '--key', 'cart')).text).toContain(
       'n3: the request has no recorded arrival (the recordings of n3 are incomplete)',

@@ -3,36 +3,16 @@
 import type { NodeInput } from '../../node/cluster/boundary';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
 import type { RoutedResult } from '../../node/router/request-router';
-import { siblingFieldsOf, type StoreAnsweredEvent } from '../../node/store/events';
-import type {
-  OperationName,
-  OperationResponse,
-  Reason,
-  RequestId,
-} from '../../node/store/messages';
-import type { Version } from '../../node/store/record';
-
-export interface Attempt {
-  readonly operation: OperationName;
-  readonly key: string;
-  readonly value: string;
-  /** Undefined if the value never expires. */
-  readonly ttlTicks?: number | undefined;
-  /** Equal for all attempts of one operation; undefined if the client cannot retry it. */
-  readonly retryKey?: string | undefined;
-  /** The ID under which the node executes the attempt, if the client chose it. */
-  readonly id?: RequestId;
-  /** The version to write, if the client chose it. */
-  readonly version?: Version;
-  /** Whether the attempt only obtains a version for a later attempt. */
-  readonly isPrepare?: boolean;
-}
-
-export type AttemptResult = Pick<StoreAnsweredEvent, 'outcome' | 'reason' | 'value' | 'siblings'>;
+import { changeOf, digestOfChange } from '../../node/store/atomic/change';
+import { siblingFieldsOf } from '../../node/store/events';
+import type { OperationResponse, Reason } from '../../node/store/messages';
+import { describeRequest } from './atomic-changes';
+import type { Attempt, AttemptResult } from './attempt';
 
 type CommandInput = Extract<NodeInput, { readonly kind: 'command' }>;
 
 const OPERATIONS: readonly string[] = ['read', 'put', 'create', 'update', 'delete'];
+const DELETE = changeOf({ action: 'delete' });
 
 /**
  * Returns undefined for any other command. If such a command writes a key, the history treats the
@@ -43,12 +23,19 @@ export function attemptOf({ name, argument }: CommandInput, wall: number): Attem
   if (name === 'route') {
     const { operation, key, value, expiresAt } = argument as CommandArgument<'route'>;
     if (!OPERATIONS.includes(operation)) return undefined;
-    return { operation, key, value, ttlTicks: ttlUntil(expiresAt, wall) };
+    const change = operation === 'delete' ? DELETE : undefined;
+    return { operation, key, value, ttlTicks: ttlUntil(expiresAt, wall), change };
+  }
+  if (name === 'change') {
+    const { key, change, id } = argument as CommandArgument<'change'>;
+    const retryKey = id === undefined ? id : `${id}/${digestOfChange(key, change)}`;
+    return { ...describeRequest(change, wall), key, retryKey };
   }
   if (name === 'write') {
     const { operation, key, value, ttlTicks, id } = argument as CommandArgument<'write'>;
     const retryKey = id === undefined ? id : JSON.stringify([id, operation, key, value, ttlTicks]);
-    return { operation, key, value, ttlTicks: ttlTicks || undefined, retryKey };
+    const change = operation === 'delete' ? DELETE : changeOf({ action: 'set', operand: value });
+    return { operation, key, value, ttlTicks: ttlTicks || undefined, retryKey, change };
   }
   return name === 'library'
     ? libraryAttemptOf(argument as CommandArgument<'library'>, wall)
@@ -62,13 +49,16 @@ function libraryAttemptOf(step: CommandArgument<'library'>, wall: number): Attem
   switch (step.kind) {
     case 'clientRead':
       return { ...common, operation: 'read' };
-    case 'clientPrepare':
-      if (step.operation === 'change') return undefined;
-      return { ...common, operation: step.operation, isPrepare: true };
+    case 'clientPrepare': {
+      const operation = step.operation === 'change' ? 'update' : step.operation;
+      return { ...common, operation, isPrepare: true };
+    }
     case 'clientCommit': {
       const { operation, value, version, expiresAt } = step;
-      if (operation === 'change') return undefined;
-      return { ...common, operation, value, version, ttlTicks: ttlUntil(expiresAt, wall) };
+      if (operation === 'change')
+        return { ...common, ...describeRequest(step.change ?? changeOf({}), wall), version };
+      const change = operation === 'delete' ? DELETE : undefined;
+      return { ...common, operation, value, version, ttlTicks: ttlUntil(expiresAt, wall), change };
     }
     default:
       return undefined;
@@ -79,7 +69,8 @@ function ttlUntil(expiresAt: number | undefined, wall: number): number | undefin
   return expiresAt === undefined || expiresAt === 0 ? undefined : expiresAt - wall;
 }
 
-type Reply = RoutedResult | CommandReply<'write'> | CommandReply<'library'>;
+type Reply =
+  RoutedResult | CommandReply<'change'> | CommandReply<'write'> | CommandReply<'library'>;
 
 /**
  * @param answer the coordinator's response that caused the reply. It has the value of a read even if

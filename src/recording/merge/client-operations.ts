@@ -2,23 +2,40 @@
 
 import type { ClientReply } from '../../node/client/client-messages';
 import { FIRST_ROUTER_ID } from '../../node/router/request-router';
+import type { Message } from '../../node/message';
+import type { ChangeResult } from '../../node/store/atomic/change';
+import type { ChangeResponse, KeyResponse } from '../../node/store/atomic/messages';
 import type { StoreCompletedEvent } from '../../node/store/events';
-import type { Operation, OperationResponse, RequestId } from '../../node/store/messages';
-import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
+import type {
+  Operation,
+  OperationResponse,
+  ReplicaReply,
+  RequestId,
+} from '../../node/store/messages';
+import { compareVersions, isSameVersion, NO_VERSION, type Version } from '../../node/store/record';
 import type { HostCall, Step } from '../recording';
+import { describeResult } from './atomic-changes';
+import type { Attempt, AttemptResult } from './attempt';
 import type { Boot } from './boots';
-import { type Attempt, attemptOf, type AttemptResult, resultOf } from './client-commands';
+import { attemptOf, resultOf } from './client-commands';
+import type { ConsensusRounds, Execution, Source } from './consensus-rounds';
 
 /** Request numbers from here on are not used by any client or node. */
 export const FIRST_UNUSED_REQUEST = 0x10_0000_0000_0000;
+
+const NOT_FOUND: ChangeResult = { status: 'unmet', existed: false, previous: '', number: '' };
 
 export interface RecordedOperation {
   /** The latest attempt that is not a prepare step, if there is one. */
   attempt: Attempt;
   /** The ID in the events of the coordinator and the replicas. */
   id: RequestId;
-  /** The version that a write was given; `NO_VERSION` if that is not known. */
+  /** The version or stamp that a write was given; `NO_VERSION` if that is not known. */
   version: Version;
+  /** The version with which an atomic store acknowledged the write. */
+  ballot: Version | undefined;
+  /** The write whose result an atomic change found, if that was recorded. */
+  source: Source | undefined;
   /** For an operation with retries, the storage IDs in the versions that its attempts chose. */
   readonly stampedBy: number[] | undefined;
   /** The first definite reply, or else the last one. */
@@ -52,6 +69,8 @@ export class ClientOperations {
   readonly all: RecordedOperation[] = [];
   private readonly boots = new Map<Boot, BootCommands>();
   private readonly retried = new Map<string, RecordedOperation>();
+
+  constructor(private readonly rounds: ConsensusRounds) {}
 
   get count(): number {
     return this.all.filter(({ attempt }) => attempt.isPrepare !== true).length;
@@ -97,11 +116,19 @@ export class ClientOperations {
       };
       const version = (first && commands.versions.get(first.request)) ?? NO_VERSION;
       const stampedBy = retryKey === undefined ? undefined : [];
-      operation = { attempt, id, version, stampedBy, end: undefined };
+      operation = {
+        attempt,
+        id,
+        version,
+        ballot: undefined,
+        source: undefined,
+        stampedBy,
+        end: undefined,
+      };
       this.all.push(operation);
       if (retryKey !== undefined) this.retried.set(retryKey, operation);
     }
-    if (attempt.isPrepare !== true) operation.attempt = attempt;
+    if (attempt.isPrepare !== true && !hasEnded(operation)) operation.attempt = attempt;
     if (attempt.version !== undefined) operation.version = attempt.version;
     else if (attempt.id === undefined) operation.stampedBy?.push(boot.identity!.storageId);
     commands.operations.set(command, operation);
@@ -126,18 +153,64 @@ export class ClientOperations {
       operation.stampedBy!.push(version.storageId);
       return;
     }
-    if ((operation.end?.outcome ?? 'unknown') !== 'unknown') return;
+    if (hasEnded(operation)) return;
     // A command may take several requests, such as a read and then a delete. The response to the
     // last one is the input that causes the reply.
     const message = input !== undefined && 'message' in input ? input.message : undefined;
+    const response = message?.kind === 'keyResponse' ? (message as KeyResponse) : undefined;
     const answer = message?.kind === 'answer' ? (message as OperationResponse) : completed;
-    operation.end = { ...resultOf(attempt, reply, answer), boot, command };
-    if (attempt.id !== undefined || answer === undefined) return;
-    const { request } = answer;
-    operation.id = { client: boot.node, request };
-    operation.version =
-      answer === completed ? answer.version : (versions.get(request) ?? NO_VERSION);
-    versions.delete(request);
+    if (answer?.client === FIRST_ROUTER_ID + boot.node) {
+      const { request } = answer;
+      operation.id = { client: boot.node, request };
+      operation.version = versions.get(request) ?? NO_VERSION;
+      versions.delete(request);
+    }
+    const end =
+      (response === undefined
+        ? this.endWithoutRound(operation, reply as object, message, completed)
+        : this.endAtomically(operation, response)) ?? resultOf(attempt, reply, answer);
+    operation.end = { ...end, boot, command };
+  }
+
+  /** Returns undefined unless the response has the result of a change. */
+  private endAtomically(
+    operation: RecordedOperation,
+    response: KeyResponse,
+  ): AttemptResult | undefined {
+    const { attempt } = operation;
+    const { stamp, version, result } = response;
+    if (attempt.operation === 'read') return undefined;
+    const execution = this.rounds.takeExecution(response);
+    // Each attempt with a gRPC request ID has its own stamp, and an earlier one may have succeeded.
+    const hasOtherStamps = attempt.retryKey !== undefined && attempt.version === undefined;
+    operation.version = hasOtherStamps && execution === undefined ? NO_VERSION : stamp;
+    if (result === undefined) return undefined;
+    operation.ballot = version;
+    return endChange(operation, result, execution);
+  }
+
+  /**
+   * Ends a change that the node answered from its cache of replies, or after only a read because
+   * there was nothing to write. Returns undefined for any other operation.
+   * @param message the input that caused the reply
+   */
+  private endWithoutRound(
+    operation: RecordedOperation,
+    reply: Partial<ChangeResponse & Pick<ClientReply, 'changed'>>,
+    message: Message | undefined,
+    completed: Completion | undefined,
+  ): AttemptResult | undefined {
+    if (operation.attempt.retryKey !== undefined)
+      return reply.changed && endChange(operation, reply.changed, undefined);
+    const isMissing = completed?.operation === 'delete' && completed.reason === 'no such key';
+    const result = isMissing ? NOT_FOUND : reply.result;
+    if (result === undefined) return undefined;
+    const version = reply.version!;
+    const last = message?.kind === 'replicaReply' ? (message as ReplicaReply).found[0] : undefined;
+    const before = last && isSameVersion(last.version, version) ? last.value : undefined;
+    if (result.existed && before === undefined) return endChange(operation, result, undefined);
+    const source = this.rounds.sourceOf(version);
+    return endChange(operation, result, { source, before, after: undefined });
   }
 
   private commandsOf(boot: Boot): BootCommands {
@@ -148,6 +221,22 @@ export class ClientOperations {
     }
     return commands;
   }
+}
+
+function hasEnded({ end }: RecordedOperation): boolean {
+  return end !== undefined && end.outcome !== 'unknown';
+}
+
+function endChange(
+  operation: RecordedOperation,
+  result: ChangeResult,
+  execution: Execution | undefined,
+): AttemptResult | undefined {
+  if (operation.attempt.change === undefined) return undefined;
+  const { attempt, end } = describeResult(operation.attempt, result, execution);
+  operation.attempt = attempt;
+  operation.source = execution?.source;
+  return end;
 }
 
 /** Returns the request that a host call forwards to a coordinator, or begins to coordinate. */

@@ -227,8 +227,9 @@ export class Playback implements MergeVisitor {
     return event;
   }
 
-  private fieldsOf({ id, attempt: { operation, key, value, ttlTicks } }: RecordedOperation) {
-    const fields = { ...id, operation, key, value };
+  private fieldsOf({ id, attempt }: RecordedOperation) {
+    const { operation, key, value, ttlTicks, effect } = attempt;
+    const fields = { ...id, operation, key, value, ...(effect && { change: effect }) };
     if (ttlTicks === undefined) return fields;
     // Checks take the TTL as the shortest possible lifetime, and a fast clock can shorten that.
     const shortest = Math.max(1, ttlTicks - this.history.clockErrorTicks);

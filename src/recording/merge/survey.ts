@@ -1,11 +1,13 @@
 /** The first pass over a cluster's recordings. It collects the data that the event playback must know in advance. */
 
-import type { Kinded } from '../../node/message';
+import type { AtomicEvent } from '../../node/store/atomic/messages';
+import type { StoreEvent } from '../../node/store/events';
 import type { Ending, Recording } from '../recording';
 import { arrangeBoots, type Boot, type BootSeries, localMicros } from './boots';
 import { CausalMerge, type MergedStep, type MergeVisitor, type SentMessage } from './causal-merge';
 import { ClientOperations } from './client-operations';
 import { ClockBounds } from './clock-bounds';
+import { ConsensusRounds } from './consensus-rounds';
 import { Coverage } from './coverage';
 import { type UnrecordedWrite, UnrecordedWrites } from './unrecorded-writes';
 
@@ -20,13 +22,14 @@ interface Deliveries {
 export class Survey implements MergeVisitor {
   readonly series: readonly BootSeries[];
   readonly clocks = new ClockBounds();
-  readonly operations = new ClientOperations();
+  private readonly rounds = new ConsensusRounds();
+  readonly operations = new ClientOperations(this.rounds);
   readonly coverage: Coverage;
   /** The local times of each boot's first and last step. */
   readonly spans = new Map<Boot, { readonly first: number; last: number }>();
   /** Available once `advance` has returned true. */
   unrecordedWrites: readonly UnrecordedWrite[] = [];
-  private readonly writes = new UnrecordedWrites();
+  private readonly writes = new UnrecordedWrites(this.rounds);
   private readonly deliveries = new Map<Boot, Deliveries>();
   private readonly merge: CausalMerge;
 
@@ -48,6 +51,7 @@ export class Survey implements MergeVisitor {
     if (!this.merge.advance(steps)) return false;
     this.clocks.finish();
     this.unrecordedWrites = this.writes.finish(this.operations.all);
+    this.rounds.clear();
     return true;
   }
 
@@ -70,8 +74,11 @@ export class Survey implements MergeVisitor {
     }
     const { missing } = this.deliveries.get(boot)!;
     for (const sent of sends) if (sent?.to !== undefined) missing.add(sent.serial);
-    for (const { name, args } of step.calls)
-      if (name === 'record') this.writes.onEvent(args[0] as Kinded);
+    for (const { name, args } of step.calls) {
+      const event = name === 'record' ? (args[0] as StoreEvent | AtomicEvent) : undefined;
+      if (event?.kind === 'proposed') this.rounds.onProposed(event, step.wall);
+      else if (event !== undefined) this.writes.onEvent(event as StoreEvent);
+    }
     this.operations.onStep(boot, step);
     this.coverage.onStep(step);
   }

@@ -1,13 +1,12 @@
 /**
- * Finds the writes that reads have seen but that no recorded command made, for example because they
- * preceded the recordings. Versions identify them even if they wrote the same value as another.
+ * Finds the writes that operations have seen but that no recorded command made, for example because
+ * they preceded the recordings. Versions identify them even if they wrote the same value as another.
  */
 
-import type { Kinded } from '../../node/message';
-import type { AtomicEvent } from '../../node/store/atomic/messages';
 import type { StoreEvent } from '../../node/store/events';
 import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
 import type { RecordedOperation } from './client-operations';
+import { type ConsensusRounds, nameOf, type Source } from './consensus-rounds';
 
 export interface UnrecordedWrite {
   readonly key: string;
@@ -27,34 +26,31 @@ interface Observation {
 
 export class UnrecordedWrites {
   private readonly observed = new Map<string, Map<string, Observation>>();
-  /** For each round of consensus that changed nothing, the version of the write that it kept. */
-  private readonly kept = new Map<string, Version>();
 
-  onEvent(recorded: Kinded): void {
-    const event = recorded as StoreEvent | AtomicEvent;
-    if (event.kind === 'proposed' && event.changes === 0)
-      this.kept.set(nameOf(event.ballot, true), this.originOf(event.base));
+  constructor(private readonly rounds: ConsensusRounds) {}
+
+  onEvent(event: StoreEvent): void {
     // A purged tombstone explains later reads that find no version at all.
-    if (event.kind === 'purged') this.observe(event.key, event.version, undefined);
-    if (event.kind !== 'completed' || event.operation !== 'read') return;
-    if (event.outcome !== 'unknown')
-      this.observe(event.key, event.version, event.outcome === 'ok' ? event.value : undefined);
+    const isRead =
+      event.kind === 'completed' && event.operation === 'read' && event.outcome !== 'unknown';
+    if (event.kind !== 'purged' && !isRead) return;
+    const value = isRead && event.outcome === 'ok' ? event.value : undefined;
+    this.observe(event.key, this.rounds.sourceOf(event.version), value);
   }
 
   finish(operations: readonly RecordedOperation[]): UnrecordedWrite[] {
+    for (const { attempt, source } of operations)
+      if (source !== undefined)
+        this.observe(attempt.key, source, attempt.effect!.found ?? undefined);
     const oldestWritten = new Map<string, Version>();
-    for (const { attempt, version } of operations) {
-      const { operation, key, ttlTicks, isPrepare } = attempt;
-      if (operation === 'read' || isPrepare === true) continue;
+    for (const operation of operations) {
+      const { attempt, version, end } = operation;
+      const { key } = attempt;
+      if (attempt.operation === 'read' || attempt.isPrepare === true) continue;
+      this.explain(operation);
+      if (end?.outcome === 'fail' && compareVersions(version, NO_VERSION) === 0) continue;
       if (compareVersions(version, oldestWritten.get(key) ?? version) <= 0)
         oldestWritten.set(key, version);
-      if (compareVersions(version, NO_VERSION) === 0) continue;
-      const observed = this.observed.get(key);
-      // The writes of one round of consensus share a version, and only the last value is stored.
-      const name = nameOf(version, true);
-      if (observed?.get(name)?.value === attempt.value) observed.delete(name);
-      if (operation === 'delete' || ttlTicks !== undefined)
-        observed?.delete(nameOf(version, false));
     }
     const writes = [...this.observed].flatMap(([key, observed]) => {
       const sorted = [...observed.values()].sort(compareObservations);
@@ -66,18 +62,32 @@ export class UnrecordedWrites {
       });
     });
     this.observed.clear();
-    this.kept.clear();
     return writes;
   }
 
-  private originOf(version: Version): Version {
-    return this.kept.get(nameOf(version, true)) ?? version;
+  /** Forgets the observations that a recorded write accounts for. */
+  private explain({ attempt, version, ballot, source, end }: RecordedOperation): void {
+    const { operation, key, value, ttlTicks, effect } = attempt;
+    const observed = this.observed.get(key);
+    const plain = operation === 'delete' ? null : value;
+    const written = effect === undefined ? plain : effect.written;
+    const forget = (stamp: Version | undefined, isExact: boolean) => {
+      if (stamp === undefined || compareVersions(stamp, NO_VERSION) === 0) return;
+      const name = observationName(stamp, true);
+      if (isExact || observed?.get(name)?.value === written) observed?.delete(name);
+      if (isExact || written === null || (written !== undefined && ttlTicks !== undefined))
+        observed?.delete(observationName(stamp, false));
+    };
+    // If the whole effect of a change is known, any other trace of it is a violation.
+    forget(version, source !== undefined || end?.outcome === 'fail');
+    // Of a round that was not recorded, only the last value is known.
+    forget(ballot, false);
   }
 
-  private observe(key: string, found: Version, value: string | undefined): void {
-    const version = this.originOf(found);
+  private observe(key: string, { stamp, version }: Source, value: string | undefined): void {
     const observed = this.observed.get(key) ?? new Map<string, Observation>();
-    this.observed.set(key, observed.set(nameOf(version, value !== undefined), { version, value }));
+    const name = observationName(stamp, value !== undefined);
+    this.observed.set(key, observed.set(name, { version, value }));
   }
 }
 
@@ -87,6 +97,6 @@ function compareObservations(a: Observation, b: Observation): number {
   return order || Number(a.value === undefined) - Number(b.value === undefined);
 }
 
-function nameOf({ timestamp, logical = 0, storageId, counter }: Version, hasValue: boolean) {
-  return [timestamp, logical, storageId, counter, hasValue].join();
+function observationName(stamp: Version, hasValue: boolean): string {
+  return `${nameOf(stamp)} ${hasValue}`;
 }

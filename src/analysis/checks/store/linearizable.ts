@@ -31,7 +31,9 @@ export class LinearizableCheck {
     private readonly scenario: Scenario,
     private readonly options: CheckOptions['linearizable'],
   ) {
-    this.recorder = new OperationRecorder(this.hasConditions);
+    // The shortest TTL in an event is one tick, but a real key can expire within the same tick.
+    const roundingTicks = scenario.cluster.recorded === undefined ? 0 : 1;
+    this.recorder = new OperationRecorder(this.hasConditions, roundingTicks);
   }
 
   verdict(): RawVerdict {
@@ -46,11 +48,13 @@ export class LinearizableCheck {
       return reportProblems(CHECK, 'unknown', [reason], []);
     }
     const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
-    const isConditional = ({ input }: RecordedOperation) =>
-      input.type !== 'read' && input.type !== 'put';
+    const isObservation = ({ input }: RecordedOperation) =>
+      input.type === 'read' || input.type === 'change';
+    const isConditional = (operation: RecordedOperation) =>
+      !isObservation(operation) && operation.input.type !== 'put';
     const hasConditions = completed.some(isConditional);
     const checksConditions = hasConditions && this.hasConditions;
-    if (!checksConditions && !completed.some(({ input }) => input.type === 'read'))
+    if (!checksConditions && !completed.some(isObservation))
       return nothingToCheck(CHECK, 'reads to check');
     const caveat =
       hasConditions && !checksConditions ? ', if every write is taken as unconditional' : '';
@@ -69,7 +73,7 @@ export class LinearizableCheck {
 
   private get hasConditions(): boolean {
     const { store, recorded } = this.scenario.cluster;
-    // The history of a recorded cluster omits the atomic changes that no read has seen.
+    // In a recording, each atomic change states its own condition, and all other writes have none.
     return this.options.conditions === true || (store?.atomic === true && recorded === undefined);
   }
 

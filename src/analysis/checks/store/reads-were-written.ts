@@ -13,14 +13,15 @@ import { WrittenValues } from '../trackers/bloom-filter';
 const CHECK = 'readsWereWritten';
 
 export class ReadsWereWritten implements EventSink {
-  readonly kinds = ['invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
   private readonly written = new WrittenValues();
   private readonly violations = new Violations();
 
   on({ kind, id, time, data }: EventView): void {
     const payload = data as StoreCompletedEvent;
     const { operation, key, value } = payload;
-    if (kind === 'invoked') {
+    // An atomic change in a recording has no `invoked` event.
+    if (kind === 'invoked' || (kind === 'asked' && 'change' in payload)) {
       if (operation !== 'read' && operation !== 'delete') this.written.add(key, value);
       return;
     }

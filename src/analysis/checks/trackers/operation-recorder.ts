@@ -1,5 +1,6 @@
 /** Records a run's client operations as input for the linearizability checker. */
 
+import type { AskedEvent } from '../../../history/event';
 import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { nodeName } from '../../../node/address';
@@ -21,6 +22,8 @@ export interface RecordedOperation extends HistoryOperation<StoreInput, StoreOut
   completedAt: number | undefined;
 }
 
+type Payload<T> = Omit<T, 'kind'> & Pick<AskedEvent, 'change'>;
+
 /** Bounds memory use. The check is undecided if a run has more operations. */
 export const OPERATIONS_MAX = 2_000_000;
 const EVENTS_PER_TICK = 0x10_0000;
@@ -32,7 +35,7 @@ export class OperationRecorder implements EventSink {
   isTruncated = false;
   private readonly recorded = new Set<RecordedOperation>();
   private readonly inFlight = new Map<RequestKey, RecordedOperation>();
-  private readonly ttlTicks = new Map<RecordedOperation, number>();
+  private readonly expiring = new Map<RecordedOperation, { value: string; ttlTicks: number }>();
   private hasClockFaults = false;
   private tick = 0;
   private eventsInTick = 0;
@@ -40,8 +43,12 @@ export class OperationRecorder implements EventSink {
   /**
    * @param hasConditions whether to record what creates, updates and deletes reveal about the
    * existence of the key; otherwise they are recorded as unconditional writes
+   * @param roundingTicks how many ticks early every TTL may end
    */
-  constructor(private readonly hasConditions: boolean) {}
+  constructor(
+    private readonly hasConditions: boolean,
+    private readonly roundingTicks = 0,
+  ) {}
 
   on(event: EventView): void {
     if (event.kind === 'changed') {
@@ -58,21 +65,25 @@ export class OperationRecorder implements EventSink {
    * @param earlyExpiryTicks the most ticks by which a clock fault can shorten a TTL
    */
   operations(earlyExpiryTicks: number): RecordedOperation[] {
-    const early = this.hasClockFaults ? earlyExpiryTicks : 0;
-    const expiries = [...this.ttlTicks].flatMap(([write, ttlTicks]): RecordedOperation[] => {
-      const { key, input, event } = write;
-      const invokedAt = Math.floor(write.invokedAt) + Math.max(0, ttlTicks - early);
-      if (invokedAt > this.tick || !('value' in input)) return [];
-      const expiry = { type: 'expire', value: input.value } as const;
-      return [{ key, input: expiry, output: undefined, invokedAt, completedAt: undefined, event }];
-    });
+    const early = this.roundingTicks + (this.hasClockFaults ? earlyExpiryTicks : 0);
+    const expiries = [...this.expiring].flatMap(
+      ([write, { value, ttlTicks }]): RecordedOperation[] => {
+        const { key, event } = write;
+        const invokedAt = Math.floor(write.invokedAt) + Math.max(0, ttlTicks - early);
+        if (invokedAt > this.tick) return [];
+        const expiry = { type: 'expire', value } as const;
+        return [
+          { key, input: expiry, output: undefined, invokedAt, completedAt: undefined, event },
+        ];
+      },
+    );
     return mergeUnobservedWrites([...this.recorded, ...expiries]);
   }
 
-  private begin({ id, time, node }: EventView, payload: Omit<StoreAskedEvent, 'kind'>): void {
+  private begin({ id, time, node }: EventView, payload: Payload<StoreAskedEvent>): void {
     this.isTruncated ||= this.recorded.size === OPERATIONS_MAX;
     if (this.isTruncated) return;
-    const { operation: type, key, options } = payload;
+    const { operation: type, key, value, options } = payload;
     const operation: RecordedOperation = {
       key,
       client: nodeName(node),
@@ -86,7 +97,7 @@ export class OperationRecorder implements EventSink {
     this.inFlight.set(requestKey(payload), operation);
     const ttlTicks = options?.ttlTicks ?? 0;
     if (ttlTicks > 0 && type !== 'read' && type !== 'delete')
-      this.ttlTicks.set(operation, ttlTicks);
+      this.expiring.set(operation, { value, ttlTicks });
   }
 
   private end({ id, time }: EventView, payload: StoreAnsweredEvent): void {
@@ -97,12 +108,18 @@ export class OperationRecorder implements EventSink {
     // After truncation, a response could reflect a write that was not recorded.
     if (payload.outcome === 'unknown' || this.isTruncated) return;
     operation.completedAt = this.timeOf(time);
-    operation.output = this.outputOf(payload);
+    operation.output = operation.input.type === 'change' || this.outputOf(payload);
     if (operation.output === undefined) this.recorded.delete(operation);
-    if (payload.outcome === 'fail') this.ttlTicks.delete(operation);
+    if (payload.outcome === 'fail') this.expiring.delete(operation);
   }
 
-  private inputOf({ operation: type, value, options }: Omit<StoreAskedEvent, 'kind'>): StoreInput {
+  private inputOf({
+    operation: type,
+    value,
+    options,
+    change,
+  }: Payload<StoreAskedEvent>): StoreInput {
+    if (change !== undefined) return { type: 'change', operation: type, ...change };
     if (type === 'read') return READ;
     if (type === 'compareAndSet') return { type, value, expected: options?.expected ?? '' };
     return type === 'increment' ? { type, value } : { type, value, isBlind: !this.hasConditions };

@@ -9,6 +9,7 @@ import type { EventView } from '../../../node/events';
 import { isBallot } from '../../../node/store/atomic/ballot';
 import type { Reason } from '../../../node/store/messages';
 import type { Version } from '../../../node/store/record';
+import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime } from '../format/describe-event';
 import { describeConditions } from '../format/node-condition';
 import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
@@ -76,7 +77,8 @@ export class AtomicOutcomeExplainer implements Explainer {
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.messages.recordFate(view);
     else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view) as OutcomeEvent;
-    else if (isOnKey && kind in LABELS) this.steps.push(toSimulationEvent(view));
+    else if (isOnKey && kind in LABELS && !this.isAfterReply(view))
+      this.steps.push(toSimulationEvent(view));
   }
 
   analyze(context: ExplainContext): EventAnalysis {
@@ -89,7 +91,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
     );
     return {
-      why: this.reason(),
+      why: [this.reason(), ...this.effect()].join(' '),
       parts: [
         { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
         { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
@@ -110,9 +112,21 @@ export class AtomicOutcomeExplainer implements Explainer {
     };
   }
 
+  /** The history of a real cluster delays each reply, to allow for clock uncertainty. */
+  private isAfterReply({ id, cause }: EventView): boolean {
+    const trigger = this.event.cause;
+    return trigger !== 0 && id > trigger && cause !== trigger;
+  }
+
+  private effect(): string[] {
+    const text = describeChange((this.event as AnsweredEvent).change ?? {});
+    return text === '' ? [] : [`The operation ${text}.`];
+  }
+
   private reason(): string {
     const { event, end } = this;
     if (event.reason !== '') return CAUSES[event.reason] ?? '';
+    if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     if (event.operation === 'read') return 'A majority of the replicas had stored this value.';
     return event.operation === 'put' && end !== undefined && !isBallot(end.version)

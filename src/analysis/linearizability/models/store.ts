@@ -6,6 +6,7 @@
  * sum followed by `ORIGIN` and that value.
  */
 
+import type { RecordedChange } from '../../../history/event';
 import { addIntegers } from '../../../node/store/atomic/numbers';
 import type { Model } from '../model';
 import { formatValue } from './values';
@@ -21,6 +22,8 @@ export type StoreInput =
   | { readonly type: 'compareAndSet'; readonly expected: string; readonly value: string }
   /** Adds the integer `value`. The output is the sum. */
   | { readonly type: 'increment'; readonly value: string }
+  /** An atomic change in a recording. It has no output. */
+  | ({ readonly type: 'change'; readonly operation: string } & RecordedChange)
   /**
    * The expiry of `value`. List it as an operation with an unknown outcome that is invoked at the
    * earliest time at which the value's TTL can end.
@@ -47,7 +50,7 @@ const ORIGIN = '\ud800';
 interface Effect {
   /** The state that the operation needs; undefined if it is legal in every state. */
   readonly needs?: Value | typeof EXISTS | undefined;
-  readonly writes?: Value;
+  readonly writes?: Value | undefined;
 }
 
 /** Returns undefined if the operation is not a precondition plus a fixed new value. */
@@ -59,6 +62,10 @@ function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect | 
       return { writes: input.value };
     case 'expire':
       return { needs: input.value, writes: null };
+    case 'change': {
+      const { found, written } = input;
+      return { needs: found, writes: written === found ? undefined : written };
+    }
     case 'increment':
       return undefined;
     case 'compareAndSet':
@@ -74,6 +81,13 @@ function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect | 
       return { needs, writes: input.type === 'delete' ? null : input.value };
     }
   }
+}
+
+/** Completes a sentence whose subject is the change: `found "1" and left "2"`. It may be empty. */
+export function describeChange({ found, written }: RecordedChange): string {
+  const phrase = (verb: string, value: Value | undefined) =>
+    value === undefined ? [] : [`${verb} ${value === null ? 'nothing' : formatValue(value)}`];
+  return [...phrase('found', found), ...phrase('left', written)].join(' and ');
 }
 
 export const storeModel: Model<Value, StoreInput, StoreOutput> = {
@@ -104,6 +118,7 @@ export const storeModel: Model<Value, StoreInput, StoreOutput> = {
   describe(input, output) {
     if (input.type === 'read')
       return `read returned ${typeof output === 'string' ? formatValue(output) : 'nothing'}`;
+    if (input.type === 'change') return [input.operation, describeChange(input)].join(' ').trim();
     if (input.type === 'increment')
       return `increment by ${input.value}${typeof output === 'string' ? ` returned ${output}` : ''}`;
     if (input.type === 'compareAndSet') {

@@ -39,7 +39,7 @@ export async function checkRecordings(
   if (unrecordedWrites > 0) {
     const writes = unrecordedWrites === 1 ? '1 write' : `${unrecordedWrites} writes`;
     printProse(
-      `Reads returned ${writes} that no recorded operation made. The check accounts for unrecorded writes.`,
+      `Operations saw ${writes} whose success was not recorded. The check accounts for such writes.`,
     );
   }
   const color = await loadColors();

@@ -19,7 +19,7 @@ import { type StoredRecord, tombstone, type Version } from '../record';
 import { applyChange, type Entry } from './apply-change';
 import { isBallot, tokenOf } from './ballot';
 import type { ChangeResult } from './change';
-import { type ChangeResponse, failure, success } from './messages';
+import { type ChangeResponse, type CommandEffect, failure, success } from './messages';
 import type { KeyCommand, KeyPromise, KnownRequest, Receipt, Receipts } from './messages';
 import { appendReceipts, bytesOfResult, type HeldReceipts } from './receipts';
 
@@ -41,6 +41,8 @@ export interface BatchOutput {
   readonly base: Version;
   /** The number of writes that this batch applied. */
   readonly changes: number;
+  /** The commands that this batch executed, in order. */
+  readonly effects: readonly CommandEffect[];
   readonly record: StoredRecord;
   readonly receipts: Receipts;
   /** The receipts of this batch's commands. */
@@ -74,6 +76,7 @@ class Batch {
   private readonly earlier: Receipts;
   /** The receipts of this batch's commands, whether they took effect now or earlier. */
   private readonly receipts = new Set<Receipt>();
+  private readonly effects: CommandEffect[] = [];
   private readonly isInSync: boolean;
   private entry: Entry | undefined;
   private bytes = 0;
@@ -116,6 +119,7 @@ class Batch {
     return {
       base: this.base?.version ?? NO_VERSION,
       changes: this.changes,
+      effects: this.effects,
       record:
         entry === undefined
           ? tombstone(ballot)
@@ -155,6 +159,13 @@ class Batch {
     const grows = (entry?.value.length ?? -1) > (this.entry?.value.length ?? -1);
     if (grows && promises.some(({ isFull }) => isFull))
       return failure('fail', 'out of memory', ballot);
+    this.effects.push({
+      stamp,
+      isApplied: result.status === 'applied',
+      before: this.entry?.value,
+      after: entry?.value,
+      expiresAt: entry?.expiresAt ?? 0,
+    });
     this.entry = entry;
     if (result.status === 'applied') this.changes++;
     this.hasIssuedToken ||= token !== '' && result.status === 'applied';

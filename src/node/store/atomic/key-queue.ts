@@ -221,9 +221,9 @@ export class KeyQueue {
     const horizon = versionAt({ timestamp: Math.max(0, now - Math.ceil(graceTicks / 2)) }, 0, 0);
     const commands = batch.map(({ command }) => command);
     const output = applyBatch({ ballot, commands, ids, promises, held, now, horizon });
-    const { base, responses } = output;
+    const { base, changes, effects, responses } = output;
     for (const [i, { outcome }] of responses.entries()) batch[i]!.isProposed ||= outcome === 'ok';
-    this.record({ kind: 'proposed', key, ballot, base, changes: output.changes });
+    this.record({ kind: 'proposed', key, ballot, base, changes, effects });
     return output;
   }
 

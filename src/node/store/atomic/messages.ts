@@ -1,9 +1,26 @@
 /** The messages and events of per-key consensus, and their wire formats. */
 
-import { counter, flag, listOf, oneOf, optional, struct, text, unsigned } from '../../fields';
+import {
+  counter,
+  flag,
+  listOf,
+  maybe,
+  oneOf,
+  optional,
+  struct,
+  text,
+  unsigned,
+} from '../../fields';
 import { Catalog } from '../../message';
 import { type Outcome, outcomeField, type Reason, reasonField } from '../messages';
-import { keyField, recordField, type StoredRecord, type Version, versionField } from '../record';
+import {
+  keyField,
+  recordField,
+  type StoredRecord,
+  valueField,
+  type Version,
+  versionField,
+} from '../record';
 import { type Change, changeField, type ChangeResult, changeResultField } from './change';
 
 /** A client's operation on one key, as the node that received it sends it to a coordinator. */
@@ -136,6 +153,20 @@ export type AtomicMessage =
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };
 
+/** What one command of a round found and left. It takes effect only if the round does. */
+export interface CommandEffect {
+  /** Identifies the command. */
+  readonly stamp: Version;
+  /** Whether the command met its condition and was applied. */
+  readonly isApplied: boolean;
+  /** The key's value before the command; undefined if it had none. */
+  readonly before: string | undefined;
+  /** The key's value after the command; undefined if it has none. */
+  readonly after: string | undefined;
+  /** The expiry time of that value on the wall clock; 0 if there is none. */
+  readonly expiresAt: number;
+}
+
 export type AtomicEvent =
   /** The replica stored its promise to reject versions of the key below `ballot`. */
   | { readonly kind: 'promised'; readonly key: string; readonly ballot: Version }
@@ -146,6 +177,7 @@ export type AtomicEvent =
       readonly ballot: Version;
       readonly base: Version;
       readonly changes: number;
+      readonly effects: readonly CommandEffect[];
     }
   /** A round ended. The reason is empty if a quorum accepted its record. */
   | {
@@ -167,6 +199,13 @@ const receipts = struct<Receipts>({ since: versionField, list: receiptList });
 const request = struct<KnownRequest>({
   firstBallot: ballot,
   results: listOf(changeResultField, 1),
+});
+const effect = struct<CommandEffect>({
+  stamp: versionField,
+  isApplied: flag,
+  before: maybe(valueField),
+  after: maybe(valueField),
+  expiresAt: counter,
 });
 
 export const atomicMessages = Catalog.of<AtomicMessage>({
@@ -238,7 +277,13 @@ export const atomicEvents = Catalog.of<AtomicEvent>({
   promised: { number: 84, fields: { key: keyField, ballot } },
   proposed: {
     number: 85,
-    fields: { key: keyField, ballot, base: versionField, changes: unsigned(LIST_MAX) },
+    fields: {
+      key: keyField,
+      ballot,
+      base: versionField,
+      changes: unsigned(LIST_MAX),
+      effects: listOf(effect, LIST_MAX),
+    },
   },
   roundEnded: { number: 86, fields: { key: keyField, ballot, reason: reasonField } },
 });
