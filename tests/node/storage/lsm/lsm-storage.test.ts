@@ -144,7 +144,9 @@ test('a compaction that lacks disk space is repeated, and writes continue meanwh
     return isRefused ? 'full' : perform(operation);
   });
   for (let i = 0; i < 12; i++) machine.storage.remove(`key${i}`);
-  expect(machine.settle().done.filter(({ ok }) => ok)).toHaveLength(26);
+  // Each call ends at the first pause, and the two retries pause 75 times.
+  for (let i = 0; i < 200; i++) machine.settle();
+  expect(machine.done.filter(({ ok }) => ok)).toHaveLength(26);
   expect(attempts).toBe(3);
 });
 
