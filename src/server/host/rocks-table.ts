@@ -83,8 +83,11 @@ export class RocksTable implements Table {
     const rows: TableRow[] = [];
     try {
       const range = this.database!.getRange({ start: bytesOf(from || '\0'), end: bytesOf(to) });
-      for (const { key, value } of range)
-        if (rows.push([key.toString('latin1'), value]) >= limit) break;
+      const iterator = range[Symbol.iterator]();
+      for (let next = iterator.next(); next.done !== true; next = iterator.next())
+        if (rows.push([next.value.key.toString('latin1'), next.value.value]) >= limit) break;
+      // The binding leaves an exhausted iterator open, which keeps obsolete files on disk.
+      iterator.return?.();
       return rows;
     } catch (error) {
       return failureOf(error);

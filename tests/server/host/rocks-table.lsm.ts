@@ -44,6 +44,15 @@ afterAll(() => {
 
 describeTableContract(() => (subject = new RocksSubject()));
 
+test('a scan does not keep the files of deleted rows', async () => {
+  await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
+  await subject.perform({ kind: 'tableFlush' });
+  expect(subject.table.scan('a', 'z', 10)).toHaveLength(1);
+  await subject.perform({ kind: 'tableWrite', changes: [['key', undefined]] });
+  await subject.perform({ kind: 'tableCompact', liveBytes: 0 });
+  expect(tableFiles(subject.directory)).toEqual([]);
+});
+
 test('a missing table file counts as damage, and the other files are kept', async () => {
   await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
   await subject.perform({ kind: 'tableFlush' });
