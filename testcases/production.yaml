@@ -10,9 +10,9 @@ workload:
   # c1 and c2 run the client library, with its own timeouts and retries.
   libraryClients: 2
   from: 1s
-  ratePerClient: 5/s
-  keys: 8
-  mix: { read: 50%, put: 35%, delete: 15% }
+  thinkTime: 200ms
+  keys: 5
+  mix: { read: 45%, put: 20%, delete: 10%, setIfAbsent: 5%, compareAndSet: 10%, increment: 10% }
   timeout: 1s
   # Like Redis clients, c3 and c4 leave retries and failover to the node.
   retries: 0

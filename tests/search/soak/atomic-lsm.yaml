@@ -1,0 +1,37 @@
+# testcases/atomic.yaml with lsm storage, for long searches.
+name: atomic operations with lsm storage
+duration: 4s
+cluster:
+  nodes: 5
+  membership: { protocol: lifeguard }
+  # Frequent checkpoints move records and promises into the table.
+  storage: { kind: lsm, fsync: always, snapshotEvery: 40 }
+  ring:
+    {
+      policy: operator,
+      hash: murmur3,
+      tokens: 8,
+      pending: slot,
+      streamFrom: replaced,
+      epochCheck: on,
+    }
+  replication:
+    atomic: true
+    quorum: strict
+    timeout: 200ms
+    offerRetry: 50ms
+    clock: hybrid
+    maxClockOffset: 1s
+    readRepair: blocking
+    readFrom: quorum
+    hints: { window: 10s }
+    antiEntropy: { kind: merkle, every: 200ms }
+    tombstoneGrace: 3s
+network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
+workload:
+  clients: 5
+  ratePerClient: 15/s
+  keys: 5
+  mix: { read: 35%, put: 20%, delete: 5%, setIfAbsent: 5%, compareAndSet: 10%, increment: 25% }
+  timeout: 300ms
+expect: [linearizable]
