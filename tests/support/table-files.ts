@@ -1,6 +1,6 @@
 /** Access to the RocksDB files in a data directory. */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The paths of the files that hold rows. */
@@ -11,8 +11,9 @@ export function tableFiles(directory: string): string[] {
 }
 
 /** Flips a bit among the rows of each file. */
-export function corruptTable(directory: string): void {
-  for (const path of tableFiles(directory)) {
+export function corruptTable(directory: string, { onlyLargest = false } = {}): void {
+  const paths = tableFiles(directory).sort((a, b) => statSync(b).size - statSync(a).size);
+  for (const path of onlyLargest ? paths.slice(0, 1) : paths) {
     const bytes = readFileSync(path);
     bytes[bytes.length >> 2]! ^= 1;
     writeFileSync(path, bytes);

@@ -3,12 +3,16 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Identity } from '../../node/cluster/identity';
-import { applySalvage, diagnose } from '../../node/storage/salvage';
+import { TableSalvage } from '../../node/storage/lsm/table-salvage';
+import { applySalvage, countKeys, diagnose } from '../../node/storage/salvage';
 import type { FileReport } from '../../node/storage/salvage-reader';
+import { readStoredRecords } from '../../node/storage/stored-records';
+import { TABLE } from '../../node/table';
 import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
 import { PROGRAM } from '../process/program-name';
+import { readTable, withTable } from '../files/read-table';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printLine, printProse } from '../terminal/terminal';
@@ -44,13 +48,12 @@ export const salvage = command({
 async function salvageNode(directory: string, identity: Identity, yes: boolean): Promise<void> {
   requireNoPeers(directory, identity);
   printLine(`Checking the data of ${identity.id} in ${directory}`);
-  const plan = await runDiskTask(directory, diagnose(readdirSync(directory)));
-  if (plan.kind === 'intact') {
+  const names = readdirSync(directory);
+  const plan = await runDiskTask(directory, diagnose(names));
+  if (plan.kind === 'intact' || (await isIntactTable(directory, names))) {
     printLine('The data directory does not need to be salvaged. Nothing was changed.');
     return;
   }
-  if (plan.kind === 'lsm')
-    throw new InputError(directory, 'salvage does not support lsm storage; restore a backup');
   if (plan.kind === 'newer') {
     throw new InputError(
       join(directory, plan.file),
@@ -58,6 +61,36 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
     );
   }
   for (const report of plan.reports) printProse(`  ${describe(report)}`);
+  const { table: name, suffix } = plan;
+  if (name === undefined) await confirmAndWrite(directory, plan, yes);
+  else {
+    await withTable(directory, name, (table) => {
+      if (table === undefined)
+        throw new InputError(join(directory, name), 'too damaged to be opened; restore a backup');
+      printLine(`Reading ${name}`);
+      const records = new TableSalvage(table, plan.records);
+      const keys = countKeys(records);
+      const share = `${Math.ceil(10_000 * records.skippedShare) / 100}% of the key space`;
+      printProse(`  ${name}: ${share} unreadable; other unreadable values: ${records.lostValues}`);
+      return confirmAndWrite(directory, { records, keys, suffix }, yes);
+    });
+  }
+  printProse(`Salvage complete. Start ${identity.id} with its usual serve command.`);
+}
+
+/** Whether the directory uses `lsm` storage, and all of its records are readable. */
+async function isIntactTable(directory: string, names: readonly string[]): Promise<boolean> {
+  const ignore = () => undefined;
+  if (!names.includes(TABLE)) return false;
+  const isLsm = (await runDiskTask(directory, readStoredRecords(ignore))) === 'lsm';
+  return isLsm && (await readTable(directory, ignore)) === undefined;
+}
+
+async function confirmAndWrite(
+  directory: string,
+  plan: Parameters<typeof applySalvage>[0] & { readonly keys: number },
+  yes: boolean,
+): Promise<void> {
   await confirm(
     [
       `Keys that can be recovered: ${plan.keys}`,
@@ -69,7 +102,6 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
   );
   printLine('Writing a new snapshot');
   await runDiskTask(directory, applySalvage(plan));
-  printProse(`Salvage complete. Start ${identity.id} with its usual serve command.`);
 }
 
 /**

@@ -5,7 +5,6 @@
  */
 
 import type { FileOperation } from '../host';
-import type { HashTrie } from '../hash-trie';
 import type { StoredRecord } from '../store/record';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { encodeHeader } from './file-header';
@@ -34,7 +33,7 @@ export const INSTALL_SNAPSHOT: readonly FileOperation[] = [
 export const DISCARD_SNAPSHOT: FileOperation = { kind: 'unlink', file: NEW_SNAPSHOT };
 
 export interface SnapshotContent {
-  readonly records: HashTrie<StoredRecord>;
+  readonly records: Iterable<readonly [string, StoredRecord]>;
   /** The WAL sequence number of the last change applied to the records. */
   readonly number: number;
 }
@@ -77,7 +76,7 @@ export function* writeSnapshot(
 
 /** Encodes a snapshot lazily, one chunk at a time. */
 function* encodeChunks(
-  records: HashTrie<StoredRecord>,
+  records: SnapshotContent['records'],
   number: number,
   isChecked: boolean,
 ): Generator<Uint8Array, void> {

@@ -4,6 +4,7 @@
  * that was renamed as damaged forms another.
  */
 
+import { TABLE } from '../table';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { DAMAGED, RECORD_FILES } from './file-names';
@@ -39,6 +40,19 @@ export function* generationsOf(names: readonly string[]): DiskTask<string[][]> {
 export function nextSuffix(names: readonly string[]): string {
   const [{ boot, sequence } = { boot: 0, sequence: 0 }] = incidentsOf(names);
   return `${DAMAGED}${boot}-${sequence + 1}`;
+}
+
+/**
+ * Returns the name of the table that belongs to a generation of `lsm` storage: the current table
+ * for the current files, and otherwise the table that was set aside last.
+ */
+export function tableOf(
+  generation: readonly string[],
+  names: readonly string[],
+): string | undefined {
+  if (names.includes(TABLE) && generation.some((name) => !name.includes(DAMAGED))) return TABLE;
+  const [latest] = incidentsOf(names.filter((name) => name.startsWith(TABLE + DAMAGED)));
+  return latest && TABLE + latest.suffix;
 }
 
 export function isSnapshot(name: string): boolean {

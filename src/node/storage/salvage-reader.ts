@@ -4,6 +4,7 @@ import { HashTrie } from '../hash-trie';
 import type { StoredRecord } from '../store/record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
+import { FORMAT_VERSION } from './file-header';
 import { isSnapshot } from './generations';
 import type { WalEntry } from './wal-format';
 import { WalReader } from './wal-reader';
@@ -34,6 +35,9 @@ export class SalvageReader {
    */
   private base = 0;
 
+  /** Whether a checkpoint of `lsm` storage leaves records to a table. A damaged one may do so. */
+  needsTable = false;
+
   /**
    * Reads the valid entries of one file. Call it for a snapshot and then its WAL files, oldest
    * first.
@@ -49,6 +53,7 @@ export class SalvageReader {
     });
     const lost = (trailer?.count ?? reader.last ?? 0) - counts.readable;
     this.last = trailer?.number;
+    this.needsTable = file.version !== FORMAT_VERSION && counts.readable === 0 && this.last !== 0;
     if (lost === 0) this.base = this.last ?? 0;
     return { file: file.name, ...counts, lost, isEndDamaged: trailer === undefined };
   }

@@ -1,6 +1,7 @@
 /**
  * Offline repair of a damaged data directory. Collects the records that are still readable and
- * writes them to a new snapshot.
+ * writes them to a new snapshot. That snapshot always has the format of `log` storage, which a node
+ * with `lsm` storage migrates at its next start.
  */
 
 import { HashTrie } from '../hash-trie';
@@ -16,11 +17,16 @@ import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../store/rec
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';
-import { generationsOf, nextSuffix } from './generations';
+import { generationsOf, nextSuffix, tableOf } from './generations';
 import { RECORD_FILES } from './file-names';
 import { findNewerFormat, openFiles, recoverRecords } from './recovery';
 import { type FileReport, SalvageReader } from './salvage-reader';
-import { DISCARD_SNAPSHOT, INSTALL_SNAPSHOT, writeSnapshot } from './compaction';
+import {
+  DISCARD_SNAPSHOT,
+  INSTALL_SNAPSHOT,
+  type SnapshotContent,
+  writeSnapshot,
+} from './compaction';
 
 type Records = HashTrie<StoredRecord>;
 
@@ -28,8 +34,10 @@ export interface SalvagePlan {
   readonly kind: 'damaged';
   readonly reports: readonly FileReport[];
   readonly records: Records;
-  /** The number of client keys that have a value. */
+  /** The number of client keys in `records` that have a value. */
   readonly keys: number;
+  /** With `lsm` storage, the name of the table that holds the records that are not in the WAL. */
+  readonly table: string | undefined;
   /**
    * The suffix with which the current snapshot and WAL files are renamed, so that salvage does not
    * overwrite them.
@@ -38,10 +46,7 @@ export interface SalvagePlan {
 }
 
 export type SalvageDiagnosis =
-  | SalvagePlan
-  | { readonly kind: 'intact' }
-  | { readonly kind: 'lsm' }
-  | { readonly kind: 'newer'; readonly file: string };
+  SalvagePlan | { readonly kind: 'intact' } | { readonly kind: 'newer'; readonly file: string };
 
 /**
  * Reads the data directory and reports which records can be salvaged. Does not modify any file.
@@ -51,18 +56,22 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
   if (yield* isIntact()) return { kind: 'intact' };
   const records: Records = new HashTrie();
   const reports: FileReport[] = [];
+  let table: string | undefined;
   for (const generation of yield* generationsOf(names)) {
     const reader = new SalvageReader();
     for (const name of generation) {
       const file = yield* ChunkedFile.open(name);
-      if (file.version === TABLE_FORMAT_VERSION) return { kind: 'lsm' };
-      if ((file.version ?? 0) > FORMAT_VERSION) return { kind: 'newer', file: name };
+      const { version = 0 } = file;
+      if (version > FORMAT_VERSION && version !== TABLE_FORMAT_VERSION)
+        return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }
+    const ownTable = reader.needsTable ? tableOf(generation, names) : undefined;
     // Skip these files if they contain no client keys and were written while the node was missing
     // its data. A node creates such files when it starts empty after detecting damage.
-    if (!isDataComplete(reader.records.get(IDENTITY_KEY)) && countKeys(reader.records) === 0)
-      continue;
+    const isEmpty = ownTable === undefined && countKeys(reader.records) === 0;
+    if (isEmpty && !isDataComplete(reader.records.get(IDENTITY_KEY))) continue;
+    table ??= ownTable;
     for (const [key, record] of reader.records)
       records.set(key, mergeRecords(records.get(key), record));
     // Read older files only if the node was still rebuilding when it wrote these ones. Otherwise
@@ -70,7 +79,14 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
     if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;
   }
   records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });
-  return { kind: 'damaged', reports, records, keys: countKeys(records), suffix: nextSuffix(names) };
+  return {
+    kind: 'damaged',
+    reports,
+    records,
+    keys: countKeys(records),
+    table,
+    suffix: nextSuffix(names),
+  };
 }
 
 /**
@@ -78,7 +94,10 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
  * rename is the commit point: until then the node still counts as damaged, and the salvage can be
  * repeated.
  */
-export function* applySalvage({ records, suffix }: SalvagePlan): DiskTask<boolean> {
+export function* applySalvage({
+  records,
+  suffix,
+}: Pick<SnapshotContent, 'records'> & Pick<SalvagePlan, 'suffix'>): DiskTask<boolean> {
   const setAside = RECORD_FILES.flatMap((file): FileOperation[] => [
     { kind: 'rename', file, to: file + suffix },
     SYNC_DIRECTORY,
@@ -98,7 +117,8 @@ function* isIntact(): DiskTask<boolean> {
   return 'records' in found && isDataComplete(found.records.get(IDENTITY_KEY));
 }
 
-function countKeys(records: Records): number {
+/** Counts the client keys that have a value. */
+export function countKeys(records: SnapshotContent['records']): number {
   let keys = 0;
   for (const [key, { deleted }] of records)
     if (!deleted && !key.startsWith(INTERNAL_KEY_PREFIX)) keys++;

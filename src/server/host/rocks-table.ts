@@ -57,6 +57,7 @@ export interface EngineStatus {
 
 export class RocksTable implements Table {
   private readonly path: string;
+  private readonly readOnly: boolean;
   private database: RocksDatabase | undefined;
   /** The latest batch. The binding would commit concurrent batches in any order. */
   private lastWrite: Promise<unknown> = Promise.resolve();
@@ -66,9 +67,10 @@ export class RocksTable implements Table {
   constructor(
     private readonly binding: RocksBinding,
     directory: string,
-    private readonly options: { readonly readOnly?: boolean } = {},
+    { name = TABLE, readOnly = false } = {},
   ) {
-    this.path = join(directory, TABLE);
+    this.path = join(directory, name);
+    this.readOnly = readOnly;
   }
 
   get(key: string): Uint8Array | undefined | TableFailure {
@@ -200,7 +202,7 @@ export class RocksTable implements Table {
   private async execute(operation: TableOperation): Promise<void> {
     switch (operation.kind) {
       case 'tableOpen':
-        this.database ??= this.binding.open(this.path, { ...OPTIONS, ...this.options });
+        this.database ??= this.binding.open(this.path, { ...OPTIONS, readOnly: this.readOnly });
         return;
       case 'tableWrite':
         return this.write(operation.changes);

@@ -106,6 +106,45 @@ test('a directory of version 0.2 is migrated, and log storage then refuses it', 
   expect(readFileSync(out, 'utf8')).toMatch(/"key0","value":"only in the WAL"[^]*"keys":26/);
 });
 
+test.each([
+  ['before', false],
+  ['after', true],
+])(
+  'salvage recovers most keys of a single node, %s it has found the damage',
+  async (_, isFound) => {
+    const node = create();
+    const options = { storage: 'kind: lsm, snapshotEvery: 2000' };
+    const salvage = () => {
+      const flags = ['--data-dir', node.directory, '--yes'];
+      return String(spawnSync(process.execPath, [APPLICATION, 'salvage', ...flags]).stdout);
+    };
+    await node.start(options);
+    await fill(node, 2_500, 200);
+    await node.until(() => !readdirSync(node.directory).includes('log.old'));
+    await node.kill();
+    expect(salvage()).toContain('Nothing was changed');
+    corruptTable(node.directory, { onlyLargest: true });
+    if (isFound) {
+      await node.spawn(options);
+      await node.until(async () => {
+        await node
+          .forEachKey(1, async (client) => {
+            await client.send('KEYS', '*');
+          })
+          .catch(() => undefined);
+        return node.log.includes('loaded 0 records');
+      });
+      await node.kill();
+    }
+    const keys = Number(/Keys that can be recovered: (\d+)/.exec(salvage())?.[1]);
+    expect(keys).toBeGreaterThan(2_400);
+    expect(keys).toBeLessThan(2_500);
+    await node.start(options);
+    expect(await wrongKeys(node, upTo(2_500), 200)).toHaveLength(2_500 - keys);
+    expect(await node.metric('ringsim_keys')).toBe(keys);
+  },
+);
+
 test('recordings replay without the table', async () => {
   const node = create();
   const recordings = join(node.folder, 'recordings');

@@ -20,7 +20,7 @@ import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { command, requireNoPositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
-import { readTable } from './read-table';
+import { readTable } from '../../files/read-table';
 import { formatKeyCount, reportFailure } from './report';
 
 export const dump = command({
@@ -104,9 +104,9 @@ function dumpNode(directory: string, { id, peers }: Identity, out: string): Prom
         .map(({ value, expiresAt }) => ({ value: Buffer.from(value, 'latin1'), expiresAt }));
       write(entryOf(key, values));
     };
-    const problem = await runDiskTask(directory, readStoredRecords(visit), oneBufferPerFile());
-    if (problem === 'lsm') await readTable(directory, visit);
-    else if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
+    const found = await runDiskTask(directory, readStoredRecords(visit), oneBufferPerFile());
+    const problem = found === 'lsm' ? await readTable(directory, visit) : found;
+    if (problem !== undefined) throw new InputError(directory, PROBLEMS[problem]);
   });
 }
 

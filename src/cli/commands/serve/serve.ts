@@ -109,10 +109,9 @@ export const serve = command({
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (node.status().store!.isRebuilding && node.active!.ids().size === 1) {
           const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
-          const fix = settings.storage?.kind === 'lsm' ? 'restore a backup.' : `run: ${salvage}`;
           log.write(
             'salvageNeeded',
-            `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and ${fix}`,
+            `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and run: ${salvage}`,
           );
         }
       }, reject);

@@ -6,7 +6,6 @@ import type { Table, TableFailure } from '../../table';
 import type { DiskTask } from '../disk-task';
 import { openFiles } from '../recovery';
 import { Replay } from '../replay';
-import type { StoredRecordsProblem } from '../stored-records';
 import { BufferedTable } from './buffered-table';
 import { readCheckpoint } from './checkpoint-file';
 import { ROW } from './row-format';
@@ -28,7 +27,7 @@ export function* readTableRecords(
   table: Table,
   fail: (failure: TableFailure) => never,
   visit: (key: string, record: StoredRecord) => void,
-): DiskTask<StoredRecordsProblem | undefined> {
+): DiskTask<'damaged' | 'incomplete' | undefined> {
   const files = yield* openFiles();
   const records = new TableRecords(new BufferedTable(table, fail), NO_LOOKUPS);
   const { number = 0 } = records.rows.get(ROW.summary, summaryField) ?? {};

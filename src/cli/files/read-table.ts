@@ -1,0 +1,53 @@
+/** Reads the table of a stopped node that uses `lsm` storage, without modifying its files. */
+
+import { join } from 'node:path';
+import { InputError } from '../../common/input-error';
+import { readTableRecords } from '../../node/storage/lsm/stored-table-records';
+import type { StoredRecord } from '../../node/store/record';
+import { type Table, TABLE } from '../../node/table';
+import { RocksTable } from '../../server/host/rocks-table';
+import { loadRocksDb } from '../../server/host/rocksdb';
+import { runDiskTask } from './run-disk-task';
+
+class UnreadableRow extends Error {}
+
+/**
+ * Runs an action on an open table. Passes undefined if damage prevents opening the table.
+ * @param name the table's name in the data directory
+ * @throws InputError if the disk fails
+ */
+export async function withTable<T>(
+  directory: string,
+  name: string,
+  action: (table: Table | undefined) => Promise<T>,
+): Promise<T> {
+  const table = new RocksTable(await loadRocksDb(), directory, { name, readOnly: true });
+  try {
+    const opened = await table.perform({ kind: 'tableOpen' });
+    if (!opened.ok && opened.reason !== 'damaged')
+      throw new InputError(join(directory, name), `cannot be read: ${String(opened.code)}`);
+    return await action(opened.ok ? table : undefined);
+  } finally {
+    await table.close();
+  }
+}
+
+/** Visits the node's client keys. Returns the problem if its data cannot be read completely. */
+export function readTable(
+  directory: string,
+  visit: (key: string, record: StoredRecord) => void,
+): Promise<'damaged' | 'incomplete' | undefined> {
+  const fail = (): never => {
+    throw new UnreadableRow();
+  };
+  return withTable(directory, TABLE, async (table) => {
+    try {
+      return table === undefined
+        ? 'damaged'
+        : await runDiskTask(directory, readTableRecords(table, fail, visit));
+    } catch (error) {
+      if (error instanceof UnreadableRow) return 'damaged';
+      throw error;
+    }
+  });
+}
