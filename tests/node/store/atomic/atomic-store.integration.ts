@@ -1,7 +1,15 @@
 import { cluster } from '../../../../src/experiment/cluster';
 import type { Address } from '../../../../src/node/address';
+import { asBallot } from '../../../../src/node/store/atomic/ballot';
 import { type Change, changeOf } from '../../../../src/node/store/atomic/change';
-import type { AtomicMessage, ChangeResponse } from '../../../../src/node/store/atomic/messages';
+import type {
+  Accept,
+  AtomicMessage,
+  ChangeResponse,
+} from '../../../../src/node/store/atomic/messages';
+import { Promises } from '../../../../src/node/store/atomic/promises';
+import type { ReplicaRequest } from '../../../../src/node/store/messages';
+import { type Version, versionAt } from '../../../../src/node/store/record';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
 import { ProductionCluster } from '../../../support/production-cluster';
 
@@ -78,6 +86,33 @@ test.each([1, 2, 3])('contention causes no errors with skewed clocks and n%i dow
     for (let i = 0; i < 8; i++) next(i);
   });
   expect(problems).toEqual([]);
+});
+
+test('competing coordinators cause no errors', () => {
+  // Each node coordinates its own command once the other replicas have not responded.
+  const sim = start().inject({ ...lose('keyCommand'), for: 10_000 });
+  const [, second, third] = replicasOf(sim);
+  const responses = [beginIncrement(sim, second), beginIncrement(sim, third)];
+  // The rounds overlap, because no accept arrives before both have begun.
+  sim.inject({ ...lose('keyAccept'), for: 3_000 }).wait(5);
+  expect(responses.map(([first]) => first?.result?.number).sort()).toEqual(['1', '2']);
+});
+
+test('a stream of puts does not starve a change from a node with a slow clock', () => {
+  const sim = start(4);
+  const [primary] = replicasOf(sim);
+  const spare = [1, 2, 3, 4].find((node) => !replicasOf(sim).includes(node))!;
+  sim.inject({ clock: { nodes: [spare] }, stepTicks: -2_000 });
+  const responses = sim.await<ChangeResponse[]>((done) => {
+    const all: ChangeResponse[] = [];
+    const put = () => {
+      if (all.length > 0) done(all);
+      else sim.active(primary)!.router.submit({ operation: 'put', key: 'k', value: '1' }, put);
+    };
+    put();
+    sim.active(spare)!.router.change({ key: 'k', change: INCREMENT }, (r) => all.push(r));
+  });
+  expect(responses).toMatchObject([{ outcome: 'ok', result: { number: '2' } }]);
 });
 
 test('an increment is applied once if its coordinator crashes before it responds', () => {
@@ -191,6 +226,94 @@ describe('the promise of an abandoned round', () => {
     expect(
       replicasOf(sim).filter((node) => !before.includes(node) && isOpen(sim, node)),
     ).toHaveLength(1);
+  });
+});
+
+test('a finished round leaves no promise on disk and no timer', () => {
+  const sim = start();
+  change(sim, 1, INCREMENT);
+  sim.wait(20);
+  const timers = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.node.atomic!, 'onTimer'));
+  sim.wait(1);
+  const names = timers.flatMap(({ mock }) => mock.calls.map(([{ name }]) => name));
+  expect(names).not.toContain('consensusSweep');
+  const onRecovered = jest.spyOn(Promises.prototype, 'onRecovered');
+  sim.inject({ crash: { nodes: [1, 2, 3] }, restartAfter: 100 }).wait(4);
+  const recovered = [...onRecovered.mock.calls];
+  onRecovered.mockRestore();
+  expect(recovered).toEqual([]);
+  expect(sim.request(1, 'read', 'k')).toBe('1');
+});
+
+describe('a delayed message', () => {
+  /** Deletes the key. `earlier` is a version below the tombstone that no node has used. */
+  function withDeletedKey() {
+    const sim = new ProductionCluster({ nodes: 3, replication: { tombstoneGrace: '10s' } }).wait(3);
+    const earlier = versionAt(change(sim, 1, INCREMENT).version, 1, 1);
+    const { version: deleted } = change(sim, 1, changeOf({ action: 'delete' }));
+    return { sim: sim.wait(0.1), earlier, deleted };
+  }
+
+  /** Delivers an accept to n1, and returns whether n1 stores its value. */
+  function isAccepted(sim: ProductionCluster, version: Version, ringOffset = 0): boolean {
+    const { node } = sim.active(1)!;
+    const accept: Accept = {
+      kind: 'keyAccept',
+      key: 'k',
+      ring: node.ringVersion().requestTag + ringOffset,
+      record: { version: asBallot(version), deleted: false, value: 'late' },
+      receipts: { since: version, list: [] },
+      isIncremental: false,
+    };
+    sim.await<boolean>((done) => {
+      done(node.atomic!.onMessage(2, accept));
+    });
+    sim.wait(0.1);
+    return node.recordOf('k')?.value === 'late';
+  }
+
+  test('of a round is refused if the ring version has changed', () => {
+    const { sim, deleted } = withDeletedKey();
+    const later = { ...deleted, timestamp: deleted.timestamp + 1 };
+    expect([isAccepted(sim, later, 1), isAccepted(sim, later)]).toEqual([false, true]);
+  });
+
+  test('of a round is refused after the tombstone above it has been purged', () => {
+    const { sim, earlier } = withDeletedKey();
+    expect(sim.wait(20).active(1)!.node.recordOf('k')).toBeUndefined();
+    expect(isAccepted(sim, earlier)).toBe(false);
+  });
+
+  test('with a put is refused, although a blind write otherwise counts as overwritten', () => {
+    const { sim, earlier } = withDeletedKey();
+    const { host, node } = sim.active(1)!;
+    const send = jest.spyOn(host, 'send');
+    const put: ReplicaRequest = {
+      kind: 'replicaRequest',
+      client: 2,
+      request: 1,
+      operation: 'put',
+      key: 'k',
+      value: 'late',
+      version: earlier,
+      replicas: [],
+      options: { expiresAt: 0, home: 0, ring: 0, isBlind: true },
+    };
+    sim.await<undefined>((done) => {
+      node.onMessage(2, put);
+      done(undefined);
+    });
+    expect(send).toHaveBeenCalledWith(2, expect.objectContaining({ ok: false, reason: 'stale' }));
+  });
+
+  test('with a command is refused once its receipt may have been purged', () => {
+    const { sim, earlier } = withDeletedKey();
+    const retry = { type: 'change', key: 'k', change: INCREMENT, isRetry: true } as const;
+    const response = sim.wait(20).await<ChangeResponse>((done) => {
+      sim.active(1)!.node.atomic!.operations.submit({ ...retry, stamp: earlier }, done);
+    });
+    expect(response).toMatchObject({ outcome: 'unknown', reason: 'stale' });
+    expect(sim.request(1, 'read', 'k')).toBe('no such key');
   });
 });
 

@@ -291,3 +291,11 @@ test('a read is unknown if all replicas reject it with the wrong epoch', () => {
     { outcome: 'unknown', reason: 'wrong epoch', version: NO_VERSION },
   ]);
 });
+
+test('a repair does not complete a read if the replica may have promised to reject it', () => {
+  const { coordinator, ends } = reading('blocking');
+  coordinator.onReply(11, replyOf(recordOf(5)));
+  coordinator.onReply(12, replyOf(recordOf(3)));
+  coordinator.onHeld(12, [{ key: 'abcde', version: recordOf(5).version }], true);
+  expect(ends()).toEqual([expect.stringMatching(/^unknown/)]);
+});
