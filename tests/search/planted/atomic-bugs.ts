@@ -1,14 +1,18 @@
-/** Bugs in per-key consensus, each of which makes some history not linearizable. */
+/**
+ * Bugs in per-key consensus, each of which makes some history not linearizable. A promise that is
+ * lost in a restart or a stream, or a round with an outdated ring, needs too rare a schedule for a
+ * search. `tests/node/store/atomic/atomic-store.integration.ts` tests those cases directly.
+ */
 
 import type { PlantedBug } from './planted-bug';
 
-const scenario = 'tests/search/planted/atomic.yaml';
+const scenarioOf = (name: string) => `tests/search/planted/atomic-${name}.yaml`;
 
 export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'put ignores promise',
     effect: 'A plain write lands between the read and the write of an atomic operation.',
-    scenario: 'testcases/atomic.yaml',
+    scenario: scenarioOf('contention'),
     file: 'store/store.ts',
     right: 'conflictOf: (write) => this.atomic?.acceptor.conflictOf(write),',
     wrong: '',
@@ -16,7 +20,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'read ignores promise',
     effect: 'A read returns a record that a round of consensus in progress has not seen.',
-    scenario,
+    scenario: scenarioOf('fast-path'),
     file: 'store/store.ts',
     right: 'isPromised: (key) => this.atomic?.acceptor.promises.openOf(key) !== undefined,',
     wrong: '',
@@ -24,7 +28,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'retry without evidence',
     effect: 'A retried command is applied again after its receipt was lost.',
-    scenario,
+    scenario: scenarioOf('contention'),
     file: 'store/atomic/batch.ts',
     right: 'return order < 0 && covers(stamp, horizon)',
     wrong: 'return covers(stamp, horizon)',
@@ -32,32 +36,16 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'failure not proposed',
     effect: 'A failed condition is reported before a quorum has stored the value that it saw.',
-    scenario,
+    scenario: scenarioOf('contention'),
     file: 'store/atomic/key-queue.ts',
-    right: 'const { base, responses } = output;',
-    wrong: `const { base, responses } = output;
+    right: 'const { base, changes, effects, responses } = output;',
+    wrong: `const { base, changes, effects, responses } = output;
       responses.forEach((each, i) => each.result?.status === 'unmet' && batch[i]!.done(each));`,
-  },
-  {
-    name: 'promise not recovered',
-    effect: 'A restarted replica accepts a version that it has promised to reject.',
-    scenario,
-    file: 'store/atomic/promises.ts',
-    right: 'Object.assign(this.entryOf(key), { ballot, stored: ballot });',
-    wrong: '',
-  },
-  {
-    name: 'promise not streamed',
-    effect: 'A new or rebuilt replica accepts a version that its predecessor promised to reject.',
-    scenario,
-    file: 'store/streaming/sessions.ts',
-    right: 'this.view.promises?.()?.list() ?? []',
-    wrong: '[]',
   },
   {
     name: 'expiry not stored',
     effect: 'A key that one node has reported as expired reappears on a node with a slower clock.',
-    scenario,
+    scenario: scenarioOf('expiry'),
     file: 'store/coordinator/coordinator.ts',
     right: "hasExpired && typeof progress.requester === 'function'",
     wrong: 'false',
@@ -65,7 +53,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'receipt ignored',
     effect: 'A command that a competing coordinator has adopted is applied again.',
-    scenario,
+    scenario: scenarioOf('contention'),
     file: 'store/atomic/batch.ts',
     right: 'if (receipt !== undefined) return this.confirm(receipt);',
     wrong: '',
@@ -73,9 +61,41 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
   {
     name: 'read of a minority',
     effect: 'A read returns a record that only one replica has, and a later round discards it.',
-    scenario,
+    scenario: scenarioOf('fast-path'),
     file: 'store/coordinator/coordinator.ts',
     right: "return isChosen ? undefined : 'contended';",
     wrong: 'return undefined;',
+  },
+  {
+    name: 'prepare skipped',
+    effect: 'A coordinator proposes before a quorum has promised, and misses the latest write.',
+    scenario: scenarioOf('contention'),
+    file: 'store/atomic/round.ts',
+    right: 'if (!this.quorum.isMetBy(agreed)) return;',
+    wrong: "if (request.kind === 'keyAccept' && !this.quorum.isMetBy(agreed)) return;",
+  },
+  {
+    name: 'open promise removed',
+    effect: 'Cleanup removes a promise before its round has stored a record.',
+    scenario: scenarioOf('fast-path'),
+    file: 'store/atomic/promises.ts',
+    right: 'this.openOf(key) === undefined || (isOld && !isOwned(key))',
+    wrong: 'true',
+  },
+  {
+    name: 'promise during rebuild',
+    effect: 'A replica that has lost its disk takes part in rounds before it has its data again.',
+    scenario: scenarioOf('lost-disk'),
+    file: 'store/atomic/acceptor.ts',
+    right: 'if (!context.isIntact(key)) return false;',
+    wrong: 'if (replica.recovering) return false;',
+  },
+  {
+    name: 'round without joint quorum',
+    effect: 'During a ring change, two rounds succeed with quorums that do not intersect.',
+    scenario: scenarioOf('ring'),
+    file: 'store/atomic/round.ts',
+    right: 'if (!this.quorum.isMetBy(agreed)) return;',
+    wrong: 'if (agreed.length < this.quorum.required) return;',
   },
 ];
