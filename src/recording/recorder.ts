@@ -7,6 +7,7 @@ import type { NodeBoundary, NodeInput } from '../node/cluster/boundary';
 import type { ClusterHost, ClusterNodeOptions } from '../node/cluster/cluster-host';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { NodeQueries } from '../node/cluster/queries';
+import type { Message } from '../node/message';
 import {
   block,
   BLOCK_TYPES,
@@ -15,6 +16,7 @@ import {
   type RecordingHeader,
   valueBlock,
 } from './format/blocks';
+import { RepeatedMessages } from './format/repeated-messages';
 import { ValueEncoder } from './format/value-encoder';
 import { buildHost, listHostMembers } from './host-members';
 
@@ -33,6 +35,7 @@ export interface RecordingOutput extends Pick<RecordingHeader, 'ringsim' | 'cloc
 export class Recorder implements NodeBoundary {
   private readonly node: ClusterNode;
   private readonly encoder = new ValueEncoder();
+  private readonly messages = new RepeatedMessages();
   private isOn = true;
   /** Whether the node's own code is running. Queries also call the host, but are not recorded. */
   private isInNode = false;
@@ -54,7 +57,7 @@ export class Recorder implements NodeBoundary {
     output.write(filePrefix());
     output.write(valueBlock('header', { ringsim, options, constants, calls, clockOriginMicros }));
     const recordingHost = buildHost(calls, constants, {
-      call: (path, index) => this.intercept(functions.get(path)!, index, path.startsWith('disk.')),
+      call: (path, index) => this.intercept(functions.get(path)!, index, path),
       monotonicNow: () => (this.isInNode ? Math.floor(this.micros / 1000) : host.monotonicNow()),
       wallNow: () => (this.isInNode ? this.wall : host.wallNow()),
     });
@@ -99,7 +102,8 @@ export class Recorder implements NodeBoundary {
     this.isInNode = true;
     this.write(micros - this.micros);
     this.write(wall - this.wall);
-    this.write(input);
+    const isRepeated = input?.kind === 'ownMessage' && input.message === this.messages.takeOwn();
+    this.write(isRepeated ? null : input);
     this.micros = micros;
     this.wall = wall;
   }
@@ -117,15 +121,18 @@ export class Recorder implements NodeBoundary {
     if (this.finishedBytes >= BLOCK_BYTES) this.flush();
   }
 
-  /** @param omitsBytes whether a checksum of the bytes in the arguments is enough */
-  private intercept(call: (...args: unknown[]) => unknown, index: number, omitsBytes: boolean) {
-    const { encoder } = this;
+  private intercept(call: (...args: unknown[]) => unknown, index: number, path: string) {
+    const { encoder, messages } = this;
+    // A checksum is enough to compare the bytes that the node writes to its disk.
+    const omitsBytes = path.startsWith('disk.');
+    const isSend = RepeatedMessages.isSend(path);
     return (...args: unknown[]): unknown => {
       if (!this.isInNode) return call(...args);
       this.write(index + 1);
       this.write(args.length);
       encoder.omitsBytes = omitsBytes;
-      for (const argument of args) this.write(argument);
+      const previous = isSend ? messages.onSend(path, args.at(-1) as Message) : undefined;
+      for (const argument of args) this.write(isSend && argument === previous ? null : argument);
       encoder.omitsBytes = false;
       this.isInNode = false;
       let result;

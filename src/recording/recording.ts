@@ -3,6 +3,7 @@
 import { InputError } from '../common/input-error';
 import type { NodeInput } from '../node/cluster/boundary';
 import type { BootIdentity } from '../node/cluster/queries';
+import type { Message } from '../node/message';
 import { crc32 } from '../node/storage/crc32';
 import { decodeLatin1 } from '../node/utf8';
 import {
@@ -13,6 +14,7 @@ import {
   type RecordingEnd,
   type RecordingHeader,
 } from './format/blocks';
+import { RepeatedMessages } from './format/repeated-messages';
 import { ValueDecoder } from './format/value-decoder';
 
 export interface RecordingFile {
@@ -134,6 +136,7 @@ class BlockReader {
 export class StepReader {
   private readonly blocks: BlockReader;
   private readonly decoder = new ValueDecoder();
+  private readonly messages = new RepeatedMessages();
   private last = { index: -1, micros: 0, wall: 0 };
 
   constructor(private readonly recording: Recording) {
@@ -172,16 +175,27 @@ export class StepReader {
     const { decoder, last } = this;
     const micros = last.micros + decoder.readCount();
     const wall = last.wall + (decoder.read() as number);
-    const input = decoder.read() as Step['input'];
+    const input = this.decodeInput();
     const calls: HostCall[] = [];
     for (let number = decoder.readCount(); number !== 0; number = decoder.readCount()) {
       const name = this.recording.header.calls[number - 1];
       if (name === undefined) throw new RangeError('unknown host call');
       const args = decoder.readList();
+      if (RepeatedMessages.isSend(name)) {
+        const previous = this.messages.onSend(name, args.at(-1) as Message | null);
+        args[args.length - 1] ??= previous;
+      }
       calls.push({ name, args, hasThrown: decoder.read() === true, result: decoder.read() });
     }
     const error = decoder.read() as Step['error'];
     return { index: last.index + 1, micros, wall, input, calls, error };
+  }
+
+  private decodeInput(): Step['input'] {
+    const input = this.decoder.read() as Step['input'] | null;
+    if (input !== null && input?.kind !== 'ownMessage') return input;
+    const message = this.messages.takeOwn()!;
+    return input ?? { kind: 'ownMessage', message };
   }
 }
 

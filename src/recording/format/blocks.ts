@@ -12,7 +12,7 @@ import { ValueEncoder } from './value-encoder';
 export const RECORDING_EXTENSION = '.rec';
 export const MAGIC = 'ringsim recording\n';
 /** The format version. Increase it with every change that affects readers. */
-export const RECORDING_VERSION = 1;
+export const RECORDING_VERSION = 2;
 export const BLOCK_PREFIX_BYTES = 8;
 
 /**
@@ -26,7 +26,7 @@ export const BLOCK_PREFIX_BYTES = 8;
  *    arguments, whether it threw, and its result or `CallError`.
  * 4. A 0, and the message of the error that the step threw or undefined.
  *
- * Every other block holds one value, encoded independently.
+ * A message or input may be null; see `repeated-messages.ts`. Every other block holds one value, encoded independently.
  */
 export const BLOCK_TYPES = { header: 1, steps: 2, identity: 3, end: 4 } as const;
 
