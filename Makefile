@@ -27,6 +27,9 @@ METAFILE = --metafile=dist/meta/$(@F).json
 # Loaded only by commands that read YAML or compile a plug-in.
 LAZY := --external:yaml --external:zod --external:esbuild
 
+# An older Node.js skips this optional package when it installs the dependencies.
+INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --no-save --ignore-scripts --no-audit --no-fund
+
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
@@ -104,7 +107,7 @@ test-integration: build types
 
 # Tests `lsm` storage with RocksDB. Needs Node.js 22.18 or later; npm skips the binding on older ones.
 test-lsm: build
-	test -d node_modules/@harperfast/rocksdb-js || npm install --no-save --ignore-scripts --no-audit --no-fund
+	$(INSTALL_ROCKSDB)
 	$(BIN)/jest --ci --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
@@ -152,6 +155,7 @@ test-slow: build
 # Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
 # STORAGE=lsm tests that engine.
 test-cluster: build
+	$(if $(filter lsm,$(STORAGE)),$(INSTALL_ROCKSDB))
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
 	node dist/test-cluster.js
 
