@@ -91,7 +91,8 @@ export function encodeAmount(amount: unknown): string {
   const isExact = typeof amount === 'bigint' || Number.isSafeInteger(amount);
   const text = String(amount);
   if (isExact && parseInteger(text) !== undefined) return text;
-  throw invalid('amount', `must be a safe integer or a signed 64-bit bigint, got ${text}`);
+  const given = typeof amount === 'string' ? 'a string' : text;
+  throw invalid('amount', `must be a safe integer or a signed 64-bit bigint, got ${given}`);
 }
 
 export function checkCache(cache: ClientCacheOptions | undefined): CacheOptions | undefined {

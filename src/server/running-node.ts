@@ -141,7 +141,12 @@ function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity
   // Assume the default settings if `node.json` has none. Early releases supported only the defaults
   // and did not record them.
   const recorded = stored.settings ?? sharedSettings(defaultSettings());
-  const difference = describePermanentChange(sharedSettings(settings), recorded, id);
+  const dropsAtomic = stored.isAtomic === true && settings.store!.atomic !== true;
+  const difference =
+    describePermanentChange(sharedSettings(settings), recorded, id) ??
+    (dropsAtomic
+      ? `the data directory has replication.atomic on, and ${id} has it off`
+      : undefined);
   if (difference === undefined) return stored;
   throw new InputError(
     directory,

@@ -56,11 +56,26 @@ workload: { operations: [{ at: 7s, operation: increment, key: k, value: "1", coo
   expect(text).toMatch(/proposed 1 change of "k".*keyAccept to n\d was lost/s);
 });
 
+test('the explanation of a failed comparison names the expected value', () => {
+  const scenario = scenarioOf(
+    yamlOf(
+      ATOMIC,
+      `workload:
+  operations:
+    - { at: 6s, operation: put, key: k, value: a }
+    - { at: 7s, operation: compareAndSet, key: k, expected: b, value: c }`,
+    ),
+  );
+  const end = [...simulation(scenario).finish().events].findLast((e) => e.kind === 'completed')!;
+  expect(unwrap(explained(scenario, '1', end.id))).toContain('did not have the expected value "b"');
+});
+
 const operation = (fields: string) => `workload: { operations: [{ at: 7s, key: k, ${fields} }] }`;
 
 test.each([
   ['atomic: true', '', 'needs `clock: hybrid`'],
   [`${ATOMIC}, r: 1`, '', 'needs `r` and `w` above half of `n`'],
+  ['r: 1', operation('operation: setIfAbsent'), 'which needs `clock: hybrid`, `r` and `w` above'],
   ['clock: hybrid', operation('operation: setIfAbsent'), 'setIfAbsent needs `atomic: true`'],
   [
     'clock: vector',

@@ -39,11 +39,16 @@ export function requireAtomicChecks(scenario: Scenario): void {
 }
 
 /** @throws InputError unless the store can run the named atomic operation */
-export function requireAtomicStore(place: ErrorLocation, name: string, store: StoreOptions): void {
-  if (store.atomic === true) return;
+export function requireAtomicStore(
+  place: ErrorLocation,
+  name: string,
+  { store, ring }: Scenario['cluster'],
+): void {
+  if (store!.atomic === true) return;
+  const missing = missingForAtomic(store!, ring);
   const problem =
-    store.clock === 'vector'
+    store!.clock === 'vector'
       ? 'cannot be combined with `clock: vector`, which keeps concurrent writes as siblings'
-      : 'needs `atomic: true` under `replication`';
+      : `needs \`atomic: true\` under \`replication\`${missing === undefined ? '' : `, which needs ${missing}`}`;
   throw new InputError(place, `${name} ${problem}`);
 }

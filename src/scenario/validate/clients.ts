@@ -29,8 +29,7 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
     throw new InputError(cache, 'cannot be combined with `clock: vector`');
   const { mix } = clients;
   for (const name of ATOMIC_OPERATIONS)
-    if ((mix[name] ?? 0) > 0)
-      requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster.store);
+    if ((mix[name] ?? 0) > 0) requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster);
   const sum = Object.values(mix).reduce((all, share) => all + share, 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);

@@ -83,15 +83,19 @@ export function requireQuorumIntersection(
 export function requireOperation(
   place: ErrorLocation,
   step: Omit<OperationStep, 'id' | 'at'>,
-  { store, nodes }: Scenario['cluster'],
+  cluster: Scenario['cluster'],
 ): void {
+  const { store, nodes } = cluster;
   const { operation, key, value, coordinator, quorum, ttlTicks, expected } = step;
   requireKeyAndValue(place, key, value);
-  if (isAtomicOperation(operation)) requireAtomicStore(place, operation, store!);
+  if (isAtomicOperation(operation)) requireAtomicStore(place, operation, cluster);
   if (operation === 'increment' && parseInteger(value) === undefined)
     throw new InputError(place, 'increment needs a 64-bit integer as its `value`, such as "1"');
   if ((operation === 'compareAndSet') !== (expected !== undefined))
-    throw new InputError(place, '`expected` is required for compareAndSet, and applies only to it');
+    throw new InputError(
+      place,
+      '`expected` is required for compareAndSet, and applies only to it; use setIfAbsent to expect a missing key',
+    );
   if (expected !== undefined) requireKeyAndValue(place, key, expected);
   if (quorum !== undefined)
     requireOperationQuorum(withDetail(place, 'quorum'), operation, quorum, store!);

@@ -88,6 +88,10 @@ test('a node rejects a change to a permanent setting', async () => {
   await expect(nodes.start(1, { settings })).rejects.toThrow(
     'the data directory has replication.n 3, and node1 has 5: this setting cannot change',
   );
+  const plain = readSettings('c', Buffer.from('cluster: { replication: { atomic: false } }'));
+  await expect(nodes.start(1, { settings: plain })).rejects.toThrow(
+    'the data directory has replication.atomic on, and node1 has it off',
+  );
   await nodes.start(1);
   await nodes.end();
 });

@@ -10,7 +10,7 @@ import { isBallot } from '../../../node/store/atomic/ballot';
 import type { Reason } from '../../../node/store/messages';
 import type { Version } from '../../../node/store/record';
 import { describeChange } from '../../linearizability/models/store';
-import { describeEventWithTime } from '../format/describe-event';
+import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { describeConditions } from '../format/node-condition';
 import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
 import { MessageTracker } from '../trace/message-tracker';
@@ -24,6 +24,7 @@ interface References {
   readonly request?: number;
   readonly stamp?: Version;
   readonly ballot?: Version;
+  readonly options?: { readonly expected?: string };
 }
 
 /** Maximum number of lines in a section. */
@@ -39,7 +40,6 @@ const LABELS: Readonly<Record<string, string>> = {
 const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
   'no such key': 'The key had no value when the operation took effect.',
   exists: 'The key had a value when the operation took effect.',
-  mismatch: 'The key had another value than the expected one when the operation took effect.',
   'not an integer': 'The value or the sum was not a 64-bit integer.',
   'no quorum': "A majority of the key's replicas did not respond in time.",
   stale: 'A newer write replaced the evidence of whether an earlier attempt had taken effect.',
@@ -60,6 +60,8 @@ export class AtomicOutcomeExplainer implements Explainer {
   private hasBegun = false;
   /** Whether a node has started to execute the operation. */
   private isInvoked = false;
+  /** The value that a compare-and-set requires, quoted and preceded by a space. */
+  private expected = '';
 
   constructor(private readonly event: AnsweredEvent | OutcomeEvent) {}
 
@@ -70,6 +72,8 @@ export class AtomicOutcomeExplainer implements Explainer {
     this.hasBegun ||= isOwn && (kind === 'asked' || kind === 'invoked');
     if (!this.hasBegun || id > this.event.id) return;
     this.isInvoked ||= isOwn && kind === 'invoked';
+    const expected = isOwn ? data.options?.expected : undefined;
+    if (expected !== undefined) this.expected = ` ${quoteValue(expected)}`;
     const isOnKey = data.key === this.event.key;
     if (kind === 'sent') {
       if (isOnKey) this.requests.add(requestOf(data));
@@ -125,6 +129,8 @@ export class AtomicOutcomeExplainer implements Explainer {
 
   private reason(): string {
     const { event, end } = this;
+    if (event.reason === 'mismatch')
+      return `The key did not have the expected value${this.expected} when the operation took effect.`;
     if (event.reason !== '') return CAUSES[event.reason] ?? '';
     if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;

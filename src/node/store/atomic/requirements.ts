@@ -3,7 +3,7 @@
 import type { RingSettings } from '../../ring/ring-settings';
 import type { StoreOptions } from '../store';
 
-/** Describes the first setting that rules out atomic operations, if there is one. */
+/** Lists the settings that atomic operations still need. Returns undefined if there are none. */
 export function missingForAtomic(store: StoreOptions, ring: RingSettings): string | undefined {
   const { replicas, readQuorum, writeQuorum, quorum, clock, ties, rebalance } = store;
   const needs: readonly (readonly [boolean, string])[] = [
@@ -17,5 +17,6 @@ export function missingForAtomic(store: StoreOptions, ring: RingSettings): strin
     [ring.pending !== 'none', '`ring.pending: slot` or `inflate`'],
     [ring.streamFrom === 'replaced', '`ring.streamFrom: replaced`'],
   ];
-  return needs.find(([isMet]) => !isMet)?.[1];
+  const missing = needs.filter(([isMet]) => !isMet).map(([, setting]) => setting);
+  return missing.length === 0 ? undefined : missing.join(', ');
 }

@@ -15,7 +15,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   'upgrade pending':
     'atomic operations start once every node supports them; upgrade or remove the remaining nodes',
   'not atomic':
-    'atomic operations need the default clock and ring settings, and r and w above half of n',
+    'replication.atomic is off; it needs the default clock and ring settings, and r and w above half of n',
   [OUT_OF_MEMORY]:
     'a node is at its memory limit; delete keys, give the nodes more memory, or set storage.kind to lsm for data larger than memory',
   'clock skew':
