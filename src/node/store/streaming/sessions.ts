@@ -8,7 +8,12 @@
 import type { Address } from '../../address';
 import type { Host, TimerId, TimerKind } from '../../host';
 import { invariant } from '../../invariant';
-import { type TokenRange, subtractRange, mergeRanges } from '../../ring/placement/token-range';
+import {
+  type TokenRange,
+  intersectRanges,
+  subtractRange,
+  mergeRanges,
+} from '../../ring/placement/token-range';
 import { promisedKeyOf, type Promises } from '../atomic/promises';
 import {
   bytesOfEntries,
@@ -54,7 +59,7 @@ export interface StreamSession {
    * complete when this map and `remaining` are both empty.
    */
   readonly missing: Map<string, Version>;
-  /** The number of keys that the source has listed since the last request. */
+  /** The number of keys that the source has listed since the last request, without duplicates. */
   listedCount: number;
   /** Whether a key list or a record has arrived since the retry timer last fired. */
   hasProgressed: boolean;
@@ -203,9 +208,14 @@ export class StreamSessions {
     }
     stream.hasProgressed = true;
     stream.isSourceIntact &&= whole;
-    for (const list of lists) recordList(stream, list);
+    for (const list of lists) {
+      // The response to a repeated request must not cause a request of its own. Otherwise each
+      // retry would make a slow source list every later page once more.
+      if (intersectRanges(stream.remaining, [list]).length > 0)
+        stream.listedCount += list.entries.length;
+      recordList(stream, list);
+    }
     const entries = lists.flatMap((list) => list.entries);
-    stream.listedCount += entries.length;
     const missingEntries = entries.filter(({ key, version }) => !this.hasVersion(key, version));
     for (const { key, version } of missingEntries) stream.missing.set(key, version);
     const wanted: string[] = [];

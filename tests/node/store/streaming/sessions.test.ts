@@ -197,6 +197,16 @@ test('keys are listed page by page, each after the previous page is stored', () 
   expect(Math.max(...told)).toBeLessThan(1_100);
 });
 
+test('a page that arrives twice does not make the source list the next one twice', () => {
+  const keys = Array.from({ length: 2_500 }, (_, i) => `${i}:k`);
+  const { requests, list, hear } = streaming(keys, ALL, 3983);
+  const page = list(requests()[0]!);
+  hear(...page);
+  expect(requests()).toHaveLength(1);
+  hear(...page);
+  expect(requests()).toEqual([]);
+});
+
 test('keys that share a token are listed together', () => {
   const { ends, requests, list, hear } = streaming(['1:a', '2:b', '2:c', '3:d']);
   const told = list(requests()[0]!);
