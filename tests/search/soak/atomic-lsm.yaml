@@ -1,11 +1,11 @@
-# testcases/atomic.yaml with lsm storage, for long searches.
+# A shorter form of testcases/atomic.yaml with lsm storage, for long searches.
 name: atomic operations with lsm storage
-duration: 4s
+duration: 2s
 cluster:
-  nodes: 5
+  nodes: 4
   membership: { protocol: lifeguard }
   # Frequent checkpoints move records and promises into the table.
-  storage: { kind: lsm, fsync: always, snapshotEvery: 40 }
+  storage: { kind: lsm, fsync: always, snapshotEvery: 20 }
   ring:
     {
       policy: operator,
@@ -29,9 +29,9 @@ cluster:
     tombstoneGrace: 3s
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
-  clients: 5
+  clients: 4
   ratePerClient: 15/s
-  keys: 5
+  keys: 4
   mix: { read: 35%, put: 20%, delete: 5%, setIfAbsent: 5%, compareAndSet: 10%, increment: 25% }
   timeout: 300ms
 expect: [linearizable]
