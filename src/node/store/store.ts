@@ -718,6 +718,9 @@ export class Store {
         this.stabilizer.onCopyStored(key, from);
         this.streams.onCopyStored(key);
       },
+      accepted: (key) => {
+        this.stabilizer.handOffIfUnowned(key);
+      },
       writeEnded: () => {
         this.stabilizer.onWriteEnded();
       },

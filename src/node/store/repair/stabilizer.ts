@@ -162,7 +162,11 @@ export class Stabilizer {
     exchange.onCopy(key);
     const stored = replica.get(key);
     if (stored !== undefined) exchange.sendHeld(from, [{ key, version: stored.version }]);
-    // If this node does not own the key, forward the record to its owners.
+    this.handOffIfUnowned(key);
+  }
+
+  /** Hands a newly stored record over to its owners, unless this node is one of them. */
+  handOffIfUnowned(key: string): void {
     if (!this.isOwnedHere(key)) this.onWritten(key, []);
   }
 

@@ -115,6 +115,8 @@ export interface ReplicaListener {
   written(key: string, replicas: readonly ReplicaIdentity[]): void;
   /** A record from another replica was stored, or the local record was already at least as new. */
   copyStored(key: string, from: Address): void;
+  /** The record of a round of consensus was stored. The ring may have changed meanwhile. */
+  accepted(key: string): void;
   /**
    * Called when a write has succeeded or failed. A key cannot be dropped while a write to it is in
    * flight, so the listener may now retry.
@@ -558,6 +560,7 @@ export class Replica {
         const { version } = this.records.get(key)!;
         this.record({ kind: 'copied', key, from: purpose.from, version });
         if (purpose.kind === 'copy') this.listener.copyStored(key, purpose.from);
+        else this.listener.accepted(key);
       }
       purpose.done?.(stored);
     }

@@ -77,6 +77,7 @@ function setUp(
   const replica: Replica = new Replica(host, options, storage, {
     written: (key) => told.push(`written ${key}`),
     writeEnded: () => undefined,
+    accepted: () => undefined,
     copyStored: (key, from) => told.push(`copy of ${key} from n${from}`),
     recovered: () => told.push('recovered'),
     graceEnded: (key) => replica.purge(key),
