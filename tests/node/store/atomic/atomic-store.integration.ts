@@ -278,6 +278,25 @@ describe('a delayed message', () => {
     expect([isAccepted(sim, later, 1), isAccepted(sim, later)]).toEqual([false, true]);
   });
 
+  test('of a round is dropped if the node no longer owns the key once it is stored', () => {
+    const sim = start(4);
+    const { version } = change(sim, 1, INCREMENT);
+    const { node } = sim.active([1, 2, 3, 4].find((each) => !replicasOf(sim).includes(each))!)!;
+    const accept: Accept = {
+      kind: 'keyAccept',
+      key: 'k',
+      ring: node.ringVersion().requestTag,
+      record: { version, deleted: false, value: '1' },
+      receipts: { since: version, list: [] },
+      isIncremental: false,
+    };
+    sim.await<boolean>((done) => {
+      done(node.atomic!.onMessage(2, accept));
+    });
+    sim.wait(5);
+    expect(node.recordOf('k')).toBeUndefined();
+  });
+
   test('of a round is refused after the tombstone above it has been purged', () => {
     const { sim, earlier } = withDeletedKey();
     expect(sim.wait(20).active(1)!.node.recordOf('k')).toBeUndefined();
