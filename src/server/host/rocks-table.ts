@@ -24,7 +24,8 @@ const OPTIONS = {
   keyEncoding: 'binary',
   // There is only one writer. An optimistic commit could still fail if it overlaps a flush.
   pessimistic: true,
-  writeBufferSize: 16 * MIB,
+  // Larger than the WAL at a checkpoint, so that each checkpoint adds only one file to compact.
+  writeBufferSize: 24 * MIB,
   maxWriteBufferNumber: 3,
   maxWriteBufferSizeToMaintain: 1,
   // One thread for flushes and one for compactions.
