@@ -17,6 +17,11 @@ import { Peers } from '../net/peers';
 
 /** The longest delay that `setTimeout` supports; a longer one would fire immediately. */
 const TIMER_DELAY_MAX_MS = 0x7fff_ffff;
+/**
+ * How many consecutive batches of a node's messages to itself are delivered before the event loop
+ * continues. Without a limit, an endless exchange would block all I/O.
+ */
+const OWN_BATCHES_MAX = 8;
 
 /** Why a node stopped itself or asked to be restarted. */
 export type SessionExit =
@@ -52,8 +57,10 @@ export class MachineHost implements ClusterHost {
   private readonly identity: IdentityWriter;
   private readonly timers = new Map<TimerId, NodeJS.Timeout | NodeJS.Immediate>();
   private lastTimer = 0;
-  /** Messages that the node sent to itself in this turn of the event loop. */
+  /** Messages that the node sent to itself and that have not been delivered yet. */
   private toSelf: Message[] = [];
+  /** The number of consecutive batches of `toSelf` that each caused the next one. */
+  private ownBatches = 0;
   private node: NodeBoundary | undefined;
   private isHandling = false;
   /** Inputs that the node's own replies and events caused while it was handling another input. */
@@ -134,7 +141,10 @@ export class MachineHost implements ClusterHost {
   }
 
   sendToSelf(message: Message): void {
-    if (this.toSelf.push(message) === 1) setImmediate(this.deliverOwn);
+    if (this.toSelf.push(message) > 1) return;
+    // Delivery within this turn lets the resulting messages share its socket writes.
+    if (this.ownBatches < OWN_BATCHES_MAX) process.nextTick(this.deliverOwn);
+    else setImmediate(this.deliverOwn);
   }
 
   discard(): void {
@@ -186,7 +196,9 @@ export class MachineHost implements ClusterHost {
   private readonly deliverOwn = (): void => {
     const messages = this.toSelf;
     this.toSelf = [];
+    this.ownBatches++;
     for (const message of messages) this.deliver({ kind: 'ownMessage', message });
+    if (this.toSelf.length === 0) this.ownBatches = 0;
   };
 
   private schedule(timer: TimerId, delay: number, then: () => void): void {

@@ -1,0 +1,40 @@
+import { tmpdir } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { MachineHost } from '../../../src/server/host/machine-host';
+
+/**
+ * Runs a node that answers each of its own messages with another one, up to `count` in all. Returns
+ * how many were delivered before the next turn of the event loop.
+ */
+async function exchangeWithSelf(count: number): Promise<number> {
+  const ignore = () => undefined;
+  const host = new MachineHost({
+    directory: tmpdir(),
+    credentials: {},
+    record: ignore,
+    exited: ignore,
+  });
+  let delivered = 0;
+  const nextTurnStarted = nextTurn();
+  host.run(
+    {
+      queries: undefined,
+      handle: ({ kind }) => {
+        if (kind === 'ownMessage') delivered++;
+        if (delivered < count) host.sendToSelf({ kind: 'ping' });
+      },
+    },
+    undefined,
+  );
+  await nextTurnStarted;
+  await host.close();
+  return delivered;
+}
+
+test('a short exchange of a node with itself ends within one turn of the event loop', async () => {
+  expect(await exchangeWithSelf(3)).toBe(3);
+});
+
+test('a long exchange of a node with itself does not block the event loop', async () => {
+  expect(await exchangeWithSelf(1000)).toBeLessThan(20);
+});
