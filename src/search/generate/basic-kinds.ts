@@ -9,7 +9,6 @@ import type { Stream } from '../../simulation/random';
 import { clockJump } from './clock-jump';
 import {
   type FaultKinds,
-  type FaultTargets,
   isolating,
   links,
   missedWrites,
@@ -39,20 +38,18 @@ const TRIGGER_EVENTS = [
   'ringChanged',
 ] as const;
 
-/** The tick by which a new node has normally made its first writes durable. */
-const STORAGE_INITIALIZED_TICK = 50;
-
 export const BASIC_KINDS: FaultKinds = {
   crash: {
     faultClass: 'outages',
-    steps: (draw, span, targets) => crashSome(draw, span, targets, {}),
+    steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
   },
   'crash after an event': {
     faultClass: 'outages',
-    steps: (draw, span, { nodes }) => {
+    steps: (draw, span, { nodes, firstRestartTick }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
-      return [triggeredStep(draw, span, node, action)];
+      const since = Math.min(span.at, Math.max(span.since, firstRestartTick));
+      return [triggeredStep(draw, { ...span, since }, node, action)];
     },
   },
   'partition after an event': {
@@ -263,8 +260,10 @@ export const BASIC_KINDS: FaultKinds = {
   'power failure': {
     faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
-    steps: (draw, span, targets) =>
-      crashSome(draw, span, targets, { unsynced: oneOf(draw, ['lost', 'torn'] as const) }),
+    steps: (draw, span, { nodes }) => {
+      const unsynced = oneOf(draw, ['lost', 'torn'] as const);
+      return crashes(draw, span, { crash: someNodes(draw, nodes), unsynced });
+    },
   },
   // Cuts power while the disk is full, to test that the rollback of a failed WAL append is
   // crash-safe.
@@ -337,21 +336,6 @@ function crashes(
     { id, at, ...crash, ...atFirst, restartAfter },
     { id: `${id} again`, at: again, ...crash, restartAfter },
   ];
-}
-
-/**
- * Crashes a random set of nodes. A node that crashes before it has initialized its storage cannot
- * distinguish the crash from a lost disk and abstains from ring votes, so only one node may crash that early.
- */
-function crashSome(
-  draw: Stream,
-  span: Span,
-  { nodes, hasLog, hasOperatorRing }: FaultTargets,
-  options: { readonly unsynced?: 'lost' | 'torn' },
-): FaultStep[] {
-  const crash = someNodes(draw, nodes);
-  const isTooEarly = hasLog && hasOperatorRing && span.at < STORAGE_INITIALIZED_TICK;
-  return isTooEarly && crash.nodes.length > 1 ? [] : crashes(draw, span, { crash, ...options });
 }
 
 /** Creates a fault step that fires shortly after the node emits an event in `TRIGGER_EVENTS`. */

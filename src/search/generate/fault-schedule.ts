@@ -75,7 +75,9 @@ interface Period {
 export function generateFaults(random: RandomRoot, settings: FaultSettings): GeneratedFaults {
   const { targets, classes, required, mayStartNodes } = settings;
   const focus = pickFocus(random.stream('search: focus'), targets, classes);
-  const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
+  const isAllowed = (fault: readonly FaultStep[]) =>
+    (mayStartNodes || !fault.some(startsNodes)) &&
+    !fault.some((step) => restartsTooEarly(step, targets));
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(KINDS)) {
@@ -100,6 +102,11 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   }
   const last = blackout(random, settings);
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
+}
+
+function restartsTooEarly(step: FaultStep, { firstRestartTick }: FaultTargets): boolean {
+  if (!('crash' in step && 'restartAfter' in step)) return false;
+  return (('at' in step ? step.at : step.first) ?? 0) < firstRestartTick;
 }
 
 function startsNodes(step: FaultStep): boolean {

@@ -18,6 +18,8 @@ import { oneOf, someOf } from './random-choice';
  * steps short for large clusters.
  */
 const TARGETS_MAX = 500;
+/** The time that a new node normally needs to make its first write durable. */
+const FIRST_WRITE_TICKS = 50;
 /** Maximum number of workload keys that faults target. */
 const KEYS_MAX = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
@@ -67,6 +69,10 @@ export function faultTargetsOf(
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
     hasOperatorRing,
+    firstRestartTick:
+      hasOperatorRing && hasWal(cluster.storage) && cluster.preset === undefined
+        ? FIRST_WRITE_TICKS
+        : 0,
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
