@@ -44,7 +44,11 @@ export class Replayer {
   private readonly timerKinds = new Map<string, TimerKind>();
   private breakpoint: { readonly call: number; readonly visit: () => void } | undefined;
 
-  constructor(private readonly recording: Recording) {
+  /** @param onStep called with each step before it is replayed */
+  constructor(
+    private readonly recording: Recording,
+    private readonly onStep?: (step: Step) => void,
+  ) {
     this.reader = recording.steps();
   }
 
@@ -93,6 +97,7 @@ export class Replayer {
   private replayStep(): boolean {
     const step = this.difference === undefined ? this.reader.next() : undefined;
     if (step === undefined) return false;
+    this.onStep?.(step);
     this.step = step;
     this.nextCall = 0;
     let error;

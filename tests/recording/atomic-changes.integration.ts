@@ -90,6 +90,36 @@ test('explain follows the reply to a change across the nodes', async () => {
   expect(text).toMatch(/promised to reject.* proposed 1 change of "k".* received keyResponse/);
 });
 
+test('the causal chain of a timeout does not lead to the request that started the timer', async () => {
+  const cluster = atomicCluster();
+  change(cluster, 0, INCREMENT);
+  cluster.stop(1);
+  cluster.stop(2);
+  change(cluster, 0, INCREMENT);
+  cluster.save(a.here.at('rec'));
+  const { text } = await cli('explain', 'rec', '--key', 'k');
+  expect(text).toMatch(/Causal chain.*"consensusSweep" fired.* issued the increment/);
+  expect(new Set(text.match(/\(request \d+\)/g)).size).toBe(1);
+});
+
+test('explain says why a key had no value, and labels internal reads', async () => {
+  const cluster = atomicCluster();
+  const remove = { operation: 'delete', key: 'd', value: '' } as const;
+  change(cluster, 0, { action: 'set', operand: 'brief', expiry: 'after', time: 100 });
+  cluster.put(0, 'd', 'old');
+  cluster.execute(0, 'route', remove);
+  cluster.wait(200);
+  cluster.get(0, 'k');
+  cluster.execute(0, 'route', remove);
+  cluster.save(a.here.at('rec'));
+  const expired = (await cli('explain', 'rec', '--key', 'k')).text;
+  expect(expired).toMatch(/"brief" was written by the put of "k".* had a TTL and had expired/);
+  expect(expired).toContain('executed the internal read of "k", which found no value');
+  const deleted = (await cli('explain', 'rec', '--key', 'd')).text;
+  expect(deleted).toMatch(/"old" was written by the put.* was deleted by the delete of "d"/);
+  expect(deleted).not.toContain('found nothing');
+});
+
 test('check finds a lost update', async () => {
   const cluster = atomicCluster();
   change(cluster, 0, INCREMENT);

@@ -1,7 +1,8 @@
-import { cpSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import '../../src/jest';
 import type { ClientReply } from '../../src/node/client/client-messages';
+import { valueBlock } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
   RecordedCluster,
@@ -199,6 +200,38 @@ describe('a stale read', () => {
       'n3: the request has no recorded arrival (the recordings of n3 are incomplete)',
     );
   });
+});
+
+test('a reply that is not found is reported with the recording that stopped early', async () => {
+  const cluster = new RecordedCluster({ ids: ['node1'] });
+  cluster.flush(0);
+  cluster.kill(0);
+  cluster.save(a.here.at('rec'));
+  appendFileSync(a.here.at('rec', 'node1.1.rec'), valueBlock('end', { problem: 'it is full' }));
+  for (const flag of ['--key=late', '--at=2h'])
+    expect((await cli('explain', 'rec', flag)).text).toContain('1.rec stopped early: it is full.');
+});
+
+test.each(['replay', 'view', 'check', 'explain'])(
+  '%s says what to pass instead of a directory without recordings',
+  async (command) => {
+    mkdirSync(a.here.at('data'));
+    const { code, text } = await cli(command, 'data');
+    expect(text).toMatch(/contains no recordings.*; pass a directory written by --record/);
+    expect(code).toBe(2);
+  },
+);
+
+test('replay names missing recordings, and explain maps names to node IDs', async () => {
+  const cluster = new RecordedCluster({ ids: ['a', 'b', 'c'] });
+  cluster.put(0, 'k', 'v');
+  cluster.save(a.here.at('rec'));
+  expect((await cli('replay', 'rec')).text).not.toContain('no recording');
+  rmSync(a.here.at('rec', 'c.1.rec'));
+  const { code, text } = await cli('replay', 'rec');
+  expect(text).toContain('There is no recording of c. The replay matches all 2 recordings.');
+  expect(code).toBe(0);
+  expect((await cli('explain', 'rec', '--key', 'k')).text).toMatch(/Nodes: .*n5366200 is a\b/);
 });
 
 test('bad arguments are reported', async () => {

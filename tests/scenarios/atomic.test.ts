@@ -70,6 +70,23 @@ test('the explanation of a failed comparison names the expected value', () => {
   expect(unwrap(explained(scenario, '1', end.id))).toContain('did not have the expected value "b"');
 });
 
+test('the explanation of a missing value names the write whose TTL an increment kept', () => {
+  const scenario = scenarioOf(
+    yamlOf(
+      ATOMIC,
+      `workload:
+  operations:
+    - { at: 6s, operation: put, key: k, value: "1", ttl: 1s }
+    - { at: 6500ms, operation: increment, key: k, value: "1" }
+    - { at: 8s, operation: read, key: k }`,
+    ),
+  );
+  const end = [...simulation(scenario).finish().events].findLast((e) => e.kind === 'completed')!;
+  const text = unwrap(explained(scenario, '1', end.id));
+  expect(text).toMatch(/"2" was written by the increment.* had a TTL and had expired/s);
+  expect(text).not.toContain('other requests');
+});
+
 const operation = (fields: string) => `workload: { operations: [{ at: 7s, key: k, ${fields} }] }`;
 
 test.each([

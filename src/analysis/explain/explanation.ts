@@ -10,6 +10,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { formatCausalChain } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
+import { cutAtOtherRequest } from './trace/own-causes';
 import { renderDiagram } from './format/diagram';
 import type {
   EventAnalysis,
@@ -63,22 +64,21 @@ export class Explanation {
     const { tickMicros } = scenario;
     const context: ExplainContext = { scenario, faults: plan.faults, tickMicros, trace, changes };
     const analysis = this.explainer.analyze(context);
-    const nodes = this.nodesOf(analysis);
+    const { chain, lines } = this.chainOf(analysis, context);
+    const causes = chain.slice(0, DRAWN_MAX).flatMap((id) => trace.causes.get(id) ?? []);
+    const nodes = this.nodesOf(analysis, causes);
     const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
     const parts: Section[] = [
       ...(scenario.cluster.store === undefined || MEMBERSHIP_KINDS.includes(event.kind)
         ? []
         : [clusterStateSection(nodes, context)]),
       { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
-      {
-        title: 'Causal chain, latest first:',
-        lines: formatCausalChain(trace.chain, trace.causes, context),
-      },
+      { title: 'Causal chain, latest first:', lines },
     ];
     const prose = [title, ...[...analysis.parts, ...parts].flatMap(formatSection)];
     const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
     if (nodes.length === 0) return { lines: text };
-    const drawing = this.drawingOf(analysis, nodes, context);
+    const drawing = this.drawingOf(analysis, nodes, causes, context);
     return {
       lines: [...text, '', ...renderDiagram(drawing)],
       picture: { title, parts, ...drawing },
@@ -86,24 +86,22 @@ export class Explanation {
   }
 
   /** Returns the nodes involved, most relevant first. */
-  private nodesOf(analysis: EventAnalysis): string[] {
+  private nodesOf(analysis: EventAnalysis, causes: readonly SimulationEvent[]): string[] {
     const own = this.event.node === undefined ? [] : [this.event.node];
-    return [
-      ...new Set([
-        ...own,
-        ...analysis.nodes,
-        ...this.recentCauses().flatMap(({ node }) => node ?? []),
-      ]),
-    ];
+    return [...new Set([...own, ...analysis.nodes, ...causes.flatMap(({ node }) => node ?? [])])];
   }
 
-  /** Returns the most recent part of the causal chain, starting with the event itself. */
-  private recentCauses(): SimulationEvent[] {
-    const { chain, causes } = this.trace;
-    return chain
-      .slice(0, DRAWN_MAX)
-      .map((id) => causes.get(id))
-      .filter((event) => event !== undefined);
+  /** Returns the IDs of the causes to show, starting with the event itself, and their text. */
+  private chainOf({ start }: EventAnalysis, context: ExplainContext) {
+    const { trace } = this;
+    const own = start && cutAtOtherRequest(trace, start);
+    const chain = own ?? trace.chain;
+    const lines = formatCausalChain(chain, trace.causes, context);
+    if (start !== undefined && own !== undefined) {
+      const first = formatCausalChain([start.id], new Map([[start.id, start]]), context);
+      lines.push('... events shared with other requests omitted', ...first);
+    }
+    return { chain, lines };
   }
 
   /** Describes the most recent active faults that affect the given nodes. */
@@ -126,9 +124,9 @@ export class Explanation {
   private drawingOf(
     analysis: EventAnalysis,
     nodes: readonly string[],
+    causes: readonly SimulationEvent[],
     context: ExplainContext,
   ): Drawing {
-    const causes = this.recentCauses();
     // Start the diagram at the earliest entry that the explainer found relevant. The causal chain
     // is a poor starting point, because it can reach back to a node's boot.
     const recent = analysis.marks.filter(({ weight }) => weight < 4);

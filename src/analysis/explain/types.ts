@@ -1,5 +1,6 @@
 /** Types shared by the explainers and the code that renders their output. */
 
+import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
@@ -64,6 +65,8 @@ export interface EventAnalysis {
   readonly marks: readonly DiagramMark[];
   /** The nodes involved, most relevant first. */
   readonly nodes: readonly string[];
+  /** The start of the explained operation. If set, the causal chain omits other requests. */
+  readonly start?: SimulationEvent | undefined;
 }
 
 /** The facts about a run that explainers need to format their findings. */

@@ -23,6 +23,9 @@ import { checkRecordings } from './recordings/check-recordings';
 
 const FILE_MIB_MAX = 128;
 const BUDGET_MAX = 1e14;
+/** Completes the error message "is a directory, not ...". */
+const DIRECTORY_ADVICE =
+  'a history file, and contains no recordings; pass a directory written by --record';
 const JSON_VERSION = 1;
 
 /** The possible results of a file. The first one that occurs determines the exit code. */
@@ -177,7 +180,7 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
 
 function readText(file: string): string {
   const bytesMax = FILE_MIB_MAX * 1024 * 1024;
-  const bytes = readLimited(file, bytesMax, 'a history file');
+  const bytes = readLimited(file, bytesMax, DIRECTORY_ADVICE);
   if (bytes.length <= bytesMax) return decodeText(file, bytes);
   throw new InputError(
     file,

@@ -34,7 +34,11 @@ import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { PluginPaths } from '../../scenario/builder/plugins';
 import { parseIntegerFlag } from '../flags/integer-flag';
-import { areRecordings, rejectSimulationFlags } from './recordings/arguments';
+import {
+  areRecordings,
+  rejectOtherDirectories,
+  rejectSimulationFlags,
+} from './recordings/arguments';
 import { replayRecordings } from './recordings/replay-recordings';
 import { replayUntil } from './recordings/replay-until';
 
@@ -77,6 +81,7 @@ export const replay = command({
           : await replayUntil(given, parseIntegerFlag('--until', until, 1, EVENT_ID_MAX));
       return isSame ? 0 : NOT_DETERMINISTIC;
     }
+    rejectOtherDirectories(given);
     const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the replay command takes only one saved run');

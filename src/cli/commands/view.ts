@@ -25,7 +25,11 @@ import { parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../workers/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
 import { endingAt } from '../../search/shrink/times';
-import { areRecordings, rejectSimulationFlags } from './recordings/arguments';
+import {
+  areRecordings,
+  rejectOtherDirectories,
+  rejectSimulationFlags,
+} from './recordings/arguments';
 import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
 
@@ -44,6 +48,7 @@ export const view = command({
       const title = notes.join(' ');
       return writePage({ path, inputs: files, title, text, shouldOpen: !noOpen, isRecorded: true });
     }
+    rejectOtherDirectories(given);
     if (given.length > 2)
       throw new InputError(PROGRAM, 'the view command accepts at most two runs');
     const faults = parseFaultMode(paths, given);

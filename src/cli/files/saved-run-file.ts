@@ -1,6 +1,6 @@
 /** Reads the files of a saved run: run.json is loaded whole, and the events file line by line. */
 
-import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
 import { InputError } from '../../common/input-error';
@@ -164,6 +164,15 @@ function openRegularFile(file: string): number {
 
 function unreadable(file: string, error: unknown): InputError {
   return new InputError(file, `cannot be read: ${describeSystemError(error)}`);
+}
+
+/** Whether the path is a readable directory without a run.json. */
+export function lacksRunFile(given: string): boolean {
+  try {
+    return !readdirSync(given).includes(RUN_FILE);
+  } catch {
+    return false;
+  }
 }
 
 /** True if the path looks like a saved run: a directory or a `.json` file. */

@@ -1,5 +1,6 @@
 /** Groups the recorded commands into client operations, and finds how each one ended. */
 
+import { isInternalClient } from '../../history/internal-client';
 import type { ClientReply } from '../../node/client/client-messages';
 import { FIRST_ROUTER_ID } from '../../node/router/request-router';
 import type { Message } from '../../node/message';
@@ -54,7 +55,7 @@ interface BootCommands {
 
 /** Shortens the client ID of a node's router to the node's number. */
 export function publicClientId(client: number): number {
-  return client > FIRST_ROUTER_ID ? client - FIRST_ROUTER_ID : client;
+  return client > FIRST_ROUTER_ID && !isInternalClient(client) ? client - FIRST_ROUTER_ID : client;
 }
 
 /** Whether a write's effect may have been decided in an attempt that was not recorded. */

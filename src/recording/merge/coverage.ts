@@ -18,7 +18,7 @@ export class Coverage {
   /** The peers' sessions, known from their handshakes. */
   private readonly sessions = new Map<number, { node: Address; boot: number; isActive: boolean }>();
 
-  constructor(private readonly boots: readonly Boot[]) {
+  constructor(private readonly boots: readonly Omit<Boot, 'clock'>[]) {
     for (const { node, recording } of boots)
       if (node !== 0) this.ids.set(node, recording.header.options.id);
   }
@@ -46,23 +46,27 @@ export class Coverage {
     return this.sessions.get(session)?.node ?? 0;
   }
 
-  /** Lists the nodes and boots without a recording, and the recordings that end early. */
-  gaps(): Gap[] {
+  /** Lists the nodes and boots without a recording. */
+  missing(): Gap[] {
     const recorded = new Set(this.boots.map(({ identity }) => identity?.session));
-    const missing = [...this.ids].flatMap(([node, id]) => {
+    return [...this.ids].flatMap(([node, id]) => {
       if (!this.boots.some((boot) => boot.node === node))
         return [{ node, text: `There is no recording of ${id}.` }];
       return [...this.sessions]
         .filter(([session, peer]) => peer.node === node && peer.isActive && !recorded.has(session))
         .map(([, { boot }]) => ({ node, text: `There is no recording of boot ${boot} of ${id}.` }));
     });
+  }
+
+  /** Lists the missing recordings, and those that end early. */
+  gaps(): Gap[] {
     const short = [...this.endings]
       .filter(([, ending]) => ending.kind !== 'complete')
       .map(([{ node, recording }, ending]) => ({
         node,
         text: `${recording.file.path} ${describeEnding(ending)}.`,
       }));
-    return [...missing, ...short];
+    return [...this.missing(), ...short];
   }
 
   private get cluster(): string | undefined {

@@ -107,7 +107,7 @@ test.each([
   [['view', 'x.conf', '--seed', '\n'], /must be 1 to 200 printable characters/],
   [['view', 'many.yaml'], /has 1001 nodes, but the viewer supports at most 1000/],
   [['view', 'keys.yaml'], /needs about 2.3 GB of memory, more than a browser tab allows/],
-  [['view', 'testcases'], /cannot be read: no such file/],
+  [['view', 'testcases'], /contains no recordings and no saved run/],
   [
     ['run', 'many.yaml', '--page', 'x.html'],
     /has 1001 nodes, but the viewer supports at most 1000/,

@@ -1,6 +1,7 @@
 /** One-line descriptions of simulation events. */
 
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
+import { isInternalClient } from '../../../history/internal-client';
 import type { DropReason } from '../../../node/events';
 import type { DiskOperation } from '../../../node/host';
 import { describeFault } from './describe-fault';
@@ -244,17 +245,20 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
   }
 }
 
-/** Names an operation: `read of "k1" (request 7)`. */
+/** Names an operation: `read of "k1" (request 7)`, or `internal read of "k1"`. */
 export function describeOperation({
+  client,
   operation,
   key,
   request,
 }: {
+  readonly client: number;
   readonly operation: string;
   readonly key: string;
   readonly request: number;
 }): string {
-  return `${operation} of ${quoteValue(key)} (request ${request})`;
+  const name = `${operation} of ${quoteValue(key)}`;
+  return isInternalClient(client) ? `internal ${name}` : `${name} (request ${request})`;
 }
 
 /** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */

@@ -15,6 +15,7 @@ import { describeConditions } from '../format/node-condition';
 import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
 import { MessageTracker } from '../trace/message-tracker';
 import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import { ValueHistory } from './value-history';
 
 /** The fields by which a message or event refers to a key, or a reply to its request. */
 interface References {
@@ -52,12 +53,13 @@ const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
 
 export class AtomicOutcomeExplainer implements Explainer {
   private readonly messages = new MessageTracker();
+  private readonly values = new ValueHistory();
   private readonly steps: SimulationEvent[] = [];
   /** Identifies the requests about the key, by which their replies are recognized. */
   private readonly requests = new Set<string>();
   /** The end of the operation on the node that received it. */
   private end: OutcomeEvent | undefined;
-  private hasBegun = false;
+  private start: SimulationEvent | undefined;
   /** Whether a node has started to execute the operation. */
   private isInvoked = false;
   /** The value that a compare-and-set requires, quoted and preceded by a space. */
@@ -69,12 +71,14 @@ export class AtomicOutcomeExplainer implements Explainer {
     const { kind, id } = view;
     const data = (view.data ?? {}) as References;
     const isOwn = data.client === this.event.client && data.request === this.event.request;
-    this.hasBegun ||= isOwn && (kind === 'asked' || kind === 'invoked');
-    if (!this.hasBegun || id > this.event.id) return;
+    if (id > this.event.id) return;
+    if (isOwn && (kind === 'asked' || kind === 'invoked')) this.start ??= toSimulationEvent(view);
+    const isOnKey = data.key === this.event.key;
+    if (isOnKey && !isOwn) this.values.on(view, this.start !== undefined);
+    if (this.start === undefined) return;
     this.isInvoked ||= isOwn && kind === 'invoked';
     const expected = isOwn ? data.options?.expected : undefined;
     if (expected !== undefined) this.expected = ` ${quoteValue(expected)}`;
-    const isOnKey = data.key === this.event.key;
     if (kind === 'sent') {
       if (isOnKey) this.requests.add(requestOf(data));
       if (isOnKey || this.requests.has(requestOf(data))) this.messages.track(view, sendOrder());
@@ -95,7 +99,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
     );
     return {
-      why: [this.reason(), ...this.effect()].join(' '),
+      why: [this.reason(), ...this.details(context)].join(' '),
       parts: [
         { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
         { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
@@ -113,6 +117,7 @@ export class AtomicOutcomeExplainer implements Explainer {
         ...faultMarksOf(messages, context),
       ],
       nodes,
+      start: this.start,
     };
   }
 
@@ -122,7 +127,8 @@ export class AtomicOutcomeExplainer implements Explainer {
     return trigger !== 0 && id > trigger && cause !== trigger;
   }
 
-  private effect(): string[] {
+  private details(context: ExplainContext): string[] {
+    if (this.event.reason === 'no such key') return this.values.describe(this.event.time, context);
     const text = describeChange((this.event as AnsweredEvent).change ?? {});
     return text === '' ? [] : [`The operation ${text}.`];
   }

@@ -43,7 +43,8 @@ export async function explainRecordings(
   };
   try {
     if (check !== undefined) await printCheck(request, check);
-    else await printEvent(request, id ?? (await request.runPasses(selectReply(key, tick))));
+    else
+      await printEvent(request, id ?? (await request.runPasses(selectReply(history, key, tick))));
   } finally {
     picture?.discard();
   }

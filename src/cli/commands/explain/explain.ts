@@ -30,7 +30,11 @@ import { loadPlugins } from '../../files/plugin-modules';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
-import { areRecordings, rejectSimulationFlags } from '../recordings/arguments';
+import {
+  areRecordings,
+  rejectOtherDirectories,
+  rejectSimulationFlags,
+} from '../recordings/arguments';
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
 import { type ExplainRequest, parseEventId, printCheck, printEvent } from './print-explanation';
@@ -92,6 +96,7 @@ export const explain = command({
       await explainRecordings(given, { event, check, key, at }, svg);
       return 0;
     }
+    rejectOtherDirectories(given);
     const example = `${PROGRAM} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
     if (more.length > 0) throw new InputError(PROGRAM, 'the explain command accepts only one run');

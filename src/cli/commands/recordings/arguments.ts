@@ -2,7 +2,9 @@
 
 import { InputError } from '../../../common/input-error';
 import { isRecordingPath } from '../../../io/recording-files';
+import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
+import { lacksRunFile } from '../../files/saved-run-file';
 
 type Flags = Readonly<Record<string, unknown>>;
 
@@ -13,6 +15,25 @@ type Flags = Readonly<Record<string, unknown>>;
 export function areRecordings(paths: readonly string[], flags: Flags = {}): boolean {
   if (paths.length === 0) rejectFlags(flags, 'needs a directory written by --record');
   return paths.some(isRecordingPath) || Object.values(flags).some((flag) => flag !== undefined);
+}
+
+/** Given paths that are not recordings, throws if one is a directory without a saved run. */
+export function rejectOtherDirectories(paths: readonly string[]): void {
+  const other = paths.find(lacksRunFile);
+  if (other === undefined) return;
+  throw new InputError(
+    other,
+    'contains no recordings and no saved run; pass a directory written by --record or "run --save"',
+  );
+}
+
+/** Reports that a flag selects nothing, and names the missing or incomplete recordings. */
+export function notRecordedError(
+  flag: string,
+  problem: string,
+  { gaps }: ClusterHistory,
+): InputError {
+  return new InputError(flag, gaps.length === 0 ? problem : `${problem}. ${gaps.join(' ')}`);
 }
 
 /** Throws if one of the flags, listed by name, was given. */

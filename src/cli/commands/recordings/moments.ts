@@ -3,6 +3,7 @@
 import { InputError, quoteInput } from '../../../common/input-error';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { parseTime } from '../../../scenario/parts/quantities';
+import { notRecordedError } from './arguments';
 
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$/;
 const DATE_AND_TIME = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/;
@@ -31,7 +32,11 @@ export function parseMoment(flag: string, text: string, history: ClusterHistory)
   const tick = ticks.find((each) => each >= -TOLERANCE_TICKS && each <= last + TOLERANCE_TICKS);
   if (tick !== undefined) return Math.min(last, Math.max(0, Math.round(tick)));
   const span = `${formatWallTime(history, 0)} to ${formatWallTime(history, last)}`;
-  throw new InputError(flag, `${text} is outside the recordings, which last from ${span}`);
+  throw notRecordedError(
+    flag,
+    `${text} is outside the recordings, which last from ${span}`,
+    history,
+  );
 }
 
 /** A time of day may refer to the day on which the history starts, or to the next. */

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../common/time-format';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { openRecordings } from '../../../io/recording-files';
 import { describeDifference } from '../../../recording/describe-difference';
+import { Coverage } from '../../../recording/merge/coverage';
 import { describeEnding, type Recording } from '../../../recording/recording';
 import { type Difference, Replayer } from '../../../recording/replayer';
 import { formatCommand } from '../../files/scenario-file';
@@ -20,7 +21,11 @@ export async function replayRecordings(paths: readonly string[]): Promise<boolea
   printProse(escapeControlCharacters(`Replaying ${all} in ${paths.join(' ')}`));
   for (const line of unreadable) printProse(escapeControlCharacters(line));
   let differing = 0;
-  for (const recording of recordings) if (!(await replayRecording(recording))) differing++;
+  const coverages = coveragesOf(recordings);
+  for (const recording of recordings)
+    if (!(await replayRecording(recording, coverages.get(recording)))) differing++;
+  for (const coverage of new Set(coverages.values()))
+    for (const { text } of coverage.missing()) printProse(escapeControlCharacters(text));
   const color = await loadColors();
   const share = count === 1 ? 'the recording' : `${differing} of ${all}`;
   printLine(
@@ -31,8 +36,26 @@ export async function replayRecordings(paths: readonly string[]): Promise<boolea
   return differing === 0;
 }
 
-async function replayRecording(recording: Recording): Promise<boolean> {
-  const replayer = new Replayer(recording);
+/** Gives the recordings of each cluster one coverage. Unlike a history, a replay can mix clusters. */
+function coveragesOf(recordings: readonly Recording[]): Map<Recording, Coverage> {
+  const boots = recordings.flatMap((recording) => {
+    const identity = recording.readIdentity();
+    return identity === undefined ? [] : [{ recording, identity, node: identity.number }];
+  });
+  const coverages = new Map<Recording, Coverage>();
+  for (const cluster of new Set(boots.map(({ identity }) => identity.cluster))) {
+    const members = boots.filter(({ identity }) => identity.cluster === cluster);
+    const coverage = new Coverage(members);
+    for (const { recording } of members) coverages.set(recording, coverage);
+  }
+  return coverages;
+}
+
+async function replayRecording(
+  recording: Recording,
+  coverage: Coverage | undefined,
+): Promise<boolean> {
+  const replayer = new Replayer(recording, coverage?.onStep.bind(coverage));
   await readWithProgress([recording], replayer.reader, (steps) => replayer.advance(steps));
   const { difference, counts, reader, step } = replayer;
   if (difference !== undefined) {

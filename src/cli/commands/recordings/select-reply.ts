@@ -1,17 +1,23 @@
 /** Selects the reply that `explain` follows through the recordings. */
 
 import type { Passes } from '../../../analysis/explain/explain-event';
-import { InputError, quoteInput } from '../../../common/input-error';
+import { quoteInput } from '../../../common/input-error';
 import { isClient } from '../../../node/address';
 import type { EventView } from '../../../node/events';
 import type { StoreAnsweredEvent } from '../../../node/store/events';
+import type { ClusterHistory } from '../../../recording/merge/cluster-history';
+import { notRecordedError } from './arguments';
 
 /**
  * Returns the ID of the `answered` event nearest to a tick, or of the last one.
  * @param key considers only operations on this key
  * @throws InputError if there is no such reply
  */
-export function* selectReply(key: string | undefined, at: number | undefined): Passes<number> {
+export function* selectReply(
+  history: ClusterHistory,
+  key: string | undefined,
+  at: number | undefined,
+): Passes<number> {
   let best = { id: 0, distance: Infinity };
   let isPast = false;
   const on = ({ id, time, node, data }: EventView) => {
@@ -25,6 +31,10 @@ export function* selectReply(key: string | undefined, at: number | undefined): P
   yield { sinks: [{ kinds: ['answered'], on }], isEnough: () => isPast };
   if (best.id > 0) return best.id;
   if (key === undefined)
-    throw new InputError('--at', 'the recordings contain no reply to a client');
-  throw new InputError('--key', `the recordings contain no reply for the key ${quoteInput(key)}`);
+    throw notRecordedError('--at', 'the recordings contain no reply to a client', history);
+  throw notRecordedError(
+    '--key',
+    `the recordings contain no reply for the key ${quoteInput(key)}`,
+    history,
+  );
 }
