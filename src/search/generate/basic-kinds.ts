@@ -45,10 +45,10 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'crash after an event': {
     faultClass: 'outages',
-    steps: (draw, span, { nodes, firstRestartTick }) => {
+    steps: (draw, span, { nodes, firstFaultTick }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
-      const since = Math.min(span.at, Math.max(span.since, firstRestartTick));
+      const since = Math.max(span.since, firstFaultTick);
       return [triggeredStep(draw, { ...span, since }, node, action)];
     },
   },

@@ -28,10 +28,10 @@ export interface FaultTargets {
   readonly isProduction: boolean;
   readonly hasOperatorRing: boolean;
   /**
-   * The first tick at which a node may crash and restart. Without the production preset, a node
-   * that restarts before its first write is durable behaves as if it had lost its disk.
+   * The first tick at which a fault may start. Without the production preset, a node that
+   * restarts before its first write is durable behaves as if it had lost its disk.
    */
-  readonly firstRestartTick: number;
+  readonly firstFaultTick: number;
   readonly survivesClockJumps: boolean;
   /** How many owners may be removed from the ring while every key keeps N replicas. */
   readonly spareOwners: number;

@@ -75,9 +75,7 @@ interface Period {
 export function generateFaults(random: RandomRoot, settings: FaultSettings): GeneratedFaults {
   const { targets, classes, required, mayStartNodes } = settings;
   const focus = pickFocus(random.stream('search: focus'), targets, classes);
-  const isAllowed = (fault: readonly FaultStep[]) =>
-    (mayStartNodes || !fault.some(startsNodes)) &&
-    !fault.some((step) => restartsTooEarly(step, targets));
+  const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(KINDS)) {
@@ -94,7 +92,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       const since = periods[i - 1]?.at ?? settings.firstTick;
       const own = random.stream(`search: ${name} ${i + 1}`);
       const fault = kind.steps(own, { id, since, ...period }, targets);
-      if (!isAllowed(fault)) return [];
+      if (period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
       steps.push(...fault);
       return id;
     });
@@ -102,11 +100,6 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   }
   const last = blackout(random, settings);
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
-}
-
-function restartsTooEarly(step: FaultStep, { firstRestartTick }: FaultTargets): boolean {
-  if (!('crash' in step && 'restartAfter' in step)) return false;
-  return (('at' in step ? step.at : step.first) ?? 0) < firstRestartTick;
 }
 
 function startsNodes(step: FaultStep): boolean {

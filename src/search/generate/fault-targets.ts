@@ -69,7 +69,7 @@ export function faultTargetsOf(
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
     hasOperatorRing,
-    firstRestartTick:
+    firstFaultTick:
       hasOperatorRing && hasWal(cluster.storage) && cluster.preset === undefined
         ? FIRST_WRITE_TICKS
         : 0,
