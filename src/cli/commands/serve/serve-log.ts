@@ -107,7 +107,8 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
       version === TABLE_FORMAT_VERSION
         ? 'the data directory uses lsm storage; set cluster.storage.kind to lsm in --config'
         : `${String(file)} was written by a newer version of ringsim`,
-    tableDamaged: () => 'found corrupt data in the table; restarting to rebuild from peers',
+    tableDamaged: () =>
+      'found corrupt data in the table; restarting to rebuild from peers. If this node has no peers, stop it and run salvage',
     migrating: ({ entries, percent }) =>
       `migrating to lsm storage: ${String(percent)}% (${String(entries)} entries)`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,

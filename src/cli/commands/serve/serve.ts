@@ -87,7 +87,7 @@ export const serve = command({
           else log.write('refused', `handshake with ${node} failed: ${refusal}`, { node, refusal });
         },
         onExit: (
-          reason = `${nodeId} stopped because its disk failed. Repair the disk and restart.`,
+          reason = `${nodeId} stopped because it cannot use its data directory. Fix the problem logged above, and restart.`,
         ) => {
           log.write('ended', reason);
           resolve(1);
