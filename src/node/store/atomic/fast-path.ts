@@ -8,7 +8,7 @@ import type { AtomicContext } from './context';
 import { type ChangeResponse, failure, type KeyCommand, success } from './messages';
 
 /** The client id of these requests is the node number plus this offset, which no router uses. */
-const FIRST_CLIENT_ID = 0x8000_0000;
+export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
 
 type Done = (response: ChangeResponse) => void;
 
@@ -48,7 +48,7 @@ export class FastPath {
     done: (response: OperationResponse) => void,
   ): void {
     const { context } = this;
-    const client = FIRST_CLIENT_ID + context.host.self;
+    const client = FIRST_INTERNAL_CLIENT + context.host.self;
     const request = this.nextRequest++;
     let isStarted = false;
     context.coordinator.onOperation(
