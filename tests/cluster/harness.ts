@@ -29,6 +29,11 @@ const OPERATIONS_BETWEEN_FAULTS = 100;
  * short in a long run.
  */
 const OPERATIONS_PER_KEY_SET = 20_000;
+/**
+ * They also switch after this many unknown outcomes. Each may take effect at any later time, so the
+ * cost of the check can grow exponentially with their number.
+ */
+const UNKNOWN_PER_KEY_SET = 20;
 
 export class ClusterHarness {
   private last = 'none';
@@ -40,7 +45,8 @@ export class ClusterHarness {
   private readonly clients: Clients;
   /** The operations on all keys that are still in use. */
   private history: readonly HistoryEntry[] = [];
-  private nextKeySetAt = OPERATIONS_PER_KEY_SET;
+  /** The counts at the latest switch of keys. */
+  private atKeySwitch = { ...this.counts };
 
   constructor(private readonly options: HarnessOptions) {
     this.clients = new Clients(CLIENTS, options.random, () =>
@@ -84,11 +90,13 @@ export class ClusterHarness {
     if (this.options.recordings !== undefined) requireRecording(this.options);
     this.counts.faults++;
     this.survived.set(fault, this.survived.get(fault)! + 1);
-    if (this.counts.operations < this.nextKeySetAt) return;
+    const { counts, atKeySwitch } = this;
+    const isLong = counts.operations - atKeySwitch.operations >= OPERATIONS_PER_KEY_SET;
+    if (!isLong && counts.unknown - atKeySwitch.unknown < UNKNOWN_PER_KEY_SET) return;
     await this.readAll();
     const retired = clients.retireKeys();
     this.history = this.history.filter(({ key }) => !retired.includes(key));
-    this.nextKeySetAt += OPERATIONS_PER_KEY_SET;
+    this.atKeySwitch = { ...counts };
   }
 
   /** How many times the cluster survived each fault, one line per fault. */
