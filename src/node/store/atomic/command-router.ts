@@ -70,7 +70,10 @@ export class CommandRouter {
     const now = clock.wall.now();
     // A change that does nothing is only a read, which saves the disk writes of a round. That does
     // not hold if the client retries, because another attempt may take effect.
-    const isCandidate = type === 'change' && stamp === undefined && id === undefined;
+    const isSingleAttempt = type === 'change' && stamp === undefined && id === undefined;
+    // By a wrong clock, a value with a new TTL may seem to have expired already.
+    const setsTtl = change.expiry === 'at' || change.expiry === 'after';
+    const isCandidate = isSingleAttempt && (!setsTtl || clock.wall.isTrusted());
     const local = isCandidate ? replica.get(key) : undefined;
     if (!isCandidate || !isNoOp(change, isAlive(local, now) ? local : undefined, now)) {
       this.begin(request, done);

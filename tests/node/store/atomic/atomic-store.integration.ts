@@ -404,6 +404,15 @@ describe('a key that two replicas have expired by their own clocks', () => {
   });
 });
 
+test('a node with a slow clock does not acknowledge a value that it takes for expired', () => {
+  const sim = start();
+  sim.inject({ clock: { nodes: [1] }, stepTicks: -3_600_000 }).wait(1);
+  const { host } = sim.active(1)!;
+  const expiry = { expiry: 'at', time: host.wallNow() + 60_000 } as const;
+  const lock = changeOf({ condition: 'absent', action: 'set', operand: 'me', ...expiry });
+  expect(change(sim, 1, lock)).toMatchObject({ outcome: 'fail', reason: 'clock skew' });
+});
+
 test('fencing tokens grow across deletions, nodes and clock skew', () => {
   const sim = start();
   const lock = changeOf({ condition: 'absent', action: 'set', operand: 'me', returns: 'token' });
