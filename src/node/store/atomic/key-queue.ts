@@ -52,6 +52,8 @@ export class KeyQueue {
   private waiting: Queued[] = [];
   /** The step in progress. A fast step holds its commands, whereas a round has `batch`. */
   private step: Round | 'backoff' | { readonly batch: Queued[]; sweeps: number } | undefined;
+  /** The batch of the current round until it is proposed. Commands may still leave it. */
+  private preparing: Queued[] | undefined;
   /** Whether the replicas may disagree or hold an open promise, which only a round resolves. */
   private needsRound = false;
   /** The highest version that has made a ballot stale. */
@@ -81,14 +83,21 @@ export class KeyQueue {
   }
 
   sweep(): void {
-    const { step, now } = this;
-    const expired = this.waiting.filter(({ endsAt }) => endsAt <= now);
-    this.waiting = this.waiting.filter(({ endsAt }) => endsAt > now);
-    for (const queued of expired) this.fail(queued, 'no quorum');
+    const { step } = this;
+    this.waiting = this.failExpired(this.waiting);
+    if (this.preparing !== undefined)
+      this.preparing.push(...this.failExpired(this.preparing.splice(0)));
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
       if (++step.sweeps > FAST_PATH_SWEEPS && this.waiting.length > 0) this.fallBack(step.batch);
     } else this.advance();
+  }
+
+  /** Fails the commands whose deadline has passed, and returns the others. */
+  private failExpired(commands: readonly Queued[]): Queued[] {
+    const { now } = this;
+    for (const queued of commands) if (queued.endsAt <= now) this.fail(queued, 'no quorum');
+    return commands.filter(({ endsAt }) => endsAt > now);
   }
 
   private get now(): number {
@@ -160,10 +169,12 @@ export class KeyQueue {
     let output: BatchOutput | undefined;
     const round: Round = new Round(context, prepare, {
       propose: (promises) => {
+        this.preparing = undefined;
         output = this.propose(prepare, batch, promises, held);
         return this.stateToSend(batch, output);
       },
       ended: (reason, conflict) => {
+        this.preparing = undefined;
         context.rounds.delete(ballot.counter);
         this.record({ kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
@@ -172,6 +183,7 @@ export class KeyQueue {
       },
     });
     this.step = round;
+    this.preparing = batch;
     context.rounds.set(ballot.counter, round);
     round.start();
   }

@@ -450,7 +450,11 @@ test('a change that finds no quorum fails, because it cannot have taken effect',
   const sim = start()
     .inject({ crash: { nodes: [2, 3] } })
     .wait(10);
-  expect(change(sim, 1, INCREMENT)).toMatchObject({ outcome: 'fail', reason: 'no quorum' });
+  const first = beginIncrement(sim, 1);
+  // This one waits for the round of the first, and then times out during its own prepare phase.
+  const second = change(sim.wait(2), 1, INCREMENT);
+  const failed = { outcome: 'fail', reason: 'no quorum' };
+  expect([...first, second]).toMatchObject([failed, failed]);
 });
 
 test('a rolling upgrade enables changes after the last node, and then refuses old nodes', () => {
