@@ -3,7 +3,7 @@
  * corrupt log without an error and silently lose writes, which the node's WAL detects.
  */
 
-import { existsSync, readdirSync, renameSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DiskResult } from '../../node/host';
 import { DAMAGED } from '../../node/storage/file-names';
@@ -203,7 +203,7 @@ export class RocksTable implements Table {
   private async execute(operation: TableOperation): Promise<void> {
     switch (operation.kind) {
       case 'tableOpen':
-        this.database ??= this.binding.open(this.path, { ...OPTIONS, readOnly: this.readOnly });
+        this.database ??= this.open();
         return;
       case 'tableWrite':
         return this.write(operation.changes);
@@ -212,6 +212,22 @@ export class RocksTable implements Table {
       case 'tableCompact':
         return this.database!.compact({ bottommost: true });
     }
+  }
+
+  /** Opens the table, and deletes the blob files that a crash left unfinished, as RocksDB does not. */
+  private open(): RocksDatabase {
+    const { path, readOnly } = this;
+    // List the files first, because a compaction may create new ones as soon as the table is open.
+    const names = !readOnly && existsSync(path) ? readdirSync(path) : [];
+    const database = this.binding.open(path, { ...OPTIONS, readOnly });
+    const listing = database.getDBProperty('rocksdb.sstables') ?? '';
+    const live = new Set(listing.match(/(?<=^blob_file_number: )\d+/gm)?.map(Number));
+    // Delete nothing unless the listing was understood.
+    if (live.size !== database.getDBIntProperty('rocksdb.num-blob-files')) return database;
+    for (const name of names)
+      if (/^\d+\.blob$/.test(name) && !live.has(parseInt(name, 10)))
+        rmSync(join(path, name), { force: true });
+    return database;
   }
 
   private write(changes: readonly TableChange[]): Promise<void> {

@@ -21,6 +21,7 @@ export interface RocksDatabase {
   /** Clears a background error. Throws if its cause persists. */
   resume(): void;
   getLastError(): { readonly severity: number } | null;
+  getDBProperty(name: string): string | undefined;
   getDBIntProperty(name: string): number | undefined;
   isWriteStalled(): boolean;
   close(): void;

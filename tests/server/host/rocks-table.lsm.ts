@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RocksTable } from '../../../src/server/host/rocks-table';
@@ -43,6 +43,21 @@ afterAll(() => {
 });
 
 describeTableContract(() => (subject = new RocksSubject()));
+
+test('opening a table deletes the blob file of an interrupted compaction', async () => {
+  const value = new Uint8Array(8_192);
+  await subject.perform({ kind: 'tableWrite', changes: [['key', value]] });
+  await subject.perform({ kind: 'tableFlush' });
+  await subject.crash();
+  const path = join(subject.directory, 'table');
+  const blobs = () => readdirSync(path).filter((name) => name.endsWith('.blob'));
+  const live = blobs();
+  writeFileSync(join(path, '000090.blob'), 'unfinished');
+  await subject.perform({ kind: 'tableOpen' });
+  expect(live).toHaveLength(1);
+  expect(blobs()).toEqual(live);
+  expect(subject.table.get('key')).toHaveLength(value.length);
+});
 
 test('a scan does not keep the files of deleted rows', async () => {
   await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
