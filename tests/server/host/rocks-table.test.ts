@@ -10,7 +10,9 @@ const directory = mkdtempSync(join(tmpdir(), 'ringsim-rocksdb-'));
 const FLUSH = { kind: 'tableFlush' } as const;
 
 async function tableOver(stub: Partial<RocksDatabase>): Promise<RocksTable> {
-  const table = new RocksTable({ open: () => stub as RocksDatabase }, directory);
+  const empty: Partial<RocksDatabase> = { getDBProperty: () => '', getDBIntProperty: () => 0 };
+  const database = { ...empty, ...stub } as RocksDatabase;
+  const table = new RocksTable({ open: () => database }, directory);
   await table.perform({ kind: 'tableOpen' });
   return table;
 }
