@@ -59,7 +59,7 @@ export class MachineHost implements ClusterHost {
   private lastTimer = 0;
   /** Messages that the node sent to itself and that have not been delivered yet. */
   private toSelf: Message[] = [];
-  /** The number of consecutive batches of `toSelf` that each caused the next one. */
+  /** The number of batches of `toSelf` delivered since the queue was last left empty. */
   private ownBatches = 0;
   private node: NodeBoundary | undefined;
   private isHandling = false;

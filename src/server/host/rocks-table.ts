@@ -214,7 +214,7 @@ export class RocksTable implements Table {
     }
   }
 
-  /** Opens the table, and deletes the blob files that a crash left unfinished, as RocksDB does not. */
+  /** Opens the table and deletes blob files orphaned by a crash. RocksDB does not remove them. */
   private open(): RocksDatabase {
     const { path, readOnly } = this;
     // List the files first, because a compaction may create new ones as soon as the table is open.
