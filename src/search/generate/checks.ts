@@ -8,17 +8,18 @@ import { guaranteedChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
 
 /**
- * Returns the scenario's checks that must hold under faults, plus the checks that its settings
- * guarantee.
+ * Returns the scenario's checks that must hold under faults, with their options, plus the checks
+ * that its settings guarantee.
  */
 export function checksOf(scenario: Scenario): Expectation[] {
   const goals = scenario.expect.filter(({ check }) => check === 'sometimes');
   const own = scenario.expect.filter((each) => each.check !== 'sometimes');
   const store = isSafe(scenario) ? guaranteedChecks(scenario) : [];
-  const names = [...own, ...clusterChecks(scenario), ...store]
-    .filter((each) => isGuarantee(each, scenario))
-    .map(({ check }) => check);
-  return [...goals, ...[...new Set(names)].map((check) => withDeadline(check, scenario))];
+  const added = [...clusterChecks(scenario), ...store].filter(
+    (each) => !own.some(({ check }) => check === each.check),
+  );
+  const checks = [...own, ...added].filter((each) => isGuarantee(each, scenario));
+  return [...goals, ...checks.map((each) => withLongerDeadline(each, scenario))];
 }
 
 /** Returns the names of the scenario's checks that a search with generated faults does not evaluate. */
@@ -47,10 +48,11 @@ function clusterChecks(scenario: Scenario): Expectation[] {
 }
 
 /**
- * Builds a check with its default parameters. The deadline of `failedRemoved` counts from each
- * failure, so it is extended by the time during which other faults can delay the detection.
+ * The deadline of `failedRemoved` counts from each failure, so it is extended by the time during
+ * which other faults can delay the detection.
  */
-function withDeadline(check: Expectation['check'], scenario: Scenario): Expectation {
-  if (check !== 'failedRemoved') return { check } as Expectation;
-  return { check, withinTicks: scenario.durationTicks + settleTicksOf(scenario) };
+function withLongerDeadline(expectation: Expectation, scenario: Scenario): Expectation {
+  if (expectation.check !== 'failedRemoved') return expectation;
+  const { withinTicks = settleTicksOf(scenario) } = expectation;
+  return { ...expectation, withinTicks: scenario.durationTicks + withinTicks };
 }

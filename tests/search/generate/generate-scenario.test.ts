@@ -50,6 +50,22 @@ expect: [acknowledgedWritesSurvive]`);
   ]);
 });
 
+test('listed checks keep their options, and replace the checks that the search would add', () => {
+  const listed = [
+    { check: 'linearizable', budget: 1, conditions: true },
+    { check: 'replicated', copies: 2, withinTicks: 70_000 },
+    { check: 'replicated', copies: 1 },
+    { check: 'viewsAgree', withinTicks: 60_000 },
+  ] as const;
+  const removal = { check: 'failedRemoved', withinTicks: 50_000 } as const;
+  const checks = generateScenario({ ...SAFE, expect: [...listed, removal] }, '1').expect;
+  const names: readonly string[] = [...listed, removal].map(({ check }) => check);
+  expect(checks.filter(({ check }) => names.includes(check))).toEqual([
+    ...listed,
+    { ...removal, withinTicks: SAFE.durationTicks + 50_000 },
+  ]);
+});
+
 test('at most W - 1 nodes lose their disks, unless `beyond` is set', () => {
   const lost = SEEDS.map((seed) => losersOf(generateScenario(SAFE, seed).faults).size);
   expect(Math.max(...lost)).toBe(1);
