@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 
 /**
  * Compares a value with `tests/golden/<name>.json`, or rewrites that file if UPDATE_GOLDEN is 1.
- * Call this only from `*.golden.test.ts` files, so that `make golden` finds the test.
+ * Call this only from files with `golden` in their path, so that `make golden` finds the test.
  */
 export function expectGolden(name: string, actual: Readonly<Record<string, unknown>>): void {
   const file = join(__dirname, '..', 'golden', `${name}.json`);
