@@ -28,7 +28,8 @@ const SCENARIO_LAYERS = [
   'fluent',
 ];
 /** The only parts of src/node that the simulation kernel may use. */
-const HOST = 'node/(host|table|sorted-map|message|address|fields|events|fingerprint)\\.ts$';
+const HOST =
+  'node/(host/(host|table)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
 /** Entry points, which nothing imports. */
 const ENTRIES =
   '^src/(cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy)\\.ts$';

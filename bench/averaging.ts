@@ -5,10 +5,10 @@
  * sizes. Runs in a child process with fingerprinting on.
  */
 
-import type { Address } from '../src/node/address';
-import { address, oneOf, unsigned } from '../src/node/fields';
-import type { Host, Program, TimerKind } from '../src/node/host';
-import { Catalog, type Message } from '../src/node/message';
+import type { Address } from '../src/node/base/address';
+import { address, oneOf, unsigned } from '../src/node/base/fields';
+import type { Host, Program, TimerKind } from '../src/node/host/host';
+import { Catalog, type Message } from '../src/node/base/message';
 import { Kernel } from '../src/simulation/kernel';
 import { inChild } from './child';
 

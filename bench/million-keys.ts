@@ -8,12 +8,12 @@ import { ringOf } from '../src/node/ring/placement/initial-ring';
 import { encodeHeader } from '../src/node/storage/file-header';
 import { encodeEntries } from '../src/node/storage/wal-format';
 import { encodeTrailer } from '../src/node/storage/snapshot-format';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../src/node/store/record';
+import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../src/node/data/record';
 import {
   type Operation,
   type StabilizationMessage,
   storeMessages,
-} from '../src/node/store/messages';
+} from '../src/node/messages/store-messages';
 import { cluster } from '../src/scenario/builder/cluster';
 import { ringPlan } from '../src/scenario/model/scenario';
 import { inChild } from './child';

@@ -3,9 +3,9 @@
  * clock follows real time while there is work and skips ahead to the next timer when there is none.
  */
 
-import type { Address } from '../src/node/address';
-import type { DiskResult, FileOperation, Host, TimerKind } from '../src/node/host';
-import type { Message } from '../src/node/message';
+import type { Address } from '../src/node/base/address';
+import type { DiskResult, FileOperation, Host, TimerKind } from '../src/node/host/host';
+import type { Message } from '../src/node/base/message';
 import { Node, type NodeOptions, nodeMessages } from '../src/node/node';
 import { concatBytes } from '../src/node/storage/wal-format';
 import { RandomRoot } from '../src/simulation/random';

@@ -1,7 +1,7 @@
 /** Measures the time and allocations of an operation in node code alone, without the simulator. */
 
 import { Session } from 'node:inspector';
-import type { Operation, OperationName } from '../src/node/store/messages';
+import type { Operation, OperationName } from '../src/node/messages/store-messages';
 import { StoreWorld } from './store-world';
 import type { StoreLine } from './store';
 

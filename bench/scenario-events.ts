@@ -7,7 +7,7 @@ import { Application } from '../src/experiment/application';
 import { loadScenario } from '../src/io/load-scenario';
 import { EventLogWriter } from '../src/history/event-log';
 import { History } from '../src/history/history';
-import type { EventSink } from '../src/node/events';
+import type { EventSink } from '../src/node/base/events';
 import { inChild } from './child';
 import { switchFingerprintOff } from './without-fingerprint';
 

@@ -1,15 +1,15 @@
 /** Stores on minimal hosts, where messages take one tick and disk operations are instant. */
 
-import type { Address } from '../src/node/address';
-import type { Host, TimerKind } from '../src/node/host';
-import type { Message } from '../src/node/message';
-import { COURSE_RING } from '../src/node/ring/ring-settings';
+import type { Address } from '../src/node/base/address';
+import type { Host, TimerKind } from '../src/node/host/host';
+import type { Message } from '../src/node/base/message';
+import { COURSE_RING } from '../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../src/node/ring/placement/token-space';
 import { RingVersion } from '../src/node/ring/ring-version';
 import { TokenRing } from '../src/node/ring/placement/token-ring';
-import type { StoredRecord } from '../src/node/store/record';
+import type { StoredRecord } from '../src/node/data/record';
 import { Store, type StoreOptions } from '../src/node/store/store';
-import { storeMessages } from '../src/node/store/messages';
+import { storeMessages } from '../src/node/messages/store-messages';
 import { RandomRoot } from '../src/simulation/random';
 
 const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 150 });

@@ -2,7 +2,7 @@
 
 import { Application } from '../src/experiment/application';
 import { cluster } from '../src/scenario/builder/cluster';
-import type { EventView } from '../src/node/events';
+import type { EventView } from '../src/node/base/events';
 
 const WARM_UP_TICKS = 2_000;
 const ROUNDS = 3;

@@ -8,11 +8,11 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Application } from '../src/experiment/application';
 import type { FaultStep } from '../src/scenario/model/fault-plan';
-import type { Address } from '../src/node/address';
+import type { Address } from '../src/node/base/address';
 import { NodeSet } from '../src/analysis/measures/node-set';
 import { cluster } from '../src/scenario/builder/cluster';
 import type { Scenario } from '../src/scenario/model/scenario';
-import type { EventSink, EventView } from '../src/node/events';
+import type { EventSink, EventView } from '../src/node/base/events';
 import { inChild } from './child';
 
 const SECOND = 1000;

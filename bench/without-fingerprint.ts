@@ -1,8 +1,8 @@
 /** Permanently disables fingerprint hashing in this process, to measure its cost. */
 
-import { Digest } from '../src/node/fields';
-import { Catalog } from '../src/node/message';
-import { Fingerprint } from '../src/node/fingerprint';
+import { Digest } from '../src/node/base/fields';
+import { Catalog } from '../src/node/base/message';
+import { Fingerprint } from '../src/node/base/fingerprint';
 
 export function switchFingerprintOff(): void {
   const nothing = () => undefined;

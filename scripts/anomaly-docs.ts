@@ -10,7 +10,7 @@ import type { Verdict } from '../src/history/verdict';
 import { describeFault } from '../src/analysis/explain/format/describe-fault';
 import { formatTime } from '../src/common/time-format';
 import type { ResolvedFault } from '../src/scenario/model/fault-plan';
-import { nodeName } from '../src/node/address';
+import { nodeName } from '../src/node/base/address';
 import type { Scenario } from '../src/scenario/model/scenario';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { anomaliesIn, type Anomaly } from './anomaly-files';

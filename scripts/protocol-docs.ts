@@ -1,6 +1,6 @@
 /** Generates the tables of `docs/reference/membership.md` from the parameter declarations. */
 
-import type { Parameter } from '../src/node/membership/parameters';
+import type { Parameter } from '../src/node/membership/core/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../src/node/membership/protocols';
 import { fileKeyOf } from '../src/scenario/builder/membership';
 

@@ -7,11 +7,11 @@ import { renderDiagram } from '../src/analysis/explain/format/diagram';
 import type { DiagramMark } from '../src/analysis/explain/types';
 import { LIFECYCLE_LABELS } from '../src/analysis/explain/format/node-state';
 import { messageTypeOf } from '../src/history/event';
-import { nodeName } from '../src/node/address';
-import { compareVersions, NO_VERSION, type Version } from '../src/node/store/record';
-import type { OperationName } from '../src/node/store/messages';
-import type { Outcome } from '../src/node/store/events';
-import { DROP_REASONS, type EventSink, type EventView } from '../src/node/events';
+import { nodeName } from '../src/node/base/address';
+import { compareVersions, NO_VERSION, type Version } from '../src/node/data/record';
+import type { OperationName } from '../src/node/messages/store-messages';
+import type { Outcome } from '../src/node/messages/store-events';
+import { DROP_REASONS, type EventSink, type EventView } from '../src/node/base/events';
 
 type Weight = DiagramMark['weight'];
 

@@ -12,7 +12,7 @@ export { loadRecording, type RecordingOptions } from './io/load-recording';
 export type { RecordedRun } from './experiment/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
 export { runScenario, simulation } from './experiment/run-scenario';
-export { fields } from './node/field-types';
+export { fields } from './node/custom-store/field-types';
 export {
   type ValidatedProtocol,
   membershipProtocol,
@@ -54,7 +54,7 @@ export {
   registerModel,
 } from './analysis/linearizability/models/register';
 
-export type { Address, MemberName, NodeName } from './node/address';
+export type { Address, MemberName, NodeName } from './node/base/address';
 export type {
   Announcement,
   OperationStep,
@@ -74,9 +74,9 @@ export type {
   StorageOptions,
   WalOptions,
 } from './node/storage/storage-options';
-export type { AntiEntropyOptions } from './node/store/repair/anti-entropy';
-export type { HintOptions } from './node/store/repair/hinted-handoff';
-export type { OperationOptions } from './node/store/messages';
+export type { AntiEntropyOptions } from './node/repair/anti-entropy';
+export type { HintOptions } from './node/repair/hinted-handoff';
+export type { OperationOptions } from './node/messages/store-messages';
 export type { Unsynced } from './simulation/file-system';
 export type {
   PendingRule,
@@ -84,8 +84,8 @@ export type {
   RingSettings,
   RingTies,
   StreamSource,
-} from './node/ring/ring-settings';
-export type { RingRejectionReason } from './node/ring/ring-events';
+} from './node/ring/placement/ring-settings';
+export type { RingRejectionReason } from './node/ring/consensus/ring-events';
 export type {
   FluentScenario,
   HealableScenario,
@@ -139,13 +139,13 @@ export type {
   TargetWords,
   TimeUnit,
 } from './scenario/parts/value-input-types';
-export type { FingerprintCheckpoint } from './node/fingerprint';
+export type { FingerprintCheckpoint } from './node/base/fingerprint';
 export type { ClientOperation } from './history/operation';
 export type { IdleReason, IdleStep } from './experiment/faults/idle-steps';
 export type { CourseScenario, RecordedNodes, Rubric, Scenario } from './scenario/model/scenario';
 export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
-export type { DropReason } from './node/events';
+export type { DropReason } from './node/base/events';
 export type {
   AnsweredEvent,
   AskedEvent,
@@ -240,14 +240,18 @@ export type {
   CustomMembershipOptions,
   CustomProtocolName,
 } from './node/membership/protocols';
-export type { Guarantees, ParameterProblem, Promises } from './node/membership/membership-protocol';
+export type {
+  Guarantees,
+  ParameterProblem,
+  Promises,
+} from './node/membership/core/membership-protocol';
 export type {
   Membership,
   MembershipListener,
   MemberState,
   View,
-} from './node/membership/membership';
-export type { Field } from './node/fields';
+} from './node/membership/core/membership';
+export type { Field } from './node/base/fields';
 export type {
   Disk,
   DiskOperation,
@@ -259,13 +263,17 @@ export type {
   Random,
   TimerId,
   TimerKind,
-} from './node/host';
-export type { AnyKinded, Kinded, Message, RecordedEvent } from './node/message';
+} from './node/host/host';
+export type { AnyKinded, Kinded, Message, RecordedEvent } from './node/base/message';
 export type { NodeStatus } from './node/node';
 export type { RingChange, RingMovement, RingStatus } from './node/ring/ring-status';
-export type { StoredRecord } from './node/store/record';
+export type { StoredRecord } from './node/data/record';
 export type { HeartbeatOptions } from './node/membership/heartbeat/heartbeat';
-export type { MembershipOptions, Parameter, ParameterValue } from './node/membership/parameters';
+export type {
+  MembershipOptions,
+  Parameter,
+  ParameterValue,
+} from './node/membership/core/parameters';
 export type { PhiOptions } from './node/membership/phi/phi';
 export type { SwimOptions, SwimParameters } from './node/membership/swim/swim-options';
 export type { Wire } from './node/membership/swim/wire-size';
@@ -288,7 +296,7 @@ export type { UnfinishedRingChange } from './analysis/state/ring-progress';
 export type { StoreMeasures } from './analysis/measures/store-measures';
 export type { NetworkCounts, NetworkOptions } from './simulation/network/emulnet';
 export type { Observation, Run } from './experiment/run';
-export type { OperationName, Reason } from './node/store/messages';
+export type { OperationName, Reason } from './node/messages/store-messages';
 export type {
   OperationHandle,
   OperationSettings,
@@ -296,22 +304,22 @@ export type {
   Simulation,
   SimulationOptions,
 } from './experiment/simulation';
-export type { Outcome } from './node/store/events';
-export type { QuorumOptions } from './node/store/coordinator/quorum';
+export type { Outcome } from './node/messages/store-events';
+export type { QuorumOptions } from './node/requests/quorum';
 export type { RubricRow } from './course/grade/rubric-row';
 export type { RunRecord } from './history/run';
-export type { StabilizerOptions } from './node/store/repair/stabilizer';
+export type { StabilizerOptions } from './node/repair/stabilizer';
 export type { StoreOptions, StoreStatus } from './node/store/store';
 export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';
-export type { CommandEffect } from './node/store/atomic/messages';
-export type { Version } from './node/store/record';
-export type { ClockStatus } from './node/cluster/clock-guard';
-export type { ClockState } from './node/cluster/clock-messages';
-export type { MemoryStatus } from './node/store/replica/memory-budget';
+export type { CommandEffect } from './node/requests/linearizable/messages';
+export type { Version } from './node/data/record';
+export type { ClockStatus } from './node/clock/clock-guard';
+export type { ClockState } from './node/clock/clock-messages';
+export type { MemoryStatus } from './node/replica/memory-budget';
 export type { TableStatus } from './node/storage/storage';
-export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './node/table';
+export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './node/host/table';
 
 // Type names from earlier releases.
 export type {
@@ -326,8 +334,8 @@ export type {
   RingOptions as RingChoices,
 } from './scenario/parts/ring-options';
 export type { StorageInput as GivenStorage } from './scenario/builder/storage';
-export type { RingRejectionReason as Refusal } from './node/ring/ring-events';
-export type { FingerprintCheckpoint as CheckPoint } from './node/fingerprint';
+export type { RingRejectionReason as Refusal } from './node/ring/consensus/ring-events';
+export type { FingerprintCheckpoint as CheckPoint } from './node/base/fingerprint';
 export type { NodeReplacement as PlaceOfNode, LifecycleEvent as LifeEvent } from './history/event';
 export type { StepRanges as Drawn } from './scenario/model/fault-plan';
 export type {

@@ -9,14 +9,14 @@ import {
   PREFETCH_MODES,
   PREFETCHES_MAX,
 } from '../node/client/cache/cache-options';
-import { addressOf } from '../node/cluster/identity';
-import { parseInteger } from '../node/store/atomic/numbers';
+import { addressOf } from '../node/base/contact';
+import { parseInteger } from '../node/data/numbers';
 import {
   INTERNAL_KEY_PREFIX,
   KEY_BYTES_MAX,
   type StoredRecord,
   VALUE_BYTES_MAX,
-} from '../node/store/record';
+} from '../node/data/record';
 import { decodeContext, INVALID_CONTEXT } from '../server/context-token';
 import { ClientError } from './client-error';
 import { checkOptions } from './options';

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Change, ChangeResult } from '../node/store/atomic/change';
+import type { Change, ChangeResult } from '../node/data/change';
 import { extendLockChange, lockChange, unlockChange } from '../server/atomic-changes';
 import { checkWait, requireTtl } from './arguments';
 import { CALL_OPTIONS, checkOptions } from './options';

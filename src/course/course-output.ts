@@ -3,9 +3,9 @@
  * line when a node starts.
  */
 
-import { formatIdAndPort } from '../node/address';
+import { formatIdAndPort } from '../node/base/address';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, EventView } from '../node/events';
+import type { EventSink, EventView } from '../node/base/events';
 
 /** Maximum number of node starts printed, so that large clusters do not flood the output. */
 const STARTS_PRINTED_MAX = 100;

@@ -1,15 +1,15 @@
 /** Generates the course's dbg.log from a run's events. */
 
-import { type Address, formatDottedAddress } from '../node/address';
-import type { MembershipEvent } from '../node/membership/membership-events';
+import { type Address, formatDottedAddress } from '../node/base/address';
+import type { MembershipEvent } from '../node/membership/core/membership-events';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreServedEvent,
-} from '../node/store/events';
+} from '../node/messages/store-events';
 import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, EventView } from '../node/events';
+import type { EventSink, EventView } from '../node/base/events';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';

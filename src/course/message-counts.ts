@@ -1,7 +1,7 @@
 /** The course's msgcount.log: messages sent and received per node and tick. */
 
 import type { Scenario } from '../scenario/model/scenario';
-import { DROP_REASONS, type EventSink, type EventView } from '../node/events';
+import { DROP_REASONS, type EventSink, type EventView } from '../node/base/events';
 
 const PER_LINE = 10;
 /** The reasons for which a message is dropped at the receiver rather than at the sender. */

@@ -3,15 +3,15 @@
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector } from './faults/injector';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { isClient } from '../node/address';
-import type { Host } from '../node/host';
-import type { ViewStore } from '../node/membership/membership-protocol';
+import { isClient } from '../node/base/address';
+import type { Host } from '../node/host/host';
+import type { ViewStore } from '../node/membership/core/membership-protocol';
 import { protocolOf, customProtocolOf } from '../node/membership/protocols';
-import { Catalog } from '../node/message';
+import { Catalog } from '../node/base/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/placement/initial-ring';
-import { hasHybridTime } from '../node/store/hybrid-clock';
+import { hasHybridTime } from '../node/clock/hybrid-clock';
 import type { RingOptions } from '../node/ring/ring-policy';
 import {
   allNodes,
@@ -20,7 +20,7 @@ import {
   startingNodes,
   startTick,
 } from '../scenario/model/scenario';
-import type { EventSink, EventView } from '../node/events';
+import type { EventSink, EventView } from '../node/base/events';
 import { Kernel } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
 import { clientProgram, type ClientSetting } from './workload/client-programs';

@@ -2,7 +2,7 @@
 
 import { Application } from './application';
 import type { RunRecord } from '../history/run';
-import type { Address } from '../node/address';
+import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import { explainCheck } from '../analysis/explain/explain-check';
 import { explainEvent, type Passes } from '../analysis/explain/explain-event';

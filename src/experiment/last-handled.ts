@@ -1,8 +1,8 @@
 /** Tracks the latest handler call, for the error message when a handler throws or hangs. */
 
-import { nodeName } from '../node/address';
-import type { Catalog } from '../node/message';
-import type { EventSink, EventView } from '../node/events';
+import { nodeName } from '../node/base/address';
+import type { Catalog } from '../node/base/message';
+import type { EventSink, EventView } from '../node/base/events';
 
 export class LastHandled implements EventSink {
   readonly kinds = ['started', 'delivered', 'timer', 'stored', 'command'];

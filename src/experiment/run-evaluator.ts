@@ -8,7 +8,7 @@ import { type Grade, Grader } from '../course/grade/grade';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
-import type { EventSink } from '../node/events';
+import type { EventSink } from '../node/base/events';
 
 /** A course test that lost points, or a check that did not have the expected result. */
 export interface UnmetExpectation {

@@ -4,8 +4,8 @@ import { RunChecks } from '../analysis/checks/run-checks';
 import type { IdleStep } from './faults/idle-steps';
 import { Grader } from '../course/grade/grade';
 import { MeasureCollector } from '../analysis/measures/measures';
-import { type Address, nodeName, type NodeName, parseAddress } from '../node/address';
-import type { OperationName } from '../node/store/messages';
+import { type Address, nodeName, type NodeName, parseAddress } from '../node/base/address';
+import type { OperationName } from '../node/messages/store-messages';
 import { DbgLog } from '../course/dbg-log';
 import {
   type OperationQuorum,
@@ -14,7 +14,7 @@ import {
 } from '../scenario/validate/operations';
 import { InputError, truncateInput } from '../common/input-error';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
-import type { EventSink } from '../node/events';
+import type { EventSink } from '../node/base/events';
 import type { NodeStatus } from '../node/node';
 import type { OperationStep } from '../scenario/parts/workload';
 import { type EventLevel, History } from '../history/history';

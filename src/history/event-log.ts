@@ -2,10 +2,10 @@
 
 import { toSimulationEvent, type NodeReplacement, type SimulationEvent } from './event';
 import { EVENT_LEVELS, type EventLevel } from './history';
-import type { Version } from '../node/store/record';
-import type { OperationOptions } from '../node/store/messages';
+import type { Version } from '../node/data/record';
+import type { OperationOptions } from '../node/messages/store-messages';
 import { InputError, escapeControlCharacters } from '../common/input-error';
-import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
+import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
 import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */

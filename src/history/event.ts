@@ -1,17 +1,17 @@
 /** The public event types: plain objects that identify nodes by name. */
 
-import { type Address, type MemberName, nodeName, type NodeName } from '../node/address';
-import type { Kinded } from '../node/message';
+import { type Address, type MemberName, nodeName, type NodeName } from '../node/base/address';
+import type { Kinded } from '../node/base/message';
 import { nodeMessages } from '../node/node';
-import type { RingRejectionReason } from '../node/ring/ring-events';
+import type { RingRejectionReason } from '../node/ring/consensus/ring-events';
 import type { TokenAssignment } from '../node/ring/consensus/ring-state';
-import type { DiskOperation } from '../node/host';
+import type { DiskOperation } from '../node/host/host';
 import type { LogFile } from '../node/storage/file-names';
-import type { Outcome } from '../node/store/events';
-import type { Version } from '../node/store/record';
-import type { CommandEffect } from '../node/store/atomic/messages';
-import type { OperationName, OperationOptions, Reason } from '../node/store/messages';
-import { DROP_REASONS, type DropReason, type EventView } from '../node/events';
+import type { Outcome } from '../node/messages/store-events';
+import type { Version } from '../node/data/record';
+import type { CommandEffect } from '../node/requests/linearizable/messages';
+import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
+import { DROP_REASONS, type DropReason, type EventView } from '../node/base/events';
 
 /** The fields common to all events. */
 export interface EventBase {

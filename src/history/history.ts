@@ -1,8 +1,8 @@
 /** Stores a run's events compactly in typed arrays, for iteration and queries. */
 
-import type { NodeName } from '../node/address';
+import type { NodeName } from '../node/base/address';
 import { InputError } from '../common/input-error';
-import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/events';
+import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
 import { type EventKind, type EventOf, toSimulationEvent, type SimulationEvent } from './event';
 
 /**

@@ -4,7 +4,11 @@
  * parameter. Digests omit parameters that have their legacy value, so old digests still match.
  */
 
-import type { MembershipOptions, Parameter, ParameterValue } from '../node/membership/parameters';
+import type {
+  MembershipOptions,
+  Parameter,
+  ParameterValue,
+} from '../node/membership/core/parameters';
 import { PROTOCOLS, type Protocols, customProtocolOf } from '../node/membership/protocols';
 import type { Scenario } from '../scenario/model/scenario';
 

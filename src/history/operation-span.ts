@@ -4,8 +4,8 @@
  * never retried, and lasts from `invoked` to `completed`.
  */
 
-import type { StoreCompletedEvent } from '../node/store/events';
-import type { RequestId } from '../node/store/messages';
+import type { StoreCompletedEvent } from '../node/messages/store-events';
+import type { RequestId } from '../node/messages/store-messages';
 
 export function startEventKind({ client }: RequestId): string {
   return client > 0 ? 'asked' : 'invoked';

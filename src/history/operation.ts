@@ -3,10 +3,10 @@
 import type { RunRecord } from './run';
 import { isFinalResult } from './operation-span';
 import { requestKey, type RequestKey } from './request-key';
-import { type Address, nodeName, type NodeName } from '../node/address';
-import type { StoreCompletedEvent, Outcome } from '../node/store/events';
-import type { OperationName } from '../node/store/messages';
-import type { EventSink, EventView } from '../node/events';
+import { type Address, nodeName, type NodeName } from '../node/base/address';
+import type { StoreCompletedEvent, Outcome } from '../node/messages/store-events';
+import type { OperationName } from '../node/messages/store-messages';
+import type { EventSink, EventView } from '../node/base/events';
 import type { History } from './history';
 
 /** An operation issued by a scenario step, by library code, or by a workload client. */

@@ -1,5 +1,5 @@
-import { CLIENTS_MAX } from '../node/address';
-import type { RequestId } from '../node/store/messages';
+import { CLIENTS_MAX } from '../node/base/address';
+import type { RequestId } from '../node/messages/store-messages';
 
 /** A map key that uniquely identifies a request. */
 export type RequestKey = number | string;

@@ -3,7 +3,7 @@
 import { Expectations } from '../analysis/checks/expectations';
 import { isExplainable, type Verdict } from '../history/verdict';
 import type { CheckToExplain } from '../experiment/explain-run';
-import type { Address } from '../node/address';
+import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import type { ObservedRun } from './observation';
 

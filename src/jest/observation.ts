@@ -2,7 +2,7 @@
 
 import type { RecordedRun } from '../experiment/recorded-run';
 import type { Observation } from '../experiment/run';
-import { type Address, nodeName, parseAddress } from '../node/address';
+import { type Address, nodeName, parseAddress } from '../node/base/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
 

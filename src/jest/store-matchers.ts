@@ -4,7 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
 import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
-import type { Outcome } from '../node/store/events';
+import type { Outcome } from '../node/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
 import {
   formatRunDuration,

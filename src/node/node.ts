@@ -1,24 +1,24 @@
 /** A node: a membership protocol and, optionally, the ring and key-value store on top of it. */
 
-import { type Address, type NodeName, nodeName } from './address';
-import type { ReaderTable } from './client/cache/reader-table';
-import { ClockGuard, type ClockStatus } from './cluster/clock-guard';
-import { clockEvents, clockMessages } from './cluster/clock-messages';
-import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host';
+import { type Address, type NodeName, nodeName } from './base/address';
+import type { ReaderTable } from './cluster/client-service/reader-table';
+import { ClockGuard, type ClockStatus } from './clock/clock-guard';
+import { clockEvents, clockMessages } from './clock/clock-messages';
+import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host/host';
 import { heartbeatMessages } from './membership/heartbeat/heartbeat-messages';
-import type { Membership, MembershipListener } from './membership/membership';
-import { membershipEvents } from './membership/membership-events';
-import type { ViewStore } from './membership/membership-protocol';
-import type { MembershipOptions } from './membership/parameters';
+import type { Membership, MembershipListener } from './membership/core/membership';
+import { membershipEvents } from './membership/core/membership-events';
+import type { ViewStore } from './membership/core/membership-protocol';
+import type { MembershipOptions } from './membership/core/parameters';
 import { phiMessages } from './membership/phi/phi-messages';
 import { protocolOf } from './membership/protocols';
 import { swimMessages } from './membership/swim/swim-messages';
-import { Catalog, type Message } from './message';
+import { Catalog, type Message } from './base/message';
 import type { RingFacts } from './ring/diagnosis';
 import { AutoRing } from './ring/auto-ring';
 import { type OperatorOptions, OperatorRing } from './ring/operator-ring';
-import { ringEvents } from './ring/ring-events';
-import { ringMessages } from './ring/ring-messages';
+import { ringEvents } from './ring/consensus/ring-events';
+import { ringMessages } from './ring/consensus/ring-messages';
 import { RING_CHANGE, type RingOptions, type RingPolicy } from './ring/ring-policy';
 import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
@@ -31,12 +31,12 @@ import {
   type StoreOptions,
   type StoreStatus,
 } from './store/store';
-import type { StoredRecord, Version } from './store/record';
-import type { ReplicaRuntimeOptions } from './store/replica/replica';
-import type { AtomicStore } from './store/atomic/atomic-store';
-import { atomicEvents, atomicMessages } from './store/atomic/messages';
-import { storeEvents } from './store/events';
-import { type Operation, type OperationOptions, storeMessages } from './store/messages';
+import type { StoredRecord, Version } from './data/record';
+import type { ReplicaRuntimeOptions } from './replica/replica';
+import type { AtomicStore } from './requests/linearizable/atomic-store';
+import { atomicEvents, atomicMessages } from './requests/linearizable/messages';
+import { storeEvents } from './messages/store-events';
+import { type Operation, type OperationOptions, storeMessages } from './messages/store-messages';
 
 /** A node's status, as shown to operators. */
 export interface NodeStatus {

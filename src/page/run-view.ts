@@ -1,6 +1,6 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
-import { type Address, isClient, nodeName } from '../node/address';
+import { type Address, isClient, nodeName } from '../node/base/address';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
 import { indexAfter } from './data/event-columns';

@@ -12,7 +12,7 @@ import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
-import { parseAddress } from '../node/address';
+import { parseAddress } from '../node/base/address';
 import { ringOf } from '../node/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';

@@ -1,13 +1,13 @@
 /** Records which generated faults took effect in a run, and which protocol events occurred. */
 
 import { hasWal } from '../node/storage/storage-options';
-import { clockEvents } from '../node/cluster/clock-messages';
+import { clockEvents } from '../node/clock/clock-messages';
 import { clusterEvents } from '../node/cluster/cluster-events';
-import type { EventSink, EventView } from '../node/events';
-import { membershipEvents } from '../node/membership/membership-events';
-import { ringEvents } from '../node/ring/ring-events';
+import type { EventSink, EventView } from '../node/base/events';
+import { membershipEvents } from '../node/membership/core/membership-events';
+import { ringEvents } from '../node/ring/consensus/ring-events';
 import { storageEvents } from '../node/storage/storage-events';
-import { storeEvents } from '../node/store/events';
+import { storeEvents } from '../node/messages/store-events';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** A kind of fault or event, and the number of runs in which it occurred. */

@@ -1,8 +1,8 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
 import { hasWal } from '../node/storage/storage-options';
-import { parameterOf } from '../node/membership/parameters';
-import { hasHybridTime } from '../node/store/hybrid-clock';
+import { parameterOf } from '../node/membership/core/parameters';
+import { hasHybridTime } from '../node/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import { type Expectation, needsStore } from '../scenario/model/expectation';
 import { lastingFaultsOf } from './lasting-faults';

@@ -7,7 +7,7 @@
 import { settleTicksOf } from '../analysis/checks/settle-time';
 import type { Application } from '../experiment/application';
 import { type RunEvaluation, RunEvaluator } from '../experiment/run-evaluator';
-import type { EventSink, EventView } from '../node/events';
+import type { EventSink, EventView } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isConvergenceCheck } from './convergence-checks';

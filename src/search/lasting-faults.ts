@@ -1,6 +1,6 @@
 /** Finds the faults of a scenario file that are never undone, which limit what a search may add. */
 
-import { type Address, isClient } from '../node/address';
+import { type Address, isClient } from '../node/base/address';
 import type { FaultStep, Target } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 

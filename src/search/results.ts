@@ -4,7 +4,7 @@
  */
 
 import type { RunEvaluation } from '../experiment/run-evaluator';
-import { nodeName } from '../node/address';
+import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import type { Coverage, KindCount } from './coverage';
 import { type FailureSignature, type Finding, findingOf } from './failure-signature';

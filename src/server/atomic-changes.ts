@@ -3,7 +3,7 @@
  * value identifies its owner, so locks also exclude Redis clients that use SET with NX.
  */
 
-import { type Change, changeOf, type ChangeResult } from '../node/store/atomic/change';
+import { type Change, changeOf, type ChangeResult } from '../node/data/change';
 
 /**
  * @param expected undefined requires that the key does not exist

@@ -4,8 +4,8 @@
  */
 
 import type { Socket } from 'node:net';
-import { nodeName } from '../node/address';
-import type { RecordedEvent } from '../node/message';
+import { nodeName } from '../node/base/address';
+import type { RecordedEvent } from '../node/base/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
 import { libraryHandler } from './library-handler';

@@ -3,10 +3,10 @@
  * asynchronously.
  */
 
-import type { KeyPage } from '../node/router/cluster-scan';
-import type { Change, ChangeResult } from '../node/store/atomic/change';
-import type { SiblingSet } from '../node/store/messages';
-import type { StoredRecord } from '../node/store/record';
+import type { KeyPage } from '../node/requests/cluster-scan';
+import type { Change, ChangeResult } from '../node/data/change';
+import type { SiblingSet } from '../node/messages/store-messages';
+import type { StoredRecord } from '../node/data/record';
 import type { Info } from './info';
 
 export type StoreResult =

@@ -1,6 +1,6 @@
 /** Passes the requests of the client library to the node, and counts them in its metrics. */
 
-import type { ClientRequestMessage, NodeReplyMessage } from '../node/client/client-messages';
+import type { ClientRequestMessage, NodeReplyMessage } from '../node/messages/client-messages';
 import type { InstrumentedStore, OperationName } from './metrics/instrumented-store';
 import type { ServingNode } from './serving-node';
 

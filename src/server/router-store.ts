@@ -3,10 +3,10 @@
  * cluster-wide key scan.
  */
 
-import type { ClientRequest, RoutedResult } from '../node/router/request-router';
-import type { Change } from '../node/store/atomic/change';
-import type { ChangeResponse } from '../node/store/atomic/messages';
-import type { StoredRecord } from '../node/store/record';
+import type { ClientRequest, RoutedResult } from '../node/requests/request-router';
+import type { Change } from '../node/data/change';
+import type { ChangeResponse } from '../node/requests/linearizable/messages';
+import type { StoredRecord } from '../node/data/record';
 import type { ChangeAnswer, StoreResult, KeyPage, KeyValueStore } from './key-value-store';
 import type { ServingNode } from './serving-node';
 

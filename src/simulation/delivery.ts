@@ -3,8 +3,8 @@
  * the send.
  */
 
-import type { Address } from '../node/address';
-import type { Message } from '../node/message';
+import type { Address } from '../node/base/address';
+import type { Message } from '../node/base/message';
 import type { ExecutionContext } from './execution-context';
 import type { MutationDetector } from './mutation-detector';
 import type { World } from './simulated-host';

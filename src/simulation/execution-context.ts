@@ -3,8 +3,8 @@
  * of every event that the node emits.
  */
 
-import type { Address } from '../node/address';
-import type { EventLog } from '../node/events';
+import type { Address } from '../node/base/address';
+import type { EventLog } from '../node/base/events';
 import type { MutationDetector } from './mutation-detector';
 
 /** Wraps an exception thrown by a node's program, which is available as `cause`. */

@@ -4,16 +4,16 @@
  * protocols that the nodes run.
  */
 
-import { type Address, clientNumber, isClient } from '../node/address';
-import { Digest } from '../node/fields';
-import type { Program, TimerKind } from '../node/host';
-import type { Message } from '../node/message';
+import { type Address, clientNumber, isClient } from '../node/base/address';
+import { Digest } from '../node/base/fields';
+import type { Program, TimerKind } from '../node/host/host';
+import type { Message } from '../node/base/message';
 import { ExecutionContext } from './execution-context';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
-import { EventLog, type EventSink, KERNEL_EVENTS } from '../node/events';
+import { EventLog, type EventSink, KERNEL_EVENTS } from '../node/base/events';
 import { withLeakGuard } from './leak-guard';
 import { Prefetcher } from './prefetch';
 import type { NodeClock } from './node-clock';

@@ -3,9 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/client';
-import { RequestRouter } from '../../src/node/router/request-router';
-import { failure } from '../../src/node/store/atomic/messages';
-import { NO_VERSION } from '../../src/node/store/record';
+import { RequestRouter } from '../../src/node/requests/request-router';
+import { failure } from '../../src/node/requests/linearizable/messages';
+import { NO_VERSION } from '../../src/node/data/record';
 import { ROOT } from '../support/cli-program';
 import { call, until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';

@@ -1,7 +1,7 @@
 import '../../src/jest';
 import { Application, runScenario } from '../../src/experiment/application';
 import { cluster, type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
-import type { Message } from '../../src/node/message';
+import type { Message } from '../../src/node/base/message';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import {
   ALL_KINDS,

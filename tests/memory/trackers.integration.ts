@@ -4,9 +4,9 @@ import { AvailabilityCheck } from '../../src/analysis/checks/store/availability'
 import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
 import { StaleReadDetector } from '../../src/analysis/checks/trackers/stale-read-detector';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
-import type { OperationName } from '../../src/node/store/messages';
-import type { Outcome } from '../../src/node/store/events';
-import type { EventSink } from '../../src/node/events';
+import type { OperationName } from '../../src/node/messages/store-messages';
+import type { Outcome } from '../../src/node/messages/store-events';
+import type { EventSink } from '../../src/node/base/events';
 import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';
 

@@ -5,7 +5,7 @@ import {
   formatIdAndPort,
   nodeName,
   parseAddress,
-} from '../../src/node/address';
+} from '../../src/node/base/address';
 
 const address = fc.oneof(
   fc.integer({ min: 1, max: ADDRESS_MAX }),

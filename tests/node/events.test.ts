@@ -1,4 +1,4 @@
-import { EventLog, type EventView, KERNEL_EVENTS } from '../../src/node/events';
+import { EventLog, type EventView, KERNEL_EVENTS } from '../../src/node/base/events';
 
 const NONE = [0, 0, 0, undefined, 0, 0] as const;
 

@@ -11,7 +11,7 @@ import {
   struct,
   text,
   unsigned,
-} from '../../src/node/fields';
+} from '../../src/node/base/fields';
 import { scaledTrials } from '../support/trials';
 
 interface Point {

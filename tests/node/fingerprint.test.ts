@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { Fingerprint } from '../../src/node/fingerprint';
+import { Fingerprint } from '../../src/node/base/fingerprint';
 import { scaledTrials } from '../support/trials';
 
 type Words = [number, number, number, number, number, number, number, number];

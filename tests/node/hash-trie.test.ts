@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { HashTrie } from '../../src/node/hash-trie';
+import { HashTrie } from '../../src/node/base/hash-trie';
 import { scaledTrials } from '../support/trials';
 
 /** Random inserts, overwrites and deletes. An undefined value is a delete. */

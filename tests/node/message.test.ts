@@ -1,6 +1,14 @@
 import fc from 'fast-check';
-import { address, counter, Digest, listOf, oneOf, text, unsigned } from '../../src/node/fields';
-import { Catalog, type Kinded } from '../../src/node/message';
+import {
+  address,
+  counter,
+  Digest,
+  listOf,
+  oneOf,
+  text,
+  unsigned,
+} from '../../src/node/base/fields';
+import { Catalog, type Kinded } from '../../src/node/base/message';
 import { scaledTrials } from '../support/trials';
 
 type Note =

@@ -1,15 +1,15 @@
 import '../../src/jest';
-import { COURSE_RING } from '../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
 import fc from 'fast-check';
 
-import { clockMessages } from '../../src/node/cluster/clock-messages';
+import { clockMessages } from '../../src/node/clock/clock-messages';
 import { phiMessages } from '../../src/node/membership/phi/phi-messages';
 import { swimMessages } from '../../src/node/membership/swim/swim-messages';
-import type { Message } from '../../src/node/message';
+import type { Message } from '../../src/node/base/message';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
 import { Cluster } from '../support/protocol-cluster';
-import { ringMessages } from '../../src/node/ring/ring-messages';
-import { atomicMessages } from '../../src/node/store/atomic/messages';
+import { ringMessages } from '../../src/node/ring/consensus/ring-messages';
+import { atomicMessages } from '../../src/node/requests/linearizable/messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
 import { FakeHost } from '../support/fake-host';
 import { courseRing } from '../support/course-plan';

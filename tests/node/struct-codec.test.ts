@@ -1,4 +1,4 @@
-import { compileCodec } from '../../src/node/struct-codec';
+import { compileCodec } from '../../src/node/base/struct-codec';
 
 /** A fake field that logs what it digests and writes, and reads the next list element. */
 const field = (bytes: number) => ({

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { utf8Bytes, utf8Length, utf8Text } from '../../src/node/utf8';
+import { utf8Bytes, utf8Length, utf8Text } from '../../src/node/base/utf8';
 import { anyCharacter } from '../support/any-character';
 import { scaledTrials } from '../support/trials';
 

@@ -1,9 +1,9 @@
 /** Values use one byte per character if possible, and each value has exactly one encoding. */
 
 import fc from 'fast-check';
-import { byteLength, byteText } from '../../src/node/value-encoding';
-import { ByteReader, ByteWriter } from '../../src/node/fields';
-import { utf8Length } from '../../src/node/utf8';
+import { byteLength, byteText } from '../../src/node/base/value-encoding';
+import { ByteReader, ByteWriter } from '../../src/node/base/fields';
+import { utf8Length } from '../../src/node/base/utf8';
 import { anyCharacter } from '../support/any-character';
 import { scaledTrials } from '../support/trials';
 

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import '../../src/jest';
-import type { ClientReply } from '../../src/node/client/client-messages';
-import * as batch from '../../src/node/store/atomic/batch';
-import { type Change, changeOf } from '../../src/node/store/atomic/change';
-import { NO_VERSION } from '../../src/node/store/record';
+import type { ClientReply } from '../../src/node/messages/client-messages';
+import * as batch from '../../src/node/requests/linearizable/batch';
+import { type Change, changeOf } from '../../src/node/data/change';
+import { NO_VERSION } from '../../src/node/data/record';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { RecordedCluster, type RecordedClusterOptions } from '../support/recorded-cluster';

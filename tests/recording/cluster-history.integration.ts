@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import '../../src/jest';
-import type { ClientReply } from '../../src/node/client/client-messages';
+import type { ClientReply } from '../../src/node/messages/client-messages';
 import { valueBlock } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {

@@ -29,17 +29,17 @@ const LEAF = 'export const x = 1;\n';
 /** A source tree that follows all the rules. */
 const CLEAN: Tree = {
   'src/common/errors.ts': LEAF,
-  'src/node/host.ts': LEAF,
-  'src/node/node.ts': `${USES('./host')}import '../common/errors';\n`,
+  'src/node/host/host.ts': LEAF,
+  'src/node/node.ts': `${USES('./host/host')}import '../common/errors';\n`,
   'src/simulation/random.ts':
     "import seedrandom from 'seedrandom';\nexport const x = seedrandom;\n",
-  'src/simulation/simulated-host.ts': `${USES('../node/host')}export * from './random';\n`,
+  'src/simulation/simulated-host.ts': `${USES('../node/host/host')}export * from './random';\n`,
   'src/scenario/model/scenario.ts': USES('../../simulation/simulated-host'),
   'src/scenario/formats/read.ts': USES('../model/scenario'),
   'src/history/run.ts': "export { y as x } from '../scenario/formats/read';\n",
   'src/analysis/counts.ts': "export { x } from '../history/run';\n",
   'src/course/log.ts': "export { x } from '../analysis/counts';\n",
-  'src/server/serve.ts': `import 'node:net';\n${USES('../node/host')}`,
+  'src/server/serve.ts': `import 'node:net';\n${USES('../node/host/host')}`,
   'src/experiment/application.ts':
     "export { x } from '../course/log';\nexport { y } from '../node/node';\n",
   'src/io/files.ts': `import 'node:fs';\n${USES('../experiment/application')}`,
@@ -52,8 +52,8 @@ const CLEAN: Tree = {
 const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[] = [
   [
     'common imports node',
-    { 'src/common/a.ts': USES('../node/host') },
-    'imports-of-common: src/common/a.ts -> src/node/host.ts',
+    { 'src/common/a.ts': USES('../node/host/host') },
+    'imports-of-common: src/common/a.ts -> src/node/host/host.ts',
   ],
   [
     'node imports simulation',
@@ -67,7 +67,7 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
   ],
   [
     'a subdirectory of node imports scenario',
-    { 'src/node/store/c.ts': `${USES('../host')}import '../../scenario/formats/read';\n` },
+    { 'src/node/store/c.ts': `${USES('../host/host')}import '../../scenario/formats/read';\n` },
     'imports-of-node: src/node/store/c.ts -> src/scenario/formats/read.ts',
   ],
   [

@@ -1,7 +1,7 @@
 /** Fixed runs of the request path under faults. A refactoring must keep their fingerprints. */
 
 import { Application } from '../../src/experiment/application';
-import type { Address } from '../../src/node/address';
+import type { Address } from '../../src/node/base/address';
 import {
   type CommandArgument,
   type CommandName,

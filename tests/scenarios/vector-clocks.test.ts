@@ -1,6 +1,6 @@
 import { runScenario } from '../../src/experiment/application';
-import type { EventView } from '../../src/node/events';
-import type { StoreCompletedEvent } from '../../src/node/store/events';
+import type { EventView } from '../../src/node/base/events';
+import type { StoreCompletedEvent } from '../../src/node/messages/store-events';
 import { ANOMALIES, verdictsOf } from '../support/anomalies';
 import { explainedCheck } from '../support/explained-runs';
 import { problemsIn, scenarioOf } from '../support/yaml-files';

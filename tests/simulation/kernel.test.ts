@@ -1,5 +1,5 @@
-import type { TimerKind } from '../../src/node/host';
-import { DROP_REASONS, type EventView } from '../../src/node/events';
+import type { TimerKind } from '../../src/node/host/host';
+import { DROP_REASONS, type EventView } from '../../src/node/base/events';
 import { ProgramError } from '../../src/simulation/execution-context';
 import type { Kernel } from '../../src/simulation/kernel';
 import {

@@ -1,5 +1,5 @@
-import { counter, Digest } from '../../src/node/fields';
-import { Catalog } from '../../src/node/message';
+import { counter, Digest } from '../../src/node/base/fields';
+import { Catalog } from '../../src/node/base/message';
 import { MutationDetector } from '../../src/simulation/mutation-detector';
 
 interface Word {

@@ -1,4 +1,4 @@
-import type { Host, TimerId } from '../../src/node/host';
+import type { Host, TimerId } from '../../src/node/host/host';
 import {
   PING,
   type Script,

@@ -1,4 +1,4 @@
-import { DROP_REASONS } from '../../src/node/events';
+import { DROP_REASONS } from '../../src/node/base/events';
 import { TOY_TICKS, toyRun } from '../support/toy-protocol';
 import { expectGolden } from '../support/golden';
 

@@ -1,9 +1,9 @@
 /** Builds histories of client operations and feeds them to an event sink. */
 
-import type { Outcome } from '../../src/node/store/events';
-import { NO_VERSION } from '../../src/node/store/record';
-import type { OperationName, OperationOptions } from '../../src/node/store/messages';
-import type { EventSink } from '../../src/node/events';
+import type { Outcome } from '../../src/node/messages/store-events';
+import { NO_VERSION } from '../../src/node/data/record';
+import type { OperationName, OperationOptions } from '../../src/node/messages/store-messages';
+import type { EventSink } from '../../src/node/base/events';
 
 /** An operation that has been invoked. */
 export interface InvokedOperation {

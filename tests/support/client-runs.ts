@@ -1,20 +1,20 @@
 /** Runs simulated clients against stub nodes whose responses the test controls. */
 
-import { type Address, isClient } from '../../src/node/address';
-import type { Host, Program, TimerKind } from '../../src/node/host';
-import type { Message } from '../../src/node/message';
+import { type Address, isClient } from '../../src/node/base/address';
+import type { Host, Program, TimerKind } from '../../src/node/host/host';
+import type { Message } from '../../src/node/base/message';
 import { nodeEvents, nodeMessages } from '../../src/node/node';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
-import { COURSE_RING } from '../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
-import { NO_VERSION } from '../../src/node/store/record';
+import { NO_VERSION } from '../../src/node/data/record';
 import type { StoreOptions } from '../../src/node/store/store';
-import type { Outcome } from '../../src/node/store/events';
+import type { Outcome } from '../../src/node/messages/store-events';
 import type {
   OperationResponse as AnswerMessage,
   Operation,
   Reason,
-} from '../../src/node/store/messages';
+} from '../../src/node/messages/store-messages';
 import { Kernel } from '../../src/simulation/kernel';
 import { type ClientsOptions, clientsOf } from '../../src/scenario/parts/clients';
 import { ClientRunner } from '../../src/experiment/workload/client-runner';

@@ -1,14 +1,14 @@
 /** Creates standalone coordinators whose ring and peers the test controls. */
 
-import type { Host } from '../../src/node/host';
+import type { Host } from '../../src/node/host/host';
 import type { RingVersion } from '../../src/node/ring/ring-version';
 import {
   Coordinator,
   type CoordinatorOptions,
   type CoordinatorRules,
   type CoordinatorView,
-} from '../../src/node/store/coordinator/coordinator';
-import { VersionClock } from '../../src/node/store/hybrid-clock';
+} from '../../src/node/requests/eventual/coordinator';
+import { VersionClock } from '../../src/node/clock/hybrid-clock';
 
 /** A coordinator's rules and dependencies. The defaults are the course's. */
 export interface CoordinatorSetting extends Partial<CoordinatorRules>, Partial<CoordinatorView> {

@@ -1,8 +1,8 @@
 /** The course's ring. */
 
-import type { Address } from '../../src/node/address';
+import type { Address } from '../../src/node/base/address';
 import type { RingPlan } from '../../src/node/ring/observed-ring';
-import { COURSE_RING } from '../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { TokenRing } from '../../src/node/ring/placement/token-ring';

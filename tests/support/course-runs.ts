@@ -9,7 +9,7 @@ import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
 import { MessageCounts } from '../../src/course/message-counts';
 import { type Part, readConf } from '../../src/scenario/formats/conf/read';
 import type { CourseScenario as GradedScenario, Scenario } from '../../src/scenario/model/scenario';
-import { type EventView, KERNEL_EVENTS } from '../../src/node/events';
+import { type EventView, KERNEL_EVENTS } from '../../src/node/base/events';
 
 export const COURSE_SCENARIOS = [
   'singlefailure',

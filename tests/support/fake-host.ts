@@ -3,7 +3,7 @@
  * delivered or completed until the test does so.
  */
 
-import type { Address } from '../../src/node/address';
+import type { Address } from '../../src/node/base/address';
 import type {
   Disk,
   DiskOperation,
@@ -15,9 +15,9 @@ import type {
   Random,
   TimerId,
   TimerKind,
-} from '../../src/node/host';
-import type { Message, RecordedEvent } from '../../src/node/message';
-import type { StoredRecord } from '../../src/node/store/record';
+} from '../../src/node/host/host';
+import type { Message, RecordedEvent } from '../../src/node/base/message';
+import type { StoredRecord } from '../../src/node/data/record';
 import { SimulatedDisk } from '../../src/simulation/disk';
 import { RandomRoot } from '../../src/simulation/random';
 

@@ -1,7 +1,7 @@
 /** Fake streaming sessions that complete when the test tells them to. */
 
 import type { TokenRange } from '../../src/node/ring/placement/token-range';
-import type { StreamSession, StreamSessions } from '../../src/node/store/streaming/sessions';
+import type { StreamSession, StreamSessions } from '../../src/node/streaming/sessions';
 
 type SessionRequest = Parameters<StreamSessions['begin']>[0];
 

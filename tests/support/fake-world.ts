@@ -4,8 +4,8 @@
  * message.
  */
 
-import type { Address } from '../../src/node/address';
-import type { Host, Program } from '../../src/node/host';
+import type { Address } from '../../src/node/base/address';
+import type { Host, Program } from '../../src/node/host/host';
 import { completeDisk, FakeHost, type Sent } from './fake-host';
 
 export class FakeWorld<P extends Program> {

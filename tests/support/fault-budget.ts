@@ -5,9 +5,9 @@
  */
 
 import { ReplicaPlacement } from '../../src/analysis/checks/trackers/replica-placement';
-import type { RingChangedEvent } from '../../src/node/ring/ring-events';
+import type { RingChangedEvent } from '../../src/node/ring/consensus/ring-events';
 import { ringPlan, type Scenario } from '../../src/scenario/model/scenario';
-import type { EventSink, EventView } from '../../src/node/events';
+import type { EventSink, EventView } from '../../src/node/base/events';
 
 /** The plans use five ring owners, and a majority of them must be able to vote. */
 const OWNERS_LOST_MAX = 2;

@@ -4,7 +4,7 @@ import { Application } from '../../src/experiment/application';
 import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { DROP_REASONS, type EventView } from '../../src/node/events';
+import { DROP_REASONS, type EventView } from '../../src/node/base/events';
 import { ALL_KINDS } from './course-runs';
 
 /** Membership timeouts so long that no node is ever suspected, so all nodes keep gossiping. */

@@ -1,9 +1,9 @@
 /** Builds event histories by hand and feeds them to an event sink. */
 
-import { compareVersions, NO_VERSION, type Version } from '../../src/node/store/record';
-import type { OperationName, Reason } from '../../src/node/store/messages';
-import type { Outcome } from '../../src/node/store/events';
-import type { EventSink } from '../../src/node/events';
+import { compareVersions, NO_VERSION, type Version } from '../../src/node/data/record';
+import type { OperationName, Reason } from '../../src/node/messages/store-messages';
+import type { Outcome } from '../../src/node/messages/store-events';
+import type { EventSink } from '../../src/node/base/events';
 
 /** An operation of the history's only client. */
 export interface ScriptedOperation {

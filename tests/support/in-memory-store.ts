@@ -1,5 +1,5 @@
-import { applyChange, type Entry } from '../../src/node/store/atomic/apply-change';
-import type { Change } from '../../src/node/store/atomic/change';
+import { applyChange, type Entry } from '../../src/node/data/apply-change';
+import type { Change } from '../../src/node/data/change';
 import type {
   ChangeAnswer,
   StoreResult,

@@ -1,10 +1,10 @@
 /** Simulated nodes that run only a membership protocol. */
 
-import type { Address } from '../../src/node/address';
-import type { Host, Program } from '../../src/node/host';
-import type { Membership, MembershipListener } from '../../src/node/membership/membership';
-import { membershipEvents } from '../../src/node/membership/membership-events';
-import type { Catalog } from '../../src/node/message';
+import type { Address } from '../../src/node/base/address';
+import type { Host, Program } from '../../src/node/host/host';
+import type { Membership, MembershipListener } from '../../src/node/membership/core/membership';
+import { membershipEvents } from '../../src/node/membership/core/membership-events';
+import type { Catalog } from '../../src/node/base/message';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 

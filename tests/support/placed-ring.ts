@@ -1,8 +1,8 @@
 /** Rings with token positions chosen by the test. */
 
-import type { Address } from '../../src/node/address';
+import type { Address } from '../../src/node/base/address';
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
-import type { RingTies } from '../../src/node/ring/ring-settings';
+import type { RingTies } from '../../src/node/ring/placement/ring-settings';
 import type { TokenSpace } from '../../src/node/ring/placement/token-space';
 import { RingVersion } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/placement/token-ring';

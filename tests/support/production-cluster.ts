@@ -1,12 +1,12 @@
 import { Application } from '../../src/experiment/application';
 import { cluster } from '../../src/experiment/cluster';
 import type { Discovery } from '../../src/experiment/production/deployment';
-import type { Address } from '../../src/node/address';
+import type { Address } from '../../src/node/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
-import type { EventSink } from '../../src/node/events';
-import type { RoutedResult } from '../../src/node/router/request-router';
-import type { OperationName } from '../../src/node/store/messages';
+import type { EventSink } from '../../src/node/base/events';
+import type { RoutedResult } from '../../src/node/requests/request-router';
+import type { OperationName } from '../../src/node/messages/store-messages';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
 

@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 
-import { ADDRESS_MAX } from '../../src/node/address';
+import { ADDRESS_MAX } from '../../src/node/base/address';
 import type {
   HeartbeatMessage,
   Rows,
 } from '../../src/node/membership/heartbeat/heartbeat-messages';
-import { siblingRecord, type StoredRecord, type Version } from '../../src/node/store/record';
+import { siblingRecord, type StoredRecord, type Version } from '../../src/node/data/record';
 import {
   type KeyVersion,
   type OperationOptions,
@@ -16,7 +16,7 @@ import {
   type Reason,
   type RequestOptions,
   type StoreMessage,
-} from '../../src/node/store/messages';
+} from '../../src/node/messages/store-messages';
 import { anyCharacter } from './any-character';
 
 const INT31_MAX = 0x7fffffff;

@@ -1,16 +1,16 @@
 /** Complete nodes on the simulator, with a check that no message is mutated after it is sent. */
 
-import type { Address } from '../../src/node/address';
-import type { Host } from '../../src/node/host';
+import type { Address } from '../../src/node/base/address';
+import type { Host } from '../../src/node/host/host';
 import { nodeEvents, nodeMessages, Node } from '../../src/node/node';
-import { COURSE_RING } from '../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { RingSnapshot } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/placement/token-ring';
-import type { StoredRecord } from '../../src/node/store/record';
-import type { StoreCompletedEvent, StoreEvent } from '../../src/node/store/events';
-import type { Operation, OperationName } from '../../src/node/store/messages';
-import type { EventView } from '../../src/node/events';
+import type { StoredRecord } from '../../src/node/data/record';
+import type { StoreCompletedEvent, StoreEvent } from '../../src/node/messages/store-events';
+import type { Operation, OperationName } from '../../src/node/messages/store-messages';
+import type { EventView } from '../../src/node/base/events';
 import { Kernel } from '../../src/simulation/kernel';
 
 export interface ClusterOptions {

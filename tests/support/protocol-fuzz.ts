@@ -3,9 +3,9 @@
  * After a quiet period, the test checks views and replica placement.
  */
 
-import type { Address } from '../../src/node/address';
-import type { StoredRecord } from '../../src/node/store/record';
-import type { OperationName } from '../../src/node/store/messages';
+import type { Address } from '../../src/node/base/address';
+import type { StoredRecord } from '../../src/node/data/record';
+import type { OperationName } from '../../src/node/messages/store-messages';
 import { RandomRoot, type Stream } from '../../src/simulation/random';
 import { Cluster, type ClusterOptions } from './protocol-cluster';
 

@@ -6,7 +6,7 @@ import { RunChecks } from '../../src/analysis/checks/run-checks';
 import { type SavedRun, createSavedRun } from '../../src/history/saved-run';
 import { cluster } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import type { EventSink, EventView } from '../../src/node/events';
+import type { EventSink, EventView } from '../../src/node/base/events';
 import { ALL_KINDS } from './course-runs';
 
 const DURATION = 110;

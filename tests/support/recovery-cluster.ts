@@ -1,17 +1,17 @@
 /** Simulated nodes with the default `serve` settings, for disaster recovery tests. */
 
-import type { Address } from '../../src/node/address';
-import type { Host } from '../../src/node/host';
+import type { Address } from '../../src/node/base/address';
+import type { Host } from '../../src/node/host/host';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
 import { diagnose, type RingFacts } from '../../src/node/ring/diagnosis';
-import type { RingEvent } from '../../src/node/ring/ring-events';
-import type { ForceCommand, RingCommand } from '../../src/node/ring/ring-messages';
+import type { RingEvent } from '../../src/node/ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../../src/node/ring/consensus/ring-messages';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { TokenRing } from '../../src/node/ring/placement/token-ring';
-import type { MemoryLimitOptions } from '../../src/node/store/replica/memory-budget';
-import type { StoreEvent } from '../../src/node/store/events';
-import type { Operation } from '../../src/node/store/messages';
+import type { MemoryLimitOptions } from '../../src/node/replica/memory-budget';
+import type { StoreEvent } from '../../src/node/messages/store-events';
+import type { Operation } from '../../src/node/messages/store-messages';
 import { defaultSettings } from '../../src/server/config/settings';
 import { Kernel } from '../../src/simulation/kernel';
 import { range } from './course-logs';

@@ -3,7 +3,7 @@
 import { Application } from '../../src/experiment/application';
 import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../src/index';
-import type { Version } from '../../src/node/store/record';
+import type { Version } from '../../src/node/data/record';
 import { allNodes, ringPlan, type Scenario } from '../../src/scenario/model/scenario';
 import { RandomRoot } from '../../src/simulation/random';
 import type { ClientsOptions } from '../../src/scenario/parts/clients';

@@ -1,7 +1,7 @@
 /** A fast-check arbitrary for the state of the operator-managed ring. */
 
 import fc from 'fast-check';
-import { ADDRESS_MAX } from '../../src/node/address';
+import { ADDRESS_MAX } from '../../src/node/base/address';
 import { mergeRanges } from '../../src/node/ring/placement/token-range';
 import type { RingState } from '../../src/node/ring/consensus/ring-state';
 

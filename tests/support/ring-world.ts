@@ -3,15 +3,19 @@
  * time to stream.
  */
 
-import type { Address } from '../../src/node/address';
-import type { Host, Program, TimerKind } from '../../src/node/host';
-import { Catalog, type Message } from '../../src/node/message';
+import type { Address } from '../../src/node/base/address';
+import type { Host, Program, TimerKind } from '../../src/node/host/host';
+import { Catalog, type Message } from '../../src/node/base/message';
 import { type OperatorOptions, OperatorRing } from '../../src/node/ring/operator-ring';
-import { type RingChangedEvent, type RingEvent, ringEvents } from '../../src/node/ring/ring-events';
-import { type RingCommand, ringMessages } from '../../src/node/ring/ring-messages';
+import {
+  type RingChangedEvent,
+  type RingEvent,
+  ringEvents,
+} from '../../src/node/ring/consensus/ring-events';
+import { type RingCommand, ringMessages } from '../../src/node/ring/consensus/ring-messages';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { RING_CHANGE } from '../../src/node/ring/ring-policy';
-import type { PendingRule } from '../../src/node/ring/ring-settings';
+import type { PendingRule } from '../../src/node/ring/placement/ring-settings';
 import type { PersistedRing } from '../../src/node/ring/consensus/persisted-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../src/node/ring/ring-version';

@@ -1,14 +1,18 @@
 /** Stores on fake hosts with a static ring, and a client that sends them operations. */
 
-import type { Host } from '../../src/node/host';
-import type { Message } from '../../src/node/message';
-import { COURSE_RING, type RingSettings } from '../../src/node/ring/ring-settings';
+import type { Host } from '../../src/node/host/host';
+import type { Message } from '../../src/node/base/message';
+import { COURSE_RING, type RingSettings } from '../../src/node/ring/placement/ring-settings';
 import type { RingVersion } from '../../src/node/ring/ring-version';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
-import type { StoredRecord } from '../../src/node/store/record';
+import type { StoredRecord } from '../../src/node/data/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
-import type { StoreCompletedEvent } from '../../src/node/store/events';
-import type { Operation, OperationName, OperationOptions } from '../../src/node/store/messages';
+import type { StoreCompletedEvent } from '../../src/node/messages/store-events';
+import type {
+  Operation,
+  OperationName,
+  OperationOptions,
+} from '../../src/node/messages/store-messages';
 import { placedVersion } from './placed-ring';
 import { FakeWorld } from './fake-world';
 import { StoreNode } from './store-node';

@@ -3,10 +3,14 @@
  * timestamp, and 0 means no version.
  */
 
-import type { Version } from '../../src/node/store/record';
-import type { Outcome } from '../../src/node/store/events';
-import type { OperationName, OperationOptions, Reason } from '../../src/node/store/messages';
-import type { EventSink } from '../../src/node/events';
+import type { Version } from '../../src/node/data/record';
+import type { Outcome } from '../../src/node/messages/store-events';
+import type {
+  OperationName,
+  OperationOptions,
+  Reason,
+} from '../../src/node/messages/store-messages';
+import type { EventSink } from '../../src/node/base/events';
 
 export interface Request {
   readonly client: number;

@@ -1,7 +1,7 @@
 /** A node that runs only a store. */
 
-import type { Program } from '../../src/node/host';
-import type { Message } from '../../src/node/message';
+import type { Program } from '../../src/node/host/host';
+import type { Message } from '../../src/node/base/message';
 import type { Store } from '../../src/node/store/store';
 
 export abstract class StoreNode implements Program {

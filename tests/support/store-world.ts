@@ -1,14 +1,14 @@
 /** Stores without a membership protocol. The test notifies them of ring changes. */
 
 import { positionOfKey, RING_SIZE } from '../../src/node/ring/placement/course-hash';
-import type { Host } from '../../src/node/host';
-import type { Message } from '../../src/node/message';
+import type { Host } from '../../src/node/host/host';
+import type { Message } from '../../src/node/base/message';
 import type { TokenSpace } from '../../src/node/ring/placement/token-space';
 import { type Owner, RingVersion } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/placement/token-ring';
-import type { StoredRecord } from '../../src/node/store/record';
+import type { StoredRecord } from '../../src/node/data/record';
 import { Store, type StoreOptions } from '../../src/node/store/store';
-import { type StabilizationMessage, storeMessages } from '../../src/node/store/messages';
+import { type StabilizationMessage, storeMessages } from '../../src/node/messages/store-messages';
 import { completeDisk } from './fake-host';
 import { FakeWorld } from './fake-world';
 import { StoreNode } from './store-node';

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import type { Change } from '../../src/node/store/atomic/change';
+import type { Change } from '../../src/node/data/change';
 import type { ChangeAnswer, StoreFailure, StoreResult } from '../../src/server/key-value-store';
 import { InMemoryStore } from './in-memory-store';
 

@@ -1,8 +1,8 @@
 /** Simulated nodes that run only SWIM. */
 
-import type { Address } from '../../src/node/address';
-import type { Host, Program, TimerKind } from '../../src/node/host';
-import { membershipEvents } from '../../src/node/membership/membership-events';
+import type { Address } from '../../src/node/base/address';
+import type { Host, Program, TimerKind } from '../../src/node/host/host';
+import { membershipEvents } from '../../src/node/membership/core/membership-events';
 import { MemberColumns } from '../../src/node/membership/swim/table/member-columns';
 import type { Members } from '../../src/node/membership/swim/table/members';
 import { Swim } from '../../src/node/membership/swim/swim';
@@ -12,7 +12,7 @@ import {
   type SwimOptions,
   type SwimParameters,
 } from '../../src/node/membership/swim/swim-options';
-import type { Message } from '../../src/node/message';
+import type { Message } from '../../src/node/base/message';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { Kernel } from '../../src/simulation/kernel';
 

@@ -7,7 +7,7 @@ import {
   updateAt,
   type Updates,
   writeUpdate,
-} from '../../src/node/membership/swim/updates';
+} from '../../src/node/membership/swim/table/updates';
 
 /** Builds updates from [state, member, incarnation, accuser] tuples. */
 export function updatesOf(...each: readonly (readonly number[])[]): Updates {

@@ -1,9 +1,9 @@
-import { counter, oneOf, text, unsigned } from '../../src/node/fields';
-import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host';
-import { Catalog, type Message } from '../../src/node/message';
-import type { StoredRecord } from '../../src/node/store/record';
+import { counter, oneOf, text, unsigned } from '../../src/node/base/fields';
+import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host/host';
+import { Catalog, type Message } from '../../src/node/base/message';
+import type { StoredRecord } from '../../src/node/data/record';
 import type { Delay } from '../../src/simulation/network/delay';
-import type { EventSink, EventView } from '../../src/node/events';
+import type { EventSink, EventView } from '../../src/node/base/events';
 import type { ProgramEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 

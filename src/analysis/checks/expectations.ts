@@ -4,7 +4,7 @@ import type { RunRecord } from '../../history/run';
 import { DetectionTracker } from '../measures/detection';
 import type { Expectation } from '../../scenario/model/expectation';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import { detectionTime, disseminationTime } from './membership/detection-time';
 import { failedRemoved } from './membership/failed-removed';
 import { falseSuspicions } from './membership/false-suspicions';

@@ -1,6 +1,6 @@
 /** Time allowances for a cluster to detect a change and recover from it. */
 
-import { parameterOf } from '../../node/membership/parameters';
+import { parameterOf } from '../../node/membership/core/parameters';
 import { protocolOf } from '../../node/membership/protocols';
 import { BACKOFF_EXPONENT_MAX } from '../../node/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';

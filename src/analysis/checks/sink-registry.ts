@@ -4,7 +4,7 @@
  */
 
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import { ReplicaTracker } from './trackers/replica-tracker';
 import { earlyExpiryTicks } from './store/early-expiry';
 import { PurgeTracker } from './trackers/purge-tracker';

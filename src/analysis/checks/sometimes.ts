@@ -1,6 +1,6 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
-import type { EventSink, EventView } from '../../node/events';
+import type { EventSink, EventView } from '../../node/base/events';
 import { type EventPattern, matchesPattern } from '../../scenario/model/fault-plan';
 import { type RawVerdict, pass } from '../../history/verdict';
 

@@ -4,7 +4,7 @@ import { RunChecks } from '../checks/run-checks';
 import type { Verdict } from '../../history/verdict';
 import { ViewTracker } from '../checks/membership/view-tracker';
 import type { LifecycleEvent, MemberEvent } from '../../history/event';
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import { escapeControlCharacters } from '../../common/input-error';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -2,8 +2,8 @@
 
 import { SinkRegistry } from '../checks/sink-registry';
 import { differingKeys } from '../checks/store/replicas-agree';
-import { nodeName } from '../../node/address';
-import { compareVersions } from '../../node/store/record';
+import { nodeName } from '../../node/base/address';
+import { compareVersions } from '../../node/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RenderedExplanation } from './types';
 import { explainWith, firstPass, collectHints, type Passes } from './explain-event';

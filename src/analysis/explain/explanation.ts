@@ -4,7 +4,7 @@
 
 import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
-import { parseAddress } from '../../node/address';
+import { parseAddress } from '../../node/base/address';
 import { escapeControlCharacters } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { formatCausalChain } from './format/causal-chain';

@@ -8,8 +8,8 @@
  * counts as a suspicion.
  */
 
-import type { Address } from '../../node/address';
-import type { EventSink, EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
 import { NodeSet } from './node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 

@@ -3,10 +3,10 @@
  * is synced to disk produces no event, so it is counted as still stored.
  */
 
-import type { Address } from '../../node/address';
-import { compareVersions, type Version } from '../../node/store/record';
-import type { StoreEvent } from '../../node/store/events';
-import type { EventSink, EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import { compareVersions, type Version } from '../../node/data/record';
+import type { StoreEvent } from '../../node/messages/store-events';
+import type { EventSink, EventView } from '../../node/base/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {

@@ -4,10 +4,10 @@
  * is measured at the coordinator.
  */
 
-import type { Address } from '../../node/address';
-import type { StoreCompletedEvent, Outcome } from '../../node/store/events';
-import type { Reason } from '../../node/store/messages';
-import type { EventSink, EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { StoreCompletedEvent, Outcome } from '../../node/messages/store-events';
+import type { Reason } from '../../node/messages/store-messages';
+import type { EventSink, EventView } from '../../node/base/events';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {

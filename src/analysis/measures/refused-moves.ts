@@ -1,8 +1,8 @@
 /** Collects the ring changes that were rejected or abandoned. */
 
-import type { Address } from '../../node/address';
-import type { RingRejectionReason, RingEvent } from '../../node/ring/ring-events';
-import type { EventSink, EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { RingRejectionReason, RingEvent } from '../../node/ring/consensus/ring-events';
+import type { EventSink, EventView } from '../../node/base/events';
 
 /** An operator's ring change that a node rejected or abandoned. */
 export interface RefusedMove {

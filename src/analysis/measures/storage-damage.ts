@@ -1,10 +1,10 @@
 /** Collects disk errors, storage corruption and replica rebuilds. */
 
-import type { Address } from '../../node/address';
-import type { DiskOperation } from '../../node/host';
+import type { Address } from '../../node/base/address';
+import type { DiskOperation } from '../../node/host/host';
 import type { LogFile } from '../../node/storage/file-names';
 import type { StorageEvent } from '../../node/storage/storage-events';
-import type { EventSink, EventView } from '../../node/events';
+import type { EventSink, EventView } from '../../node/base/events';
 
 /** A disk error that stopped a node. */
 export interface FailedDisk {

@@ -1,5 +1,5 @@
-import type { Address } from '../../node/address';
-import type { EventSink } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { EventSink } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { NodeConditions } from '../state/node-conditions';
 import { RingProgress, type UnfinishedRingChange } from '../state/ring-progress';

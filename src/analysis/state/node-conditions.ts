@@ -1,9 +1,9 @@
 /** Infers from a run's events which nodes are up, and when a running node could not serve requests. */
 
 import { hasWal } from '../../node/storage/storage-options';
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { StartupEvent } from '../../node/cluster/cluster-events';
-import type { EventSink, EventView } from '../../node/events';
+import type { EventSink, EventView } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 
 /** A period in which a running node ignores some or all requests. */

@@ -1,7 +1,7 @@
 /** Follows the ring changes of a run, to report the one that is unfinished and what blocks it. */
 
-import type { Address } from '../../node/address';
-import type { EventSink, EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
 import {
   firstState,
   forcedLeavers,
@@ -23,8 +23,12 @@ import { Movement } from '../../node/ring/movement';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import type { TokenRange } from '../../node/ring/placement/token-range';
 import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
-import type { RingChangedEvent } from '../../node/ring/ring-events';
-import type { ForceCommand, RingCommand, RingCondition } from '../../node/ring/ring-messages';
+import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
+import type {
+  ForceCommand,
+  RingCommand,
+  RingCondition,
+} from '../../node/ring/consensus/ring-messages';
 import { type Replacement, RingVersion } from '../../node/ring/ring-version';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { NodeConditions } from './node-conditions';

@@ -1,6 +1,6 @@
 /** Reports which nodes of a ring store the given keys. */
 
-import { formatIdAndPort } from '../../node/address';
+import { formatIdAndPort } from '../../node/base/address';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
 
 /**

@@ -3,7 +3,7 @@
  * ring change moves.
  */
 
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import { type TokenRange, countPositions } from '../../node/ring/placement/token-range';
 import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
 import {

@@ -4,7 +4,7 @@ import type { RunRecord } from '../../history/run';
 import { WIDTH, wrapLine } from '../explain/format/wrap-line';
 import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
-import { DROP_REASONS, type DropReason } from '../../node/events';
+import { DROP_REASONS, type DropReason } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';

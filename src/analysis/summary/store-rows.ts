@@ -5,10 +5,10 @@ import type { Damage, DamagedFile } from '../measures/storage-damage';
 import type { HintCounts } from '../measures/hint-counts';
 import type { RefusedMove } from '../measures/refused-moves';
 import type { StoreMeasures } from '../measures/store-measures';
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import { FILES } from '../../node/storage/file-names';
 import { formatTime } from '../../common/time-format';
-import type { RingRejectionReason } from '../../node/ring/ring-events';
+import type { RingRejectionReason } from '../../node/ring/consensus/ring-events';
 import { ActiveFaults } from '../explain/trace/active-faults';
 import type { UnfinishedRingChange } from '../state/ring-progress';
 import {

@@ -1,7 +1,7 @@
 /** Draws a token ring as SVG: each node's tokens and primary token ranges. */
 
 import { arc, line, pointRadial } from 'd3-shape';
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import type { TokenRange } from '../../node/ring/placement/token-range';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
 import { element, type Markup } from './markup';

@@ -2,11 +2,11 @@
 
 import type { Argv } from 'yargs';
 import { ringOf } from '../../node/ring/placement/initial-ring';
-import { COURSE_RING } from '../../node/ring/ring-settings';
+import { COURSE_RING } from '../../node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../node/ring/placement/token-space';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
-import { KEY_BYTES_MAX } from '../../node/store/record';
-import { utf8Length } from '../../node/utf8';
+import { KEY_BYTES_MAX } from '../../node/data/record';
+import { utf8Length } from '../../node/base/utf8';
 import { type Placement, placements } from '../../analysis/summary/placement';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { defaultReplicas } from '../../scenario/parts/ring-options';

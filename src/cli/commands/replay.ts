@@ -17,7 +17,7 @@ import type { EventLevel } from '../../history/history';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { formatTime } from '../../common/time-format';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import type { FingerprintCheckpoint } from '../../node/fingerprint';
+import type { FingerprintCheckpoint } from '../../node/base/fingerprint';
 import { command, requirePositionals, collectPositionals } from './command';
 import { driveRun } from '../workers/drive-run';
 import { PROGRAM, VERSION } from '../process/program-name';

@@ -7,7 +7,7 @@ import { TableSalvage } from '../../node/storage/lsm/table-salvage';
 import { applySalvage, countKeys, diagnose } from '../../node/storage/salvage';
 import type { FileReport } from '../../node/storage/salvage-reader';
 import { readStoredRecords } from '../../node/storage/stored-records';
-import { TABLE } from '../../node/table';
+import { TABLE } from '../../node/host/table';
 import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from '../terminal/confirm';

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { readTableRecords } from '../../node/storage/lsm/stored-table-records';
-import type { StoredRecord } from '../../node/store/record';
-import { type Table, TABLE } from '../../node/table';
+import type { StoredRecord } from '../../node/data/record';
+import { type Table, TABLE } from '../../node/host/table';
 import { RocksTable } from '../../server/host/rocks-table';
 import { loadRocksDb } from '../../server/host/rocksdb';
 import { runDiskTask } from './run-disk-task';

@@ -1,7 +1,7 @@
 /** Runs a storage task directly on a data directory, without starting a node. */
 
 import { join } from 'node:path';
-import type { DiskResult } from '../../node/host';
+import type { DiskResult } from '../../node/host/host';
 import { type DiskTask, RESUME } from '../../node/storage/disk-task';
 import { InputError } from '../../common/input-error';
 import { type AllocateRead, FileDisk } from '../../server/host/file-disk';

@@ -7,7 +7,7 @@ import type { Passes } from '../../analysis/explain/explain-event';
 import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import { ProgramError } from '../../simulation/execution-context';
 import { advance, isHang } from './advance';
 import { UserCodeError } from './user-code-error';

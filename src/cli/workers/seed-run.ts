@@ -2,7 +2,7 @@
 
 import type { Application } from '../../experiment/application';
 import { RunEvaluator } from '../../experiment/run-evaluator';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { CRASH, describeCrash, findingOf } from '../../search/failure-signature';
 import { GeneratedRun } from '../../search/generated-run';

@@ -2,7 +2,7 @@
 
 import { Application, type ApplicationOptions } from '../../experiment/application';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import { reloadPlugins } from '../files/plugin-modules';
 import { attachPlugins, pluginPathsOf, pluginSourcesOf } from '../../scenario/builder/plugins';
 

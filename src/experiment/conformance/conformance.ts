@@ -9,7 +9,7 @@ import { protocolOf, type Protocols } from '../../node/membership/protocols';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import { timedScenario } from '../../scenario/fluent/timed-scenario';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
 import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './incarnation-checks';
 

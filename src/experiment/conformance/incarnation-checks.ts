@@ -2,8 +2,8 @@
 
 import { reportProblems, pass, type Verdict } from '../../history/verdict';
 import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
-import { nodeName } from '../../node/address';
-import type { EventSink, EventView } from '../../node/events';
+import { nodeName } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
 
 interface MemberData {
   readonly member: number;

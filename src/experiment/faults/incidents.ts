@@ -1,6 +1,6 @@
 /** Applies the faults that need the production preset: backups, restores, clones and address changes. */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { Incident, Target } from '../../scenario/model/fault-plan';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';

@@ -1,12 +1,12 @@
 /** Applies a fault plan to a simulation, and records the tick and the target nodes of each step. */
 
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import { ObservedRing, type RingPlan } from '../../node/ring/observed-ring';
-import type { RingChangedEvent } from '../../node/ring/ring-events';
-import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
-import type { StoreInvokedEvent } from '../../node/store/events';
+import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../../node/ring/consensus/ring-messages';
+import type { StoreInvokedEvent } from '../../node/messages/store-events';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
-import type { EventSink, EventView } from '../../node/events';
+import type { EventSink, EventView } from '../../node/base/events';
 import { cutBetween, type LinkRule } from '../../simulation/network/links';
 import { filterOf } from '../../simulation/network/message-filter';
 import type { Stream } from '../../simulation/random';

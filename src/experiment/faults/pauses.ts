@@ -1,6 +1,6 @@
 /** Tracks overlapping pauses. A node resumes when its last pause ends. */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 
 const END = ' resume';
 

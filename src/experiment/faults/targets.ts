@@ -1,6 +1,6 @@
 /** Determines which nodes a fault applies to. */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import { positionOfNode, RING_SIZE } from '../../node/ring/placement/course-hash';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
 import type { Stream } from '../../simulation/random';

@@ -6,7 +6,7 @@
 
 import type { StartupEvent } from '../../node/cluster/cluster-events';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
-import type { DiskResult, Host, TimerId, TimerKind } from '../../node/host';
+import type { DiskResult, Host, TimerId, TimerKind } from '../../node/host/host';
 import { SimulatedDisk } from '../../simulation/disk';
 import { type Backup, DataDirectory } from './data-directory';
 import { SimulatedProcess } from './simulated-process';

@@ -4,11 +4,11 @@
  * it runs `serve` without those flags.
  */
 
-import { type Address, nodeName } from '../../node/address';
+import { type Address, nodeName } from '../../node/base/address';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
-import type { Contact } from '../../node/cluster/identity';
+import type { Contact } from '../../node/base/contact';
 import { isRolledBack } from '../../node/cluster/rollback';
-import type { Host } from '../../node/host';
+import type { Host } from '../../node/host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { Kernel } from '../../simulation/kernel';
 import { Clone } from './clone';

@@ -1,21 +1,21 @@
 /** A simulated application that uses the client library: a `ClusterClient` and its `ClientHost`. */
 
-import { type Address, clientNumber, nodeName, parseAddress } from '../../node/address';
+import { type Address, clientNumber, nodeName, parseAddress } from '../../node/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
 import { answeredEvent, askedEvent, type OperationEnd } from '../../node/client/client-events';
-import type { ClientRequestMessage, NodeReplyMessage } from '../../node/client/client-messages';
+import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages/client-messages';
 import {
   CALL_TIMEOUT_TICKS,
   type CallResult,
   type ClientCall,
   ClusterClient,
 } from '../../node/client/cluster-client';
-import { firstCacheRequestOf } from '../../node/client/request-numbers';
-import { addressOf, type Contact, parseContact } from '../../node/cluster/identity';
-import type { Host, Program, TimerKind } from '../../node/host';
-import type { Message } from '../../node/message';
-import { changeOfOperation, endOfChange } from '../../node/store/atomic/operations';
-import type { Operation } from '../../node/store/messages';
+import { firstCacheRequestOf } from '../../node/messages/request-numbers';
+import { addressOf, type Contact, parseContact } from '../../node/base/contact';
+import type { Host, Program, TimerKind } from '../../node/host/host';
+import type { Message } from '../../node/base/message';
+import { changeOfOperation, endOfChange } from '../../node/requests/linearizable/operations';
+import type { Operation } from '../../node/messages/store-messages';
 
 /**
  * A message together with the port of the node that sends or receives it, because the simulated

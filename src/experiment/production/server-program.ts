@@ -3,14 +3,14 @@
  * process.
  */
 
-import type { Address } from '../../node/address';
-import type { ClientRequestMessage, NodeReplyMessage } from '../../node/client/client-messages';
+import type { Address } from '../../node/base/address';
+import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages/client-messages';
 import type { ActiveNode } from '../../node/cluster/active-node';
-import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host';
-import type { Message } from '../../node/message';
-import { compareVersions, NO_VERSION } from '../../node/store/record';
-import { ReplyCache } from '../../node/store/replica/reply-cache';
-import type { OperationResponse, Operation, RequestId } from '../../node/store/messages';
+import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host/host';
+import type { Message } from '../../node/base/message';
+import { compareVersions, NO_VERSION } from '../../node/data/record';
+import { ReplyCache } from '../../node/replica/reply-cache';
+import type { OperationResponse, Operation, RequestId } from '../../node/messages/store-messages';
 import type { Clone, CloneTimer } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';

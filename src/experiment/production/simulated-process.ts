@@ -1,13 +1,14 @@
 /** One simulated `serve` process: a `ClusterNode` and its `ClusterHost`, at a port of a simulated machine. */
 
-import { type Address, parseAddress } from '../../node/address';
+import { type Address, parseAddress } from '../../node/base/address';
 import { NodeRequests } from '../../node/cluster/boundary';
 import type { GreetingMessage } from '../../node/cluster/catalogs';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { ClusterNode } from '../../node/cluster/cluster-node';
-import type { Candidate, Contact, StoredIdentity } from '../../node/cluster/identity';
-import type { Host, TimerKind } from '../../node/host';
-import type { Message } from '../../node/message';
+import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
+import type { Contact } from '../../node/base/contact';
+import type { Host, TimerKind } from '../../node/host/host';
+import type { Message } from '../../node/base/message';
 import type { DataDirectory } from './data-directory';
 
 /**

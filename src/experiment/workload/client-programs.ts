@@ -3,14 +3,14 @@
  * setting determines where the client sends its requests.
  */
 
-import { type Address, clientNumber } from '../../node/address';
+import { type Address, clientNumber } from '../../node/base/address';
 import {
   StandaloneCoordinator,
   type StandaloneCoordinatorOptions,
 } from '../../node/client/standalone-coordinator';
 import { StoreClient } from '../../node/client/store-client';
-import type { Host, Program } from '../../node/host';
-import { hasHybridTime } from '../../node/store/hybrid-clock';
+import type { Host, Program } from '../../node/host/host';
+import { hasHybridTime } from '../../node/clock/hybrid-clock';
 import { cacheOf } from '../../scenario/parts/client-cache';
 import {
   type ClientsOptions,

@@ -4,12 +4,16 @@
  * creates it, and a client whose update fails creates that key again.
  */
 
-import { type Address, clientAddress, clientNumber } from '../../node/address';
-import { firstRequestOf } from '../../node/client/request-numbers';
-import { operationOptions, withContext, withExpected } from '../../node/store/operation-options';
-import type { StoredRecord } from '../../node/store/record';
-import type { StoreAnsweredEvent } from '../../node/store/events';
-import { ATOMIC_OPERATIONS, type Operation, type OperationName } from '../../node/store/messages';
+import { type Address, clientAddress, clientNumber } from '../../node/base/address';
+import { firstRequestOf } from '../../node/messages/request-numbers';
+import { operationOptions, withContext, withExpected } from '../../node/messages/operation-options';
+import type { StoredRecord } from '../../node/data/record';
+import type { StoreAnsweredEvent } from '../../node/messages/store-events';
+import {
+  ATOMIC_OPERATIONS,
+  type Operation,
+  type OperationName,
+} from '../../node/messages/store-messages';
 import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';

@@ -1,16 +1,16 @@
 /** Runs scripted operations: those that a scenario lists explicitly, with their times. */
 
-import type { Address } from '../../node/address';
-import { operationOptions, withContext, withExpected } from '../../node/store/operation-options';
+import type { Address } from '../../node/base/address';
+import { operationOptions, withContext, withExpected } from '../../node/messages/operation-options';
 import {
   compareTimes,
   NO_VERSION,
   type HybridTime,
   type StoredRecord,
   tombstone,
-} from '../../node/store/record';
-import type { StoreCompletedEvent } from '../../node/store/events';
-import type { Operation } from '../../node/store/messages';
+} from '../../node/data/record';
+import type { StoreCompletedEvent } from '../../node/messages/store-events';
+import type { Operation } from '../../node/messages/store-messages';
 import type { Kernel } from '../../simulation/kernel';
 import type { OperationStep, ResolvedOperation, Script } from '../../scenario/parts/workload';
 

@@ -1,7 +1,11 @@
 /** Builds the history events that mark the start and the end of an operation at its client. */
 
-import { siblingFieldsOf, type StoreAnsweredEvent, type StoreAskedEvent } from '../store/events';
-import type { Operation, OperationResponse } from '../store/messages';
+import {
+  siblingFieldsOf,
+  type StoreAnsweredEvent,
+  type StoreAskedEvent,
+} from '../messages/store-events';
+import type { Operation, OperationResponse } from '../messages/store-messages';
 
 export type OperationEnd = Pick<OperationResponse, 'outcome' | 'value' | 'reason' | 'siblings'>;
 

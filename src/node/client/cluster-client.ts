@@ -10,13 +10,13 @@
  * version acknowledges the commit, because that version belongs to a concurrent or later write.
  */
 
-import type { Host, TimerId, TimerKind } from '../host';
-import type { Reason } from '../store/messages';
-import type { ClientCacheable } from './cache/cache-messages';
+import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Reason } from '../messages/store-messages';
+import type { ClientCacheable } from '../messages/cache-messages';
 import type { CacheOptions } from './cache/cache-options';
 import { type CacheableResult, type CacheHost, ReadCache, type ReadCall } from './cache/read-cache';
-import type { Change } from '../store/atomic/change';
-import { isSameVersion, type StoredRecord, type Version } from '../store/record';
+import type { Change } from '../data/change';
+import { isSameVersion, type StoredRecord, type Version } from '../data/record';
 import {
   type ClientReply,
   type ClientRequestMessage,
@@ -25,7 +25,7 @@ import {
   type ClientStep,
   type NodeReplyMessage,
   stepResult,
-} from './client-messages';
+} from '../messages/client-messages';
 import { ClientRing } from './client-ring';
 import { RetryLoop } from './retry-loop';
 

@@ -3,8 +3,8 @@
  * that node has failed recently. After a timeout or a rejection, it tries another contact.
  */
 
-import type { Host, TimerId, TimerKind } from '../host';
-import type { Reason } from '../store/messages';
+import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Reason } from '../messages/store-messages';
 
 export interface RetryPolicy<Call, Contact> {
   /** How long a contact is avoided after an attempt on it has failed. */

@@ -5,15 +5,15 @@
  * ring versions, so the client's retry uses the newer ring.
  */
 
-import type { Address } from '../address';
-import type { Host, Program, TimerKind } from '../host';
-import type { Message } from '../message';
+import type { Address } from '../base/address';
+import type { Host, Program, TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
 import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
-import { Coordinator } from '../store/coordinator/coordinator';
+import { Coordinator } from '../requests/eventual/coordinator';
 import type { StoreOptions } from '../store/store';
-import type { OperationResponse, Operation, StoreMessage } from '../store/messages';
-import { VersionClock } from '../store/hybrid-clock';
+import type { OperationResponse, Operation, StoreMessage } from '../messages/store-messages';
+import { VersionClock } from '../clock/hybrid-clock';
 
 export interface StandaloneCoordinatorOptions {
   readonly store: StoreOptions;

@@ -4,19 +4,18 @@
  * timeout or an inconclusive response, the client retries on another node with the same request id.
  */
 
-import type { Address } from '../address';
-import type { Host, Program, TimerKind } from '../host';
-import type { Message } from '../message';
-import { asRetry, operationOptions, withContext, withExpected } from '../store/operation-options';
+import type { Address } from '../base/address';
+import type { Host, Program, TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import {
-  compareTimes,
-  NO_VERSION,
-  type HybridTime,
-  type Version,
-  versionAt,
-} from '../store/record';
-import { type OperationResponse, isFinal, type Operation } from '../store/messages';
-import { timeAfter } from '../store/hybrid-clock';
+  asRetry,
+  operationOptions,
+  withContext,
+  withExpected,
+} from '../messages/operation-options';
+import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
+import { type OperationResponse, isFinal, type Operation } from '../messages/store-messages';
+import { timeAfter } from '../clock/hybrid-clock';
 import { answeredEvent, askedEvent, type OperationEnd } from './client-events';
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';

@@ -3,20 +3,20 @@
  * routes client requests and key scans.
  */
 
-import { type Address, nodeName, parseAddress } from '../address';
-import { ReaderTable } from '../client/cache/reader-table';
-import { ClientService } from '../client/client-service';
-import type { Host, TimerKind } from '../host';
-import type { Message } from '../message';
+import { type Address, nodeName, parseAddress } from '../base/address';
+import { ReaderTable } from './client-service/reader-table';
+import { ClientService } from './client-service/client-service';
+import type { Host, TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import { Node, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
 import { createTokenSpace } from '../ring/placement/token-space';
-import { ClusterScan, type ScanMessage } from '../router/cluster-scan';
-import { BlindWrites } from '../router/blind-writes';
-import { Deduplicator } from '../router/dedupe/deduplicator';
-import type { DedupeMessage } from '../router/dedupe/messages';
-import { RequestRouter } from '../router/request-router';
-import type { OperationResponse } from '../store/messages';
+import { ClusterScan, type ScanMessage } from '../requests/cluster-scan';
+import { BlindWrites } from '../requests/eventual/blind-writes';
+import { Deduplicator } from '../requests/eventual/deduplicator';
+import type { DedupeMessage } from '../requests/eventual/dedupe-messages';
+import { RequestRouter } from '../requests/request-router';
+import type { OperationResponse } from '../messages/store-messages';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
 import { Ownership } from './ownership';

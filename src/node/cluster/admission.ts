@@ -6,7 +6,7 @@
  * unreachable.
  */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import type { StoreStatus } from '../store/store';
 import { claimedMessage, Claims } from './claims';
 import {
@@ -18,15 +18,8 @@ import {
   SILENCE_TICKS,
   STARTUP_WAIT_TICKS,
 } from './greeting';
-import {
-  addressOf,
-  type Contact,
-  contactOf,
-  type Identity,
-  isForked,
-  isSameAddress,
-  type Peer,
-} from './identity';
+import { type Identity, isForked, type Peer } from './identity';
+import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
 import type { IdentityStore } from './identity-store';
 import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';

@@ -20,14 +20,8 @@ import {
   SILENCE_TICKS,
   STARTUP_WAIT_TICKS,
 } from './greeting';
-import {
-  addressOf,
-  type Candidate,
-  type Contact,
-  type Identity,
-  isSameAddress,
-  type Peer,
-} from './identity';
+import type { Candidate, Identity, Peer } from './identity';
+import { addressOf, type Contact, isSameAddress } from '../base/contact';
 import { numberFor } from './node-numbers';
 import type { Seed } from './seeds';
 import { randomId, type NodeSession } from './session';

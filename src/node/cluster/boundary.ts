@@ -4,12 +4,13 @@
  * and host results therefore does the same things again.
  */
 
-import type { Address } from '../address';
-import type { DiskResult, DiskToken, TimerKind } from '../host';
-import type { Message } from '../message';
+import type { Address } from '../base/address';
+import type { DiskResult, DiskToken, TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import type { CommandArgument, CommandName, CommandReply } from './commands';
 import type { Greeting, GreetingReply } from './greeting';
-import type { Contact, StoredIdentity } from './identity';
+import type { StoredIdentity } from './identity';
+import type { Contact } from '../base/contact';
 import type { NodeQueries } from './queries';
 
 export type NodeInput =

@@ -1,13 +1,13 @@
 /** The messages and events of a `ClusterNode`. */
 
 import { cacheEvents } from '../client/cache/cache-events';
-import { clientRequestMessages, nodeReplyMessages } from '../client/client-messages';
-import type { Field } from '../fields';
-import { text } from '../fields';
-import { Catalog } from '../message';
+import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
+import type { Field } from '../base/fields';
+import { text } from '../base/fields';
+import { Catalog } from '../base/message';
 import { nodeEvents, nodeMessages } from '../node';
-import { scanMessages } from '../router/cluster-scan';
-import { dedupeMessages } from '../router/dedupe/messages';
+import { scanMessages } from '../requests/cluster-scan';
+import { dedupeMessages } from '../requests/eventual/dedupe-messages';
 import { clusterEvents } from './cluster-events';
 import type { Greeting, GreetingReply } from './greeting';
 import { progressMessages } from './ring-progress';

@@ -5,7 +5,7 @@
  */
 
 import type { GreetingReply } from './greeting';
-import { addressOf, type Contact } from './identity';
+import { addressOf, type Contact } from '../base/contact';
 import type { NodeSession } from './session';
 
 /**

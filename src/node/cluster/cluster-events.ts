@@ -1,7 +1,7 @@
 /** Events that a node records while it joins a cluster and connects to its peers. */
 
-import { oneOf, text } from '../fields';
-import { Catalog } from '../message';
+import { oneOf, text } from '../base/fields';
+import { Catalog } from '../base/message';
 
 const STEPS = [
   'waiting',

@@ -3,14 +3,14 @@
  * plain data, so that every command in this table can be recorded and replayed.
  */
 
-import type { ClientRequestMessage, NodeReplyMessage } from '../client/client-messages';
-import type { RequirePlain } from '../plain-data';
-import type { ForceCommand, RingCommand } from '../ring/ring-messages';
-import type { ClientWrite, TimestampedWrite, WriteResult } from '../router/blind-writes';
-import type { KeyPage } from '../router/cluster-scan';
-import { type ChangesPage, type ChangesRequest, localChanges } from '../router/local-changes';
-import type { ChangeRequest, ClientRequest, RoutedResult } from '../router/request-router';
-import type { ChangeResponse } from '../store/atomic/messages';
+import type { ClientRequestMessage, NodeReplyMessage } from '../messages/client-messages';
+import type { RequirePlain } from '../base/plain-data';
+import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
+import type { ClientWrite, TimestampedWrite, WriteResult } from '../requests/eventual/blind-writes';
+import type { KeyPage } from '../requests/cluster-scan';
+import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
+import type { ChangeRequest, ClientRequest, RoutedResult } from '../requests/request-router';
+import type { ChangeResponse } from '../requests/linearizable/messages';
 import type { ActiveNode } from './active-node';
 
 /** Executes a command. Calls `reply` exactly once, possibly before it returns. */

@@ -3,8 +3,8 @@
  * membership view nor on the ring.
  */
 
-import { type Address, type NodeName, parseAddress } from '../address';
-import type { RecordedEvent } from '../message';
+import { type Address, type NodeName, parseAddress } from '../base/address';
+import type { RecordedEvent } from '../base/message';
 import type { NodeStatus } from '../node';
 import type { RingStatus } from '../ring/ring-status';
 

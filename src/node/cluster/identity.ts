@@ -1,13 +1,8 @@
 /** The durable identity of a node: the contents of `node.json`. */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import type { SharedSettings } from './shared-settings';
-
-export interface Contact {
-  readonly host: string;
-  /** The TCP port, or 0 if the address is unknown. */
-  readonly port: number;
-}
+import type { Contact } from '../base/contact';
 
 /** A record of one start of a node, kept to detect a rollback of its data directory. */
 export interface Boot {
@@ -109,24 +104,6 @@ export interface Identity {
 }
 
 export type StoredIdentity = Candidate | Identity;
-
-export function addressOf({ host, port }: Contact): string {
-  return `${host}:${port}`;
-}
-
-/** The inverse of `addressOf`. */
-export function parseContact(address: string): Contact {
-  const colon = address.lastIndexOf(':');
-  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) };
-}
-
-export function contactOf({ host, port }: Contact): Contact {
-  return { host, port };
-}
-
-export function isSameAddress(a: Contact, b: Contact): boolean {
-  return a.port === b.port && a.host === b.host;
-}
 
 /**
  * Returns a copy of a backup's identity with a new cluster id, so that the backup can start as a

@@ -2,10 +2,11 @@
  * The other nodes of the cluster: a durable record of each, and the state of the connection to it.
  */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import type { Endpoint } from './cluster-host';
 import { SILENCE_TICKS } from './greeting';
-import { type Contact, contactOf, isSameAddress, type Peer } from './identity';
+import type { Peer } from './identity';
+import { type Contact, contactOf, isSameAddress } from '../base/contact';
 
 interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */

@@ -3,8 +3,8 @@
  * effects. Anything that changes the node is a command (`commands.ts`).
  */
 
-import type { Address } from '../address';
-import type { ReaderStatus } from '../client/cache/reader-table';
+import type { Address } from '../base/address';
+import type { ReaderStatus } from './client-service/reader-table';
 import type { NodeStatus } from '../node';
 import type { RingFacts } from '../ring/diagnosis';
 import type { ActiveNode } from './active-node';

@@ -2,9 +2,9 @@
  * Streaming progress of a ring change. The leader collects it and broadcasts it to all other nodes.
  */
 
-import { type Address, nodeName, parseAddress } from '../address';
-import { address, counter, listOf } from '../fields';
-import { Catalog } from '../message';
+import { type Address, nodeName, parseAddress } from '../base/address';
+import { address, counter, listOf } from '../base/fields';
+import { Catalog } from '../base/message';
 import type { RingStatus } from '../ring/ring-status';
 
 /**

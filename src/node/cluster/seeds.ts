@@ -2,7 +2,7 @@
 
 import type { ClusterHost, JoinTarget } from './cluster-host';
 import { ROUND_TICKS } from './greeting';
-import { addressOf, type Contact } from './identity';
+import { addressOf, type Contact } from '../base/contact';
 
 /** Interval between lookups of a name, and between probes of the seeds, in `ROUND_TICKS`. */
 export const DISCOVERY_ROUNDS = 20;

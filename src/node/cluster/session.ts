@@ -3,11 +3,12 @@
  * begins each time the node starts.
  */
 
-import type { Random } from '../host';
+import type { Random } from '../host/host';
 import type { PeerFailedEvent, StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import type { Profile } from './greeting';
-import { addressOf, type Contact, contactOf, isSameAddress, type StoredIdentity } from './identity';
+import type { StoredIdentity } from './identity';
+import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
 

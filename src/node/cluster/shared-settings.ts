@@ -3,7 +3,7 @@
  */
 
 import type { NodeOptions } from '../node';
-import type { RingSettings } from '../ring/ring-settings';
+import type { RingSettings } from '../ring/placement/ring-settings';
 
 export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
   readonly ring: RingSettings;

@@ -1,6 +1,6 @@
 /** How a scenario refers to a user-defined store. */
 
-import type { Catalog } from '../message';
+import type { Catalog } from '../base/message';
 import type { CustomStoreOptions, StoreHost, StoreNode } from './store-api';
 
 /** A user-defined store that has passed validation. */

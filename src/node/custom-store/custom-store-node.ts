@@ -1,17 +1,17 @@
 /** A node that runs a user-defined store on top of a membership protocol. */
 
-import { type Address, nodeName } from '../address';
-import type { Host, Program, TimerId, TimerKind } from '../host';
+import { type Address, nodeName } from '../base/address';
+import type { Host, Program, TimerId, TimerKind } from '../host/host';
 import { requireSynchronous } from '../membership/checked-membership';
-import type { Membership } from '../membership/membership';
-import type { ViewStore } from '../membership/membership-protocol';
+import type { Membership } from '../membership/core/membership';
+import type { ViewStore } from '../membership/core/membership-protocol';
 import { protocolOf } from '../membership/protocols';
-import type { Message } from '../message';
+import type { Message } from '../base/message';
 import type { NodeOptions, NodeStatus } from '../node';
 import { AutoRing } from '../ring/auto-ring';
 import { RING_CHANGE } from '../ring/ring-policy';
-import type { Operation, OperationResponse } from '../store/messages';
-import { NO_VERSION } from '../store/record';
+import type { Operation, OperationResponse } from '../messages/store-messages';
+import { NO_VERSION } from '../data/record';
 import type { StoreOptions } from '../store/store';
 import type { AdaptedStore } from './attached-store';
 import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';

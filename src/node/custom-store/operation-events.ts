@@ -1,6 +1,6 @@
 /** Converts between a custom store's operations and results, and the events that checks read. */
 
-import type { Operation, OperationResponse } from '../store/messages';
+import type { Operation, OperationResponse } from '../messages/store-messages';
 import type { StoreOptions } from '../store/store';
 import type { StoreOperation, StoreResult } from './store-api';
 

@@ -1,11 +1,11 @@
 /** The interface between a user-defined key-value store and the node that runs it. */
 
-import type { Address } from '../address';
-import { counter, type Field, struct, unsigned } from '../fields';
-import type { Host, TimerId } from '../host';
-import type { AnyKinded, Message } from '../message';
-import { clientField, operationField, type OperationName } from '../store/messages';
-import { keyField, valueField } from '../store/record';
+import type { Address } from '../base/address';
+import { counter, type Field, struct, unsigned } from '../base/fields';
+import type { Host, TimerId } from '../host/host';
+import type { AnyKinded, Message } from '../base/message';
+import { clientField, operationField, type OperationName } from '../messages/store-messages';
+import { keyField, valueField } from '../data/record';
 
 /** A client's operation, as a custom store receives it. */
 export interface StoreOperation {

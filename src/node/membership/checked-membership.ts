@@ -3,10 +3,10 @@
  * results.
  */
 
-import type { Address } from '../address';
-import type { TimerKind } from '../host';
-import type { Catalog, Message } from '../message';
-import type { Membership, View } from './membership';
+import type { Address } from '../base/address';
+import type { TimerKind } from '../host/host';
+import type { Catalog, Message } from '../base/message';
+import type { Membership, View } from './core/membership';
 
 /**
  * The handlers of a user-defined protocol. Their return types are `unknown` because JavaScript code

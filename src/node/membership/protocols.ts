@@ -1,10 +1,10 @@
 /** The registry of membership protocols that scenarios can select. */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import { heartbeat } from './heartbeat/heartbeat-protocol';
 import type { HeartbeatOptions } from './heartbeat/heartbeat';
-import type { MembershipProtocol } from './membership-protocol';
-import type { MembershipOptions } from './parameters';
+import type { MembershipProtocol } from './core/membership-protocol';
+import type { MembershipOptions } from './core/parameters';
 import { phi } from './phi/phi-protocol';
 import type { PhiOptions } from './phi/phi';
 import { lifeguard, swim } from './swim/swim-protocol';

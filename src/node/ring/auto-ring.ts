@@ -3,8 +3,8 @@
  * ring. All view changes in one tick are batched into one ring version.
  */
 
-import { type Address, nodeName } from '../address';
-import type { Host } from '../host';
+import { type Address, nodeName } from '../base/address';
+import type { Host } from '../host/host';
 import { RING_CHANGE, type RingPolicy } from './ring-policy';
 import type { RingStatus } from './ring-status';
 import { RingVersion } from './ring-version';

@@ -3,9 +3,9 @@
  * forced change could lose.
  */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import { countPositions } from './placement/token-range';
-import type { RingCondition } from './ring-messages';
+import type { RingCondition } from './consensus/ring-messages';
 import {
   isForceRemoved,
   isMoving,

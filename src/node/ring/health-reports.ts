@@ -4,9 +4,9 @@
  * healthy node sends none.
  */
 
-import type { Address } from '../address';
-import type { Host } from '../host';
-import type { RingCondition, RingHealth } from './ring-messages';
+import type { Address } from '../base/address';
+import type { Host } from '../host/host';
+import type { RingCondition, RingHealth } from './consensus/ring-messages';
 
 /**
  * Retry periods after which a peer's problem report expires, in case the message that clears it is

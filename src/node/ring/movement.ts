@@ -3,7 +3,7 @@
  * owner.
  */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import {
   forcedLeavers,
   ringOfOwners,

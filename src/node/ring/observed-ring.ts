@@ -3,8 +3,8 @@
  * version that any node has recorded. Under `auto` it consists of the nodes that are actually up.
  */
 
-import type { Address } from '../address';
-import type { RingChangedEvent } from './ring-events';
+import type { Address } from '../base/address';
+import type { RingChangedEvent } from './consensus/ring-events';
 import { ringOf } from './placement/initial-ring';
 import type { TokenSpace } from './placement/token-space';
 import { ownersOf, ringOfOwners } from './consensus/ring-state';

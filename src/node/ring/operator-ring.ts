@@ -22,26 +22,26 @@
  * It therefore never returns to an older ring, even after a restart, which streaming relies on.
  */
 
-import { type Address, nodeName } from '../address';
-import type { Host, TimerKind } from '../host';
-import { invariant } from '../invariant';
-import type { Message } from '../message';
+import { type Address, nodeName } from '../base/address';
+import type { Host, TimerKind } from '../host/host';
+import { invariant } from '../base/invariant';
+import type { Message } from '../base/message';
 import type { RingFacts } from './diagnosis';
 import { HealthReports } from './health-reports';
 import { ForceRequests } from './consensus/force-requests';
 import { Movement } from './movement';
 import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './consensus/change-queue';
 import { RingConsensus } from './consensus/ring-consensus';
-import type { RingEvent } from './ring-events';
+import type { RingEvent } from './consensus/ring-events';
 import {
   type RingCondition,
   type ForceCommand,
   type RingCommand,
   type RingMessage,
   ringMessages,
-} from './ring-messages';
+} from './consensus/ring-messages';
 import { RING_CHANGE, type RingPolicy } from './ring-policy';
-import type { PendingRule } from './ring-settings';
+import type { PendingRule } from './placement/ring-settings';
 import {
   addressesIn,
   differenceFrom,

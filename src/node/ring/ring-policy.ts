@@ -4,11 +4,11 @@
  * started.
  */
 
-import type { Address } from '../address';
-import type { TimerKind } from '../host';
-import type { Message } from '../message';
+import type { Address } from '../base/address';
+import type { TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import type { RingFacts } from './diagnosis';
-import type { RingSettings } from './ring-settings';
+import type { RingSettings } from './placement/ring-settings';
 import type { RingStatus } from './ring-status';
 import type { PersistedRing } from './consensus/persisted-ring';
 import type { RingVersion } from './ring-version';

@@ -1,6 +1,6 @@
 /** The ring status shown to operators: the owners, pending changes and streaming progress. */
 
-import { type NodeName, nodeName } from '../address';
+import { type NodeName, nodeName } from '../base/address';
 import { forcedLeavers, isOwner, type RingState } from './consensus/ring-state';
 
 /** A node that is joining (`comes`) or leaving (`goes`) the ring. */

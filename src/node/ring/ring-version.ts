@@ -3,11 +3,11 @@
  * node is joining or leaving, the owners after that change.
  */
 
-import type { Address } from '../address';
+import type { Address } from '../base/address';
 import { type TokenRange, mergeRanges } from './placement/token-range';
-import { murmur3 } from './placement/murmur3';
+import { murmur3 } from '../base/murmur3';
 import { createTokenSpace } from './placement/token-space';
-import { COURSE_RING } from './ring-settings';
+import { COURSE_RING } from './placement/ring-settings';
 import { changedRanges as changedArcsOf, type Owner, TokenRing } from './placement/token-ring';
 
 export type { Owner } from './placement/token-ring';

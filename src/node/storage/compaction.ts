@@ -4,8 +4,8 @@
  * top of it.
  */
 
-import type { FileOperation } from '../host';
-import type { StoredRecord } from '../store/record';
+import type { FileOperation } from '../host/host';
+import type { StoredRecord } from '../data/record';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { encodeHeader } from './file-header';
 import { NEW_SNAPSHOT, OLD_WAL } from './file-names';

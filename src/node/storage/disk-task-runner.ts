@@ -5,7 +5,14 @@
  * written.
  */
 
-import type { DiskOperation, DiskResult, DiskToken, FileOperation, Host, TimerKind } from '../host';
+import type {
+  DiskOperation,
+  DiskResult,
+  DiskToken,
+  FileOperation,
+  Host,
+  TimerKind,
+} from '../host/host';
 import { type DiskTask, inOrder, RESUME } from './disk-task';
 import type { StorageEvent } from './storage-events';
 

@@ -3,8 +3,8 @@
  * can share the same storage code.
  */
 
-import type { DiskResult, FileOperation } from '../host';
-import type { TableOperation } from '../table';
+import type { DiskResult, FileOperation } from '../host/host';
+import type { TableOperation } from '../host/table';
 
 /**
  * A generator that yields disk operations and is resumed with their results. A full disk or a

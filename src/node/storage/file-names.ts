@@ -1,6 +1,6 @@
 /** The names of the WAL and snapshot files. */
 
-import { TABLE } from '../table';
+import { TABLE } from '../host/table';
 
 export const FILES = ['log', 'snapshot', TABLE] as const;
 /**

@@ -4,7 +4,7 @@
  * that was renamed as damaged forms another.
  */
 
-import { TABLE } from '../table';
+import { TABLE } from '../host/table';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { DAMAGED, RECORD_FILES } from './file-names';

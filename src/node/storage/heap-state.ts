@@ -1,8 +1,8 @@
 /** The state of `log` storage: all records in memory, and a snapshot file that holds them all. */
 
-import { HashTrie } from '../hash-trie';
-import { invariant } from '../invariant';
-import type { StoredRecord } from '../store/record';
+import { HashTrie } from '../base/hash-trie';
+import { invariant } from '../base/invariant';
+import type { StoredRecord } from '../data/record';
 import { compact } from './compaction';
 import { DiskBudget } from './disk-budget';
 import { type DiskTask, inOrder } from './disk-task';

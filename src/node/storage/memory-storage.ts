@@ -3,8 +3,8 @@
  * writes.
  */
 
-import type { DiskResult, DiskToken, Host } from '../host';
-import type { StoredRecord } from '../store/record';
+import type { DiskResult, DiskToken, Host } from '../host/host';
+import type { StoredRecord } from '../data/record';
 import { abortOnDiskError } from './disk-task-runner';
 import type { Storage, StorageListener, StorageToken } from './storage';
 

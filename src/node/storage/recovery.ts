@@ -1,7 +1,7 @@
 /** Rebuilds the records from the snapshot and the WAL. */
 
-import { HashTrie } from '../hash-trie';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import { HashTrie } from '../base/hash-trie';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';

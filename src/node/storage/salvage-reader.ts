@@ -1,7 +1,7 @@
 /** Reads every valid entry of a damaged snapshot and WAL, and counts what is missing. */
 
-import { HashTrie } from '../hash-trie';
-import type { StoredRecord } from '../store/record';
+import { HashTrie } from '../base/hash-trie';
+import type { StoredRecord } from '../data/record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';

@@ -4,16 +4,16 @@
  * with `lsm` storage migrates at its next start.
  */
 
-import { HashTrie } from '../hash-trie';
-import type { FileOperation } from '../host';
-import { mergeRecords } from '../store/conflicts/make-resolution';
+import { HashTrie } from '../base/hash-trie';
+import type { FileOperation } from '../host/host';
+import { mergeRecords } from '../conflicts/make-resolution';
 import {
   IDENTITY_KEY,
   isDataComplete,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
-} from '../store/identity-record';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../store/record';
+} from '../data/loss-marker';
+import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../data/record';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';

@@ -4,7 +4,7 @@
  * while the snapshot is written, so it is not known in advance.
  */
 
-import { ByteReader, ByteWriter, counter, unsigned } from '../fields';
+import { ByteReader, ByteWriter, counter, unsigned } from '../base/fields';
 import type { ChunkedFile } from './chunked-file';
 import { crc32 } from './crc32';
 import type { DiskTask } from './disk-task';

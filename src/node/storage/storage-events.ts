@@ -1,9 +1,9 @@
 /** Events that storage records in a run's history. */
 
-import { counter, oneOf, optional, text } from '../fields';
-import type { DiskOperation } from '../host';
-import { Catalog } from '../message';
-import { keyField, type Version, versionField } from '../store/record';
+import { counter, oneOf, optional, text } from '../base/fields';
+import type { DiskOperation } from '../host/host';
+import { Catalog } from '../base/message';
+import { keyField, type Version, versionField } from '../data/record';
 import { FILES, type LogFile } from './file-names';
 
 export type StorageEvent =

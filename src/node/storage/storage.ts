@@ -1,8 +1,8 @@
 /** The interface between the store and its storage engine. */
 
-import type { DiskResult, DiskToken, TimerKind } from '../host';
-import type { TokenIndex } from '../store/index/token-index';
-import type { StoredRecord, Version } from '../store/record';
+import type { DiskResult, DiskToken, TimerKind } from '../host/host';
+import type { TokenIndex } from '../index/token-index';
+import type { StoredRecord, Version } from '../data/record';
 
 /** Identifies a put or a removal until it is acknowledged. */
 export type StorageToken = number;

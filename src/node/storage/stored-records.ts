@@ -1,8 +1,8 @@
 /** Lets offline tools read the records of a stopped node. */
 
-import { HashTrie } from '../hash-trie';
-import { IDENTITY_KEY, isDataComplete } from '../store/identity-record';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import { HashTrie } from '../base/hash-trie';
+import { IDENTITY_KEY, isDataComplete } from '../data/loss-marker';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import type { DiskTask } from './disk-task';
 import { TABLE_FORMAT_VERSION } from './file-header';
 import { findNewerFormat, openFiles } from './recovery';

@@ -3,7 +3,7 @@
  * payload. Sequence numbers are consecutive, so missing entries can be detected.
  */
 
-import { ByteReader, ByteWriter, counter, oneOf, unsigned } from '../fields';
+import { ByteReader, ByteWriter, counter, oneOf, unsigned } from '../base/fields';
 import {
   KEY_BYTES_MAX,
   SYSTEM_KEY_EXTRA_BYTES,
@@ -11,7 +11,7 @@ import {
   recordField,
   type StoredRecord,
   VALUE_BYTES_MAX,
-} from '../store/record';
+} from '../data/record';
 import { crc32 } from './crc32';
 
 /** A put or a removal of one key. */

@@ -4,7 +4,7 @@
  * it.
  */
 
-import type { FileOperation } from '../host';
+import type { FileOperation } from '../host/host';
 import { CHUNK_BYTES, type ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { NEW_WAL } from './file-names';

@@ -5,9 +5,9 @@
  * WAL and replaces the old one with a snapshot of all records.
  */
 
-import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host';
-import { invariant } from '../invariant';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../store/record';
+import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host/host';
+import { invariant } from '../base/invariant';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { COMMIT_BYTES } from './disk-budget';
 import { DiskTaskRunner } from './disk-task-runner';
 import { SYNC_DIRECTORY } from './disk-task';

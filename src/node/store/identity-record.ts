@@ -10,20 +10,10 @@
  * writes of the marker are retried.
  */
 
-import type { Host, TimerKind } from '../host';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SystemRecords } from './system-records';
-
-export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
-/** The value of the data loss marker on a node that has never lost its storage. */
-export const MARKER_INTACT = 'whole';
-/** The value of the data loss marker while the node needs a rebuild. */
-export const MARKER_DATA_MISSING = 'lacking';
-
-/** Whether a node with this stored data loss marker can serve requests without a rebuild. */
-export function isDataComplete(marker: StoredRecord | undefined): boolean {
-  return marker !== undefined && marker.value !== MARKER_DATA_MISSING;
-}
+import type { Host, TimerKind } from '../host/host';
+import { NO_VERSION, type StoredRecord } from '../data/record';
+import type { SystemRecords } from '../storage/system-records';
+import { IDENTITY_KEY, MARKER_DATA_MISSING, MARKER_INTACT } from '../data/loss-marker';
 
 /** Timer to retry writing the data loss marker after the disk was full. */
 const RETRY_WRITE: TimerKind = { name: 'identify', layer: 'store' };

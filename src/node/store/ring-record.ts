@@ -8,8 +8,8 @@ import {
   decodePersistedRing,
   encodePersistedRing,
 } from '../ring/consensus/persisted-ring';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
-import type { SystemRecords, StoredCallback } from './system-records';
+import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../data/record';
+import type { SystemRecords, StoredCallback } from '../storage/system-records';
 
 const RING = `${INTERNAL_KEY_PREFIX}ring`;
 

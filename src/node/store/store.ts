@@ -4,50 +4,56 @@
  * and dispatches messages and timers to them.
  */
 
-import { type Address, isClient } from '../address';
-import type { DiskResult, DiskToken, Host, TimerKind } from '../host';
-import type { Message } from '../message';
+import { type Address, isClient } from '../base/address';
+import type { DiskResult, DiskToken, Host, TimerKind } from '../host/host';
+import type { Message } from '../base/message';
 import {
   type TokenRange,
   rangesContain,
   intersectRanges,
   mergeRanges,
 } from '../ring/placement/token-range';
-import type { RingSettings } from '../ring/ring-settings';
+import type { RingSettings } from '../ring/placement/ring-settings';
 import type { RingState } from '../ring/consensus/ring-state';
 import { type PersistedRing, encodeVersionName } from '../ring/consensus/persisted-ring';
 import type { RingVersion } from '../ring/ring-version';
-import { makeStorage } from '../storage/make-storage';
+import { makeStorage } from './make-storage';
 import type { Storage, StorageListener, TableStatus } from '../storage/storage';
 import { MEMORY, type StorageOptions } from '../storage/storage-options';
-import { AtomicStore } from './atomic/atomic-store';
-import { promisedKeyOf } from './atomic/promises';
-import { AntiEntropy, type AntiEntropyOptions } from './repair/anti-entropy';
-import { Coordinator, type CoordinatorOptions } from './coordinator/coordinator';
-import { RecordExchange } from './repair/record-exchange';
-import { type HintOptions, HintedHandoff } from './repair/hinted-handoff';
+import { AtomicStore } from '../requests/linearizable/atomic-store';
+import { promisedKeyOf } from '../replica/promises';
+import { AntiEntropy, type AntiEntropyOptions } from '../repair/anti-entropy';
+import { Coordinator, type CoordinatorOptions } from '../requests/eventual/coordinator';
+import { RecordExchange } from '../repair/record-exchange';
+import { type HintOptions, HintedHandoff } from '../repair/hinted-handoff';
 import { IdentityRecord } from './identity-record';
-import { TOKEN_COUNT } from './index/merkle-tree';
-import { KeyIndex } from './index/key-index';
-import type { TokenIndex } from './index/token-index';
-import type { MemoryStatus } from './replica/memory-budget';
-import { Offers } from './repair/offers';
-import { operationOptions } from './operation-options';
-import { RangeDigests } from './index/range-digests';
-import { compareVersions, isAlive, NO_VERSION, type StoredRecord, type Version } from './record';
-import { Rebuild } from './streaming/rebuild';
+import { TOKEN_COUNT } from '../index/merkle-tree';
+import { KeyIndex } from '../index/key-index';
+import type { TokenIndex } from '../index/token-index';
+import type { MemoryStatus } from '../replica/memory-budget';
+import { Offers } from '../repair/offers';
+import { operationOptions } from '../messages/operation-options';
+import { RangeDigests } from '../index/range-digests';
+import {
+  compareVersions,
+  isAlive,
+  NO_VERSION,
+  type StoredRecord,
+  type Version,
+} from '../data/record';
+import { Rebuild } from '../streaming/rebuild';
 import {
   Replica,
   type ReplicaListener,
   type ReplicaOptions,
   type ReplicaRuntimeOptions,
-} from './replica/replica';
-import { DotIssuer } from './replica/dot-issuer';
-import type { SiblingOptions } from './conflicts/dotted-write';
+} from '../replica/replica';
+import { DotIssuer } from '../replica/dot-issuer';
+import type { SiblingOptions } from '../conflicts/dotted-write';
 import { RingRecord } from './ring-record';
-import { SystemRecords } from './system-records';
-import { Stabilizer, type StabilizerOptions } from './repair/stabilizer';
-import type { StoreClock } from './wall-clock';
+import { SystemRecords } from '../storage/system-records';
+import { Stabilizer, type StabilizerOptions } from '../repair/stabilizer';
+import type { StoreClock } from '../clock/wall-clock';
 import type {
   DotRequest,
   KeyList,
@@ -58,11 +64,11 @@ import type {
   ReplicaRequest,
   SiblingsRequest,
   StoreMessage,
-} from './messages';
-import { RangeStreamer } from './streaming/range-streamer';
-import { StreamSessions } from './streaming/sessions';
-import { TombstoneGc } from './replica/tombstone-gc';
-import { isTooFarAhead, VersionClock } from './hybrid-clock';
+} from '../messages/store-messages';
+import { RangeStreamer } from '../streaming/range-streamer';
+import { StreamSessions } from '../streaming/sessions';
+import { TombstoneGc } from '../repair/tombstone-gc';
+import { isTooFarAhead, VersionClock } from '../clock/hybrid-clock';
 
 /** Settings of the replicated key-value store. */
 export interface StoreOptions

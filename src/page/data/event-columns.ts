@@ -2,9 +2,9 @@
  * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
  */
 
-import type { EventView } from '../../node/events';
+import type { EventView } from '../../node/base/events';
 import type { History } from '../../history/history';
-import type { Outcome, Reason } from '../../node/store/messages';
+import type { Outcome, Reason } from '../../node/messages/store-messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 
 /**

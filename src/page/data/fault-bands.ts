@@ -3,7 +3,7 @@
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
 import { nodesIn } from '../../analysis/explain/trace/fault-steps';
-import { nodeName } from '../../node/address';
+import { nodeName } from '../../node/base/address';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 
 export interface FaultBand {

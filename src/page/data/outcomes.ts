@@ -1,6 +1,6 @@
 /** Classifies finished operations for counting and coloring. */
 
-import type { Outcome, Reason } from '../../node/store/messages';
+import type { Outcome, Reason } from '../../node/messages/store-messages';
 
 /**
  * The outcome classes of an operation. The store reports `notFound` and `exists` as `fail`, but the

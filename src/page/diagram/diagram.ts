@@ -2,7 +2,7 @@
 
 import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { nodeName } from '../../node/address';
+import { nodeName } from '../../node/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import { formatTime } from '../../common/time-format';
 import { type EventColumns, indexAfter, findInFlight } from '../data/event-columns';

@@ -1,6 +1,6 @@
 /** The key table: the most recently changed keys and the value on each replica. */
 
-import { nodeName } from '../../node/address';
+import { nodeName } from '../../node/base/address';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import { formatNumber } from '../ui/format';
 import type { KeysResponse } from '../worker/key-holdings';

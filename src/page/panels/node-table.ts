@@ -1,6 +1,6 @@
 /** The node table: each node's state, and its status in the other nodes' membership views. */
 
-import { nodeName } from '../../node/address';
+import { nodeName } from '../../node/base/address';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import type { FaultBand } from '../data/fault-bands';

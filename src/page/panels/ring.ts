@@ -4,7 +4,7 @@
 
 import { least } from 'd3-array';
 import { pointRadial } from 'd3-shape';
-import { isClient, nodeName } from '../../node/address';
+import { isClient, nodeName } from '../../node/base/address';
 import type { NodeState } from '../data/cluster-state';
 import { type EventColumns, findInFlight } from '../data/event-columns';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';

@@ -7,10 +7,10 @@ import {
 import { quoteValue } from '../../analysis/explain/format/describe-event';
 import { WriteVersions } from '../../analysis/explain/operations/write-versions';
 import type { History } from '../../history/history';
-import type { Address } from '../../node/address';
-import type { EventView } from '../../node/events';
-import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
-import type { StoreEvent } from '../../node/store/events';
+import type { Address } from '../../node/base/address';
+import type { EventView } from '../../node/base/events';
+import { compareVersions, NO_VERSION, type Version } from '../../node/data/record';
+import type { StoreEvent } from '../../node/messages/store-events';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
 /** One version of a key and the nodes that hold it. */

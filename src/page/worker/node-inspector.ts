@@ -1,7 +1,7 @@
 /** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
 
 import type { Application } from '../../experiment/application';
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 
 export class NodeInspector {
   private application: Application | undefined;

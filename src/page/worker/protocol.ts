@@ -1,7 +1,7 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
 import type { FaultBand } from '../data/fault-bands';

@@ -1,7 +1,7 @@
 /** Describes atomic changes, such as INCR or EXPIRE, as operations of the history. */
 
-import type { Change, ChangeResult } from '../../node/store/atomic/change';
-import type { OperationName, Reason } from '../../node/store/messages';
+import type { Change, ChangeResult } from '../../node/data/change';
+import type { OperationName, Reason } from '../../node/messages/store-messages';
 import type { Attempt, AttemptResult } from './attempt';
 import type { Execution } from './consensus-rounds';
 

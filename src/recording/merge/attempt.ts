@@ -1,10 +1,10 @@
 /** One command with which a client tries to read or write a key, and its result. */
 
 import type { RecordedChange } from '../../history/event';
-import type { Change } from '../../node/store/atomic/change';
-import type { StoreAnsweredEvent } from '../../node/store/events';
-import type { OperationName, RequestId } from '../../node/store/messages';
-import type { Version } from '../../node/store/record';
+import type { Change } from '../../node/data/change';
+import type { StoreAnsweredEvent } from '../../node/messages/store-events';
+import type { OperationName, RequestId } from '../../node/messages/store-messages';
+import type { Version } from '../../node/data/record';
 
 export interface Attempt {
   readonly operation: OperationName;

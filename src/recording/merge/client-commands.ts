@@ -2,10 +2,10 @@
 
 import type { NodeInput } from '../../node/cluster/boundary';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { RoutedResult } from '../../node/router/request-router';
-import { changeOf, digestOfChange } from '../../node/store/atomic/change';
-import { siblingFieldsOf } from '../../node/store/events';
-import type { OperationResponse, Reason } from '../../node/store/messages';
+import type { RoutedResult } from '../../node/requests/request-router';
+import { changeOf, digestOfChange } from '../../node/data/change';
+import { siblingFieldsOf } from '../../node/messages/store-events';
+import type { OperationResponse, Reason } from '../../node/messages/store-messages';
 import { describeRequest } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';
 

@@ -1,19 +1,19 @@
 /** Groups the recorded commands into client operations, and finds how each one ended. */
 
 import { isInternalClient } from '../../history/internal-client';
-import type { ClientReply } from '../../node/client/client-messages';
-import { FIRST_ROUTER_ID } from '../../node/router/request-router';
-import type { Message } from '../../node/message';
-import type { ChangeResult } from '../../node/store/atomic/change';
-import type { ChangeResponse, KeyResponse } from '../../node/store/atomic/messages';
-import type { StoreCompletedEvent } from '../../node/store/events';
+import type { ClientReply } from '../../node/messages/client-messages';
+import { FIRST_ROUTER_ID } from '../../node/requests/request-router';
+import type { Message } from '../../node/base/message';
+import type { ChangeResult } from '../../node/data/change';
+import type { ChangeResponse, KeyResponse } from '../../node/requests/linearizable/messages';
+import type { StoreCompletedEvent } from '../../node/messages/store-events';
 import type {
   Operation,
   OperationResponse,
   ReplicaReply,
   RequestId,
-} from '../../node/store/messages';
-import { compareVersions, isSameVersion, NO_VERSION, type Version } from '../../node/store/record';
+} from '../../node/messages/store-messages';
+import { compareVersions, isSameVersion, NO_VERSION, type Version } from '../../node/data/record';
 import type { HostCall, Step } from '../recording';
 import { describeResult } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';

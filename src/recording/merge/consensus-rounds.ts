@@ -1,7 +1,11 @@
 /** Follows the recorded rounds of consensus, to find which write each value came from. */
 
-import type { AtomicEvent, CommandEffect, KeyResponse } from '../../node/store/atomic/messages';
-import type { Version } from '../../node/store/record';
+import type {
+  AtomicEvent,
+  CommandEffect,
+  KeyResponse,
+} from '../../node/requests/linearizable/messages';
+import type { Version } from '../../node/data/record';
 
 /** The write that left a key in some state. */
 export interface Source {

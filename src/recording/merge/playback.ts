@@ -2,13 +2,13 @@
 
 import { EVENT_LEVELS } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import { type Address, clientAddress, CLIENTS_MAX } from '../../node/address';
+import { type Address, clientAddress, CLIENTS_MAX } from '../../node/base/address';
 import type { NodeInput } from '../../node/cluster/boundary';
 import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
-import { DROP_REASONS, EventLog, type EventSink, KERNEL_EVENTS } from '../../node/events';
-import type { Kinded, Message } from '../../node/message';
-import type { RequestId } from '../../node/store/messages';
-import { operationOptions } from '../../node/store/operation-options';
+import { DROP_REASONS, EventLog, type EventSink, KERNEL_EVENTS } from '../../node/base/events';
+import type { Kinded, Message } from '../../node/base/message';
+import type { RequestId } from '../../node/messages/store-messages';
+import { operationOptions } from '../../node/messages/operation-options';
 import type { Ending, HostCall } from '../recording';
 import type { Position } from '../replayer';
 import { type Boot, localMicros } from './boots';

@@ -1,7 +1,12 @@
 /** Describes a recorded history as a run, for the code that checks and explains runs. */
 
 import { RUN_VERSION, type RunRecord } from '../../history/run';
-import { DROP_REASONS, type DropReason, type EventSink, type EventView } from '../../node/events';
+import {
+  DROP_REASONS,
+  type DropReason,
+  type EventSink,
+  type EventView,
+} from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export class RunRecordBuilder implements EventSink {

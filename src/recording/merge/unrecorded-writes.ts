@@ -3,8 +3,8 @@
  * they preceded the recordings. Versions identify them even if they wrote the same value as another.
  */
 
-import type { StoreEvent } from '../../node/store/events';
-import { compareVersions, NO_VERSION, type Version } from '../../node/store/record';
+import type { StoreEvent } from '../../node/messages/store-events';
+import { compareVersions, NO_VERSION, type Version } from '../../node/data/record';
 import type { RecordedOperation } from './client-operations';
 import { type ConsensusRounds, nameOf, type Source } from './consensus-rounds';
 

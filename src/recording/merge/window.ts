@@ -3,7 +3,7 @@
 import type { Passes } from '../../analysis/explain/explain-event';
 import { EVENT_LEVELS } from '../../history/history';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
-import type { EventSink, EventView } from '../../node/events';
+import type { EventSink, EventView } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ValueDecoder } from '../format/value-decoder';
 import { ValueEncoder } from '../format/value-encoder';

@@ -4,7 +4,7 @@
  */
 
 import type { FaultStep } from '../model/fault-plan';
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import { type MembershipInput, protocolOf } from '../../node/membership/protocols';
 import type { StoreOptions } from '../../node/store/store';
 import type { DiskOptions } from '../../simulation/disk';

@@ -1,17 +1,17 @@
 /** Defines and validates user-supplied membership protocols. */
 
-import type { Address } from '../../node/address';
-import type { Host } from '../../node/host';
+import type { Address } from '../../node/base/address';
+import type { Host } from '../../node/host/host';
 import { CheckedMembership } from '../../node/membership/checked-membership';
-import type { Membership, MembershipListener } from '../../node/membership/membership';
-import type { Guarantees, ParameterProblem } from '../../node/membership/membership-protocol';
-import type { Parameter, ParameterValue } from '../../node/membership/parameters';
+import type { Membership, MembershipListener } from '../../node/membership/core/membership';
+import type { Guarantees, ParameterProblem } from '../../node/membership/core/membership-protocol';
+import type { Parameter, ParameterValue } from '../../node/membership/core/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,
   type CustomProtocolName,
 } from '../../node/membership/protocols';
-import type { Catalog } from '../../node/message';
+import type { Catalog } from '../../node/base/message';
 import { InputError } from '../../common/input-error';
 import { fileKeyOf, requireParameter, parameterDefault } from './membership';
 import {

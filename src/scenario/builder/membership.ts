@@ -1,12 +1,12 @@
 /** Defaults and validation for the options of a membership protocol. */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import {
   type MembershipOptions,
   type Parameter,
   parameterOf,
   type ParameterValue,
-} from '../../node/membership/parameters';
+} from '../../node/membership/core/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,

@@ -1,8 +1,8 @@
 /** The parts of a definition that custom protocols and stores share: a name and messages. */
 
 import { InputError } from '../../common/input-error';
-import type { Field } from '../../node/fields';
-import { type AnyKinded, Catalog } from '../../node/message';
+import type { Field } from '../../node/base/fields';
+import { type AnyKinded, Catalog } from '../../node/base/message';
 import { nodeMessages } from '../../node/node';
 
 /** Declares a message kind of a custom protocol. */

@@ -1,6 +1,6 @@
 /** Plug-ins: user code that a scenario runs in place of a built-in component. */
 
-import { fields } from '../../node/field-types';
+import { fields } from '../../node/custom-store/field-types';
 import {
   type AnyProtocol,
   customProtocolOf,

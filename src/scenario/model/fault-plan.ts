@@ -3,8 +3,8 @@
  * ticks.
  */
 
-import type { Address } from '../../node/address';
-import type { EventView } from '../../node/events';
+import type { Address } from '../../node/base/address';
+import type { EventView } from '../../node/base/events';
 import type { FieldRange } from '../parts/field-ranges';
 import type { Faults } from '../generated/validators';
 

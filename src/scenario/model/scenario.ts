@@ -1,6 +1,6 @@
 import type { FaultStep } from './fault-plan';
-import type { Address } from '../../node/address';
-import type { MembershipOptions } from '../../node/membership/parameters';
+import type { Address } from '../../node/base/address';
+import type { MembershipOptions } from '../../node/membership/core/parameters';
 import type { RingPlan } from '../../node/ring/observed-ring';
 import { createTokenSpace } from '../../node/ring/placement/token-space';
 import type { StorageOptions } from '../../node/storage/storage-options';

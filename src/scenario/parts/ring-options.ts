@@ -1,6 +1,10 @@
 /** Ring options and their defaults. */
 
-import { COURSE_RING, type RingSettings, DEFAULT_TOKENS } from '../../node/ring/ring-settings';
+import {
+  COURSE_RING,
+  type RingSettings,
+  DEFAULT_TOKENS,
+} from '../../node/ring/placement/ring-settings';
 import { fieldAt } from '../../common/field-location';
 import { oneOf } from '../../common/validators';
 

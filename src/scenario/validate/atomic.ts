@@ -2,8 +2,8 @@
 
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import type { RingSettings } from '../../node/ring/ring-settings';
-import { missingForAtomic } from '../../node/store/atomic/requirements';
+import type { RingSettings } from '../../node/ring/placement/ring-settings';
+import { missingForAtomic } from '../../node/requests/linearizable/requirements';
 import type { StoreOptions } from '../../node/store/store';
 import { assumesPlainWrites } from '../model/expectation';
 import type { Scenario } from '../model/scenario';

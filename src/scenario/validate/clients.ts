@@ -2,7 +2,7 @@ import type { ClientsOptions } from '../parts/clients';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './assertions';
-import { ATOMIC_OPERATIONS } from '../../node/store/messages';
+import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { clients as fields } from '../generated/validators';

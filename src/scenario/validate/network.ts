@@ -1,4 +1,4 @@
-import type { MembershipOptions } from '../../node/membership/parameters';
+import type { MembershipOptions } from '../../node/membership/core/parameters';
 import { protocolOf } from '../../node/membership/protocols';
 import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';

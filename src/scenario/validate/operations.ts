@@ -1,11 +1,11 @@
 /** Validates scripted operations against the scenario's replication settings. */
 
-import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/store/record';
-import { parseInteger } from '../../node/store/atomic/numbers';
-import { isAtomicOperation } from '../../node/store/messages';
+import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/data/record';
+import { parseInteger } from '../../node/data/numbers';
+import { isAtomicOperation } from '../../node/messages/store-messages';
 import type { StoreOptions } from '../../node/store/store';
-import { byteLength } from '../../node/value-encoding';
-import { utf8Length } from '../../node/utf8';
+import { byteLength } from '../../node/base/value-encoding';
+import { utf8Length } from '../../node/base/utf8';
 import type { OperationStep } from '../parts/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';

@@ -1,5 +1,5 @@
-import type { Address } from '../../node/address';
-import type { RingSettings } from '../../node/ring/ring-settings';
+import type { Address } from '../../node/base/address';
+import type { RingSettings } from '../../node/ring/placement/ring-settings';
 import type { StoreOptions } from '../../node/store/store';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';

@@ -5,7 +5,7 @@
 
 import type { FieldRange } from '../parts/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
-import type { Parameter } from '../../node/membership/parameters';
+import type { Parameter } from '../../node/membership/core/parameters';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
 import type { ClientsOptions } from '../parts/clients';

@@ -1,7 +1,7 @@
 /** Generated network, process, clock and disk faults. */
 
-import type { Address } from '../../node/address';
-import { storeMessages } from '../../node/store/messages';
+import type { Address } from '../../node/base/address';
+import { storeMessages } from '../../node/messages/store-messages';
 import type { Action, EventPattern, FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import { DISK_ERRORS } from '../../simulation/disk';

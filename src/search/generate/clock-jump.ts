@@ -3,7 +3,7 @@
  * later corrected, while keys have TTLs.
  */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../simulation/random';

@@ -1,6 +1,6 @@
 /** The definition of a kind of generated fault, and helpers that several kinds share. */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import type { FaultClass } from '../fault-tolerance';

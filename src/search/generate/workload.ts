@@ -1,6 +1,6 @@
 /** Varies the client workload by seed. */
 
-import { ATOMIC_OPERATIONS } from '../../node/store/messages';
+import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
 import { type ClientsOptions, expectedOperationCount } from '../../scenario/parts/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';

@@ -3,9 +3,9 @@
  * one run executed.
  */
 
-import type { EventSink, EventView } from '../../node/events';
-import { isClient } from '../../node/address';
-import type { StoreInvokedEvent } from '../../node/store/events';
+import type { EventSink, EventView } from '../../node/base/events';
+import { isClient } from '../../node/base/address';
+import type { StoreInvokedEvent } from '../../node/messages/store-events';
 import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';

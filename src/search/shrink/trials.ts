@@ -3,7 +3,7 @@
 import { RunEvaluator, type RunEvaluation } from '../../experiment/run-evaluator';
 import { runScenario } from '../../experiment/application';
 import { digestOf } from '../../history/canonical-json';
-import type { EventSink } from '../../node/events';
+import type { EventSink } from '../../node/base/events';
 import type { RunRecord } from '../../history/run';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';

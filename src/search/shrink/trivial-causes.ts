@@ -4,7 +4,7 @@
  * unrelated to the original bug.
  */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import type { RunRecord } from '../../history/run';
 import { needsStore } from '../../scenario/model/expectation';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';

@@ -3,7 +3,7 @@
  * change.
  */
 
-import type { Address } from '../../node/address';
+import type { Address } from '../../node/base/address';
 import {
   diagnose,
   exposureOf,

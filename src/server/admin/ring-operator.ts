@@ -1,13 +1,13 @@
 /** Validates operators' ring commands, submits them to the node, and reports their outcomes. */
 
-import { type Address, nodeName, type NodeName, parseAddress } from '../../node/address';
-import type { RecordedEvent } from '../../node/message';
+import { type Address, nodeName, type NodeName, parseAddress } from '../../node/base/address';
+import type { RecordedEvent } from '../../node/base/message';
 import type { NodeStatus } from '../../node/node';
 import { diagnose, type RingFacts } from '../../node/ring/diagnosis';
 import { validateForcedChange, isForcedSince } from '../../node/ring/consensus/forced-change';
 import type { RejectedChange } from '../../node/ring/consensus/change-queue';
-import type { RingRejectionReason, RingEvent } from '../../node/ring/ring-events';
-import type { ForceCommand, RingCommand } from '../../node/ring/ring-messages';
+import type { RingRejectionReason, RingEvent } from '../../node/ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../../node/ring/consensus/ring-messages';
 import { participantsOf } from '../../node/ring/consensus/ring-state';
 import type { RingStatus } from '../../node/ring/ring-status';
 import type { Info } from '../info';

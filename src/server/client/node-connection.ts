@@ -6,8 +6,8 @@ import {
   clientRequestMessages,
   type NodeReplyMessage,
   nodeReplyMessages,
-} from '../../node/client/client-messages';
-import type { Contact } from '../../node/cluster/identity';
+} from '../../node/messages/client-messages';
+import type { Contact } from '../../node/base/contact';
 import { encodeToByteString } from '../resp/encode-message';
 import { array, bulk, toByteString } from '../resp/reply';
 import { ProtocolError, VALUE_BYTES_MAX } from '../resp/request-parser';

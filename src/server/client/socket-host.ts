@@ -1,17 +1,17 @@
 /** Runs a `ClusterClient` with real timers and connections, for the client library and the proxy. */
 
 import { randomInt } from 'node:crypto';
-import { CLIENTS_MAX } from '../../node/address';
+import { CLIENTS_MAX } from '../../node/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
-import type { ClientRequestMessage } from '../../node/client/client-messages';
+import type { ClientRequestMessage } from '../../node/messages/client-messages';
 import {
   type CallResult,
   type ClientCall,
   type ClientHost,
   ClusterClient,
 } from '../../node/client/cluster-client';
-import { parseContact } from '../../node/cluster/identity';
-import type { TimerId, TimerKind } from '../../node/host';
+import { parseContact } from '../../node/base/contact';
+import type { TimerId, TimerKind } from '../../node/host/host';
 import { NodeConnection, type NodeCredentials } from './node-connection';
 
 export interface SocketHostOptions extends NodeCredentials {

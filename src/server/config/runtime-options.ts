@@ -1,6 +1,6 @@
 /** The options in which a real node differs from a simulated one, and that no config file sets. */
 
-import type { ReplicaRuntimeOptions } from '../../node/store/replica/replica';
+import type { ReplicaRuntimeOptions } from '../../node/replica/replica';
 import type { ClusterSettings } from './settings';
 
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;

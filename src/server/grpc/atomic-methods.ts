@@ -1,6 +1,6 @@
 /** The atomic methods of the `KVStore` service: compare-and-set, increment and locks. */
 
-import { type Change, changeOf, type ChangeResult } from '../../node/store/atomic/change';
+import { type Change, changeOf, type ChangeResult } from '../../node/data/change';
 import {
   compareAndSetChange,
   extendLockChange,

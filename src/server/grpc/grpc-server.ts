@@ -9,7 +9,7 @@ import {
   type ServiceDefinition,
 } from '@grpc/grpc-js';
 import { HealthImplementation, protoPath as HEALTH_PROTO } from 'grpc-health-check';
-import { VALUE_BYTES_MAX } from '../../node/store/record';
+import { VALUE_BYTES_MAX } from '../../node/data/record';
 import type { ClientServices } from '../client-services';
 import type { GrpcOptions, ServeOptions } from '../config/serve-options';
 import { maxClientConnections } from '../net/connection-limit';

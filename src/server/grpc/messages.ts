@@ -2,8 +2,8 @@
 
 import { isUtf8 } from 'node:buffer';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
-import type { HybridTime, StoredRecord } from '../../node/store/record';
-import { VALUE_BYTES_MAX } from '../../node/store/record';
+import type { HybridTime, StoredRecord } from '../../node/data/record';
+import { VALUE_BYTES_MAX } from '../../node/data/record';
 import { CommandError, parseKey } from '../resp/commands/command';
 import { invalidArgument } from './status';
 

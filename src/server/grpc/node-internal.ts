@@ -1,8 +1,8 @@
 /** The `NodeInternal` service. */
 
-import { parseAddress } from '../../node/address';
+import { parseAddress } from '../../node/base/address';
 import type { TokenRange } from '../../node/ring/placement/token-range';
-import type { ChangesPage } from '../../node/router/local-changes';
+import type { ChangesPage } from '../../node/requests/local-changes';
 import { withNodeIds } from '../admin/node-ids';
 import { CURSOR_MAX } from '../key-value-store';
 import type { ValueFields } from './messages';

@@ -2,8 +2,8 @@
 
 import type { handleUnaryCall, MethodDefinition, Server } from '@grpc/grpc-js';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { ChangeRequest } from '../../node/router/request-router';
-import type { ChangeResponse } from '../../node/store/atomic/messages';
+import type { ChangeRequest } from '../../node/requests/request-router';
+import type { ChangeResponse } from '../../node/requests/linearizable/messages';
 import type { ClientServices } from '../client-services';
 import type { OperationName } from '../metrics/instrumented-store';
 import type { AdmittedOperation } from '../resp/admission-control';

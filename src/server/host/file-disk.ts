@@ -18,8 +18,14 @@ import {
 import { open as openHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
-import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../../node/host';
-import { isTableOperation } from '../../node/table';
+import type {
+  Disk,
+  DiskOperation,
+  DiskResult,
+  DiskToken,
+  FileOperation,
+} from '../../node/host/host';
+import { isTableOperation } from '../../node/host/table';
 import type { RocksTable } from './rocks-table';
 
 /** Open flags for appending to a file without creating it. */

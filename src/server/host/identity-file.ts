@@ -5,7 +5,7 @@ import { copyFile, mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
 import { RECORD_FILES } from '../../node/storage/file-names';
-import { TABLE } from '../../node/table';
+import { TABLE } from '../../node/host/table';
 import { InputError } from '../../common/input-error';
 import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 

@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DiskResult } from '../../node/host';
+import type { DiskResult } from '../../node/host/host';
 import { DAMAGED } from '../../node/storage/file-names';
 import {
   type Table,
@@ -14,7 +14,7 @@ import {
   type TableFailure,
   type TableOperation,
   type TableRow,
-} from '../../node/table';
+} from '../../node/host/table';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 
 const MIB = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Derives the health check result and the cluster section of INFO from a node's status. */
 
-import type { ClockStatus } from '../../node/cluster/clock-guard';
+import type { ClockStatus } from '../../node/clock/clock-guard';
 import type { NodeStatus } from '../../node/node';
 import type { RingChange } from '../../node/ring/ring-status';
 import type { Info } from '../info';

@@ -1,7 +1,7 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
-import type { Change } from '../../node/store/atomic/change';
-import type { StoredRecord } from '../../node/store/record';
+import type { Change } from '../../node/data/change';
+import type { StoredRecord } from '../../node/data/record';
 import { type Info, mergeInfo } from '../info';
 import type { ChangeAnswer, StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
 

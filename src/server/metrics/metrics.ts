@@ -2,7 +2,7 @@
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { CacheStats } from '../../node/client/cache/read-cache';
-import type { ReaderStatus } from '../../node/client/cache/reader-table';
+import type { ReaderStatus } from '../../node/cluster/client-service/reader-table';
 import type { NodeStatus } from '../../node/node';
 import type { TableStatus } from '../../node/storage/storage';
 import type { EngineStatus } from '../host/rocks-table';

@@ -8,7 +8,7 @@ import {
   type Server,
   TLSSocket,
 } from 'node:tls';
-import type { Contact } from '../../node/cluster/identity';
+import type { Contact } from '../../node/base/contact';
 
 /** The node's TLS credentials. All fields are PEM-encoded. */
 export interface Certificates {

@@ -6,8 +6,8 @@ import {
   type CallResult,
   type ClientCall,
 } from '../../node/client/cluster-client';
-import type { Change } from '../../node/store/atomic/change';
-import type { StoredRecord } from '../../node/store/record';
+import type { Change } from '../../node/data/change';
+import type { StoredRecord } from '../../node/data/record';
 import type { SocketHost } from '../client/socket-host';
 import type { Info } from '../info';
 import type {

@@ -1,4 +1,4 @@
-import type { Catalog, Message } from '../../node/message';
+import type { Catalog, Message } from '../../node/base/message';
 
 const allocate = (bytes: number) => Buffer.allocUnsafe(bytes);
 

@@ -1,5 +1,5 @@
-import type { Change } from '../../node/store/atomic/change';
-import type { StoredRecord } from '../../node/store/record';
+import type { Change } from '../../node/data/change';
+import type { StoredRecord } from '../../node/data/record';
 import {
   bytesRead,
   type ChangeAnswer,

@@ -8,8 +8,8 @@
  */
 
 import type { Delay } from './delay';
-import type { EventLog } from '../../node/events';
-import { DROP_REASONS, type DropReason, KERNEL_EVENTS } from '../../node/events';
+import type { EventLog } from '../../node/base/events';
+import { DROP_REASONS, type DropReason, KERNEL_EVENTS } from '../../node/base/events';
 import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';
 import type { LinkRule, LinkSettings } from './links';

@@ -4,7 +4,7 @@ import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import { runScenario } from '../../../src/experiment/run-scenario';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { clientAddress } from '../../../src/node/address';
+import { clientAddress } from '../../../src/node/base/address';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';

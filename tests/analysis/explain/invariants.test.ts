@@ -1,10 +1,10 @@
 /** Explanations of violated store invariants. */
 
 import { cluster, type Scenario } from '../../../src/index';
-import type { FileOperation } from '../../../src/node/host';
+import type { FileOperation } from '../../../src/node/host/host';
 import { WalStorage } from '../../../src/node/storage/wal-storage';
-import { LastWriteWins } from '../../../src/node/store/conflicts/last-write-wins';
-import { Replica } from '../../../src/node/store/replica/replica';
+import { LastWriteWins } from '../../../src/node/conflicts/last-write-wins';
+import { Replica } from '../../../src/node/replica/replica';
 import { patchMethod } from '../../support/patch-method';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
-import type { Outcome } from '../../../src/node/store/events';
+import type { Outcome } from '../../../src/node/messages/store-events';
 
 const OF = { client: 0, operation: 'read', key: 'k', value: '' } as const;
 const NONE = { count: 0, latencyTicks: undefined };

@@ -15,7 +15,7 @@ import { RingProgress } from '../../../src/analysis/state/ring-progress';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
-import type { EventView } from '../../../src/node/events';
+import type { EventView } from '../../../src/node/base/events';
 
 const STORE: Partial<ClusterOptions> = { store: true, ring: 'operator', durationTicks: 300 };
 

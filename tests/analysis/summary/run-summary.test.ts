@@ -1,7 +1,7 @@
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
 import { runScenario } from '../../../src/experiment/application';
-import type { Reason } from '../../../src/node/store/messages';
+import type { Reason } from '../../../src/node/messages/store-messages';
 import { confOf, quiet, shipped } from '../../support/course-runs';
 
 function summary(scenario = shipped('create'), seed = '7') {

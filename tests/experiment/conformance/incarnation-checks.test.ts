@@ -4,7 +4,7 @@ import {
   Unsuspected,
 } from '../../../src/experiment/conformance/incarnation-checks';
 import { ViewTracker } from '../../../src/analysis/checks/membership/view-tracker';
-import type { EventView } from '../../../src/node/events';
+import type { EventView } from '../../../src/node/base/events';
 
 let id = 0;
 

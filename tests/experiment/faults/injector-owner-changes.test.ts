@@ -1,7 +1,7 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
-import type { RingChangedEvent } from '../../../src/node/ring/ring-events';
+import type { RingChangedEvent } from '../../../src/node/ring/consensus/ring-events';
 import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { ClusterOptions } from '../../../src/scenario/builder/cluster';

@@ -1,11 +1,11 @@
 import { Application } from '../../../src/experiment/application';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import type { RecordedEvent } from '../../../src/node/message';
+import type { RecordedEvent } from '../../../src/node/base/message';
 import type { LogOptions } from '../../../src/node/storage/storage-options';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import type { EventView } from '../../../src/node/events';
+import type { EventView } from '../../../src/node/base/events';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const ALL = { nodes: [1, 2, 3] };

@@ -1,4 +1,4 @@
-import { clientAddress } from '../../../src/node/address';
+import { clientAddress } from '../../../src/node/base/address';
 import { range } from '../../support/course-logs';
 import { type Attempt, ClientRun, type Respond } from '../../support/client-runs';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';

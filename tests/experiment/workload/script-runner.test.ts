@@ -1,6 +1,6 @@
 import '../../../src/jest';
 import { runScenario } from '../../../src/index';
-import type { Operation } from '../../../src/node/store/messages';
+import type { Operation } from '../../../src/node/messages/store-messages';
 import type { CourseScenario } from '../../../src/scenario/model/scenario';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { range } from '../../support/course-logs';

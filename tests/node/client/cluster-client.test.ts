@@ -4,7 +4,7 @@ import {
   type ClientStep,
   stepResult,
   type StepResult,
-} from '../../../src/node/client/client-messages';
+} from '../../../src/node/messages/client-messages';
 import {
   type CallResult,
   type ClientCall,
@@ -12,7 +12,7 @@ import {
 } from '../../../src/node/client/cluster-client';
 import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
-import { NO_VERSION } from '../../../src/node/store/record';
+import { NO_VERSION } from '../../../src/node/data/record';
 import { FakeHost } from '../../support/fake-host';
 
 const SEED = 'seed:1';

@@ -3,7 +3,7 @@ import {
   firstIncarnationOfBoot,
   INCARNATION_MAX,
   baseIncarnation,
-} from '../../../src/node/membership/incarnations';
+} from '../../../src/node/membership/core/incarnations';
 
 /** A node that restarts every second reaches this boot count in 24 days. */
 const BOOTS_MAX = 2_113_536;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 
 import { AutoRing } from '../../../src/node/ring/auto-ring';
 import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
-import { COURSE_RING } from '../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';

@@ -1,4 +1,4 @@
-import type { Message } from '../../../src/node/message';
+import type { Message } from '../../../src/node/base/message';
 import { type OperatorOptions, OperatorRing } from '../../../src/node/ring/operator-ring';
 import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
 import { firstState, type RingState } from '../../../src/node/ring/consensus/ring-state';

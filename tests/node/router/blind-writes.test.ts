@@ -1,6 +1,9 @@
-import type { TimestampedWrite, WriteResult } from '../../../src/node/router/blind-writes';
-import { type ChangesRequest, localChanges } from '../../../src/node/router/local-changes';
-import { ExpiringTable } from '../../../src/node/store/expiring-table';
+import type {
+  TimestampedWrite,
+  WriteResult,
+} from '../../../src/node/requests/eventual/blind-writes';
+import { type ChangesRequest, localChanges } from '../../../src/node/requests/local-changes';
+import { ExpiringTable } from '../../../src/node/replica/expiring-table';
 import { ProductionCluster } from '../../support/production-cluster';
 import { attempt, checkRetriesUnderFaults, put } from '../../support/retried-writes';
 

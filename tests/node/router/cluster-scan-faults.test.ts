@@ -1,7 +1,7 @@
 /** A scan of a simulated cluster must list every acknowledged key, or fail. */
 
-import type { Address } from '../../../src/node/address';
-import type { KeyPage } from '../../../src/node/router/cluster-scan';
+import type { Address } from '../../../src/node/base/address';
+import type { KeyPage } from '../../../src/node/requests/cluster-scan';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const KEYS = Array.from({ length: 80 }, (_, i) => `key ${i}`).sort();

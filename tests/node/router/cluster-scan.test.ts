@@ -3,10 +3,10 @@ import {
   type KeyPage,
   type ScanMessage,
   scanMessages,
-} from '../../../src/node/router/cluster-scan';
+} from '../../../src/node/requests/cluster-scan';
 import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
-import { COURSE_RING } from '../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import type { ScannedKey } from '../../../src/node/store/store';
 import { FakeHost } from '../../support/fake-host';

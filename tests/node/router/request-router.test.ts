@@ -1,7 +1,11 @@
-import { RequestRouter, type RoutedResult } from '../../../src/node/router/request-router';
-import { operationOptions } from '../../../src/node/store/operation-options';
-import { NO_VERSION } from '../../../src/node/store/record';
-import type { OperationResponse, Operation, OperationName } from '../../../src/node/store/messages';
+import { RequestRouter, type RoutedResult } from '../../../src/node/requests/request-router';
+import { operationOptions } from '../../../src/node/messages/operation-options';
+import { NO_VERSION } from '../../../src/node/data/record';
+import type {
+  OperationResponse,
+  Operation,
+  OperationName,
+} from '../../../src/node/messages/store-messages';
 import { FakeHost } from '../../support/fake-host';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;

@@ -1,7 +1,7 @@
 /** Disk use of a WAL on the simulated disk, checked after every disk operation. */
 
 import { CHUNK_BYTES } from '../../../src/node/storage/chunked-file';
-import { tombstone } from '../../../src/node/store/record';
+import { tombstone } from '../../../src/node/data/record';
 import { recordOf } from './machine';
 import { expectBoundedDiskUse, MeasuredMachine, VALUE } from './measured-machine';
 import { logBytes } from './file-fixtures';

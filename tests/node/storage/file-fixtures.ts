@@ -1,7 +1,7 @@
 /** Encodes and decodes complete WAL and snapshot files. */
 
 import { type DiskTask, RESUME } from '../../../src/node/storage/disk-task';
-import type { DiskResult } from '../../../src/node/host';
+import type { DiskResult } from '../../../src/node/host/host';
 import { ChunkedFile } from '../../../src/node/storage/chunked-file';
 import { encodeHeader } from '../../../src/node/storage/file-header';
 import { encodeEntries, concatBytes, type WalEntry } from '../../../src/node/storage/wal-format';
@@ -9,7 +9,7 @@ import { WalReader, type WalTail } from '../../../src/node/storage/wal-reader';
 import { type RecoveredState, openFiles, recoverRecords } from '../../../src/node/storage/recovery';
 import type { FileDamage } from '../../../src/node/storage/replay';
 import { encodeTrailer } from '../../../src/node/storage/snapshot-format';
-import type { StoredRecord } from '../../../src/node/store/record';
+import type { StoredRecord } from '../../../src/node/data/record';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 
 export function diskWith(files: Readonly<Record<string, Uint8Array | undefined>>): SimulatedDisk {

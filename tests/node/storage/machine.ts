@@ -1,11 +1,11 @@
 /** Drives a storage engine step by step on a machine that can crash or lose power. */
 
-import type { RecordedEvent } from '../../../src/node/message';
-import { murmur3 } from '../../../src/node/ring/placement/murmur3';
-import { makeStorage } from '../../../src/node/storage/make-storage';
+import type { RecordedEvent } from '../../../src/node/base/message';
+import { murmur3 } from '../../../src/node/base/murmur3';
+import { makeStorage } from '../../../src/node/store/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
-import type { StoredRecord } from '../../../src/node/store/record';
+import type { StoredRecord } from '../../../src/node/data/record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';

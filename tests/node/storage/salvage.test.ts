@@ -6,7 +6,7 @@ import {
   IDENTITY_KEY,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
-} from '../../../src/node/store/identity-record';
+} from '../../../src/node/data/loss-marker';
 import type { SimulatedDisk } from '../../../src/simulation/disk';
 import { recordOf, StorageMachine, withRandomStreams } from './machine';
 import { diskWith, logBytes, runTask, snapshotBytes } from './file-fixtures';

@@ -5,8 +5,8 @@ import {
   IDENTITY_KEY,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
-} from '../../../src/node/store/identity-record';
-import type { StoredRecord } from '../../../src/node/store/record';
+} from '../../../src/node/data/loss-marker';
+import type { StoredRecord } from '../../../src/node/data/record';
 import { scaledTrials } from '../../support/trials';
 import { diskWith, logBytes, recover, runTask, snapshotBytes } from './file-fixtures';
 import { recordOf } from './machine';

@@ -6,7 +6,7 @@ import {
   KEY_BYTES_MAX,
   SYSTEM_KEY_EXTRA_BYTES,
   INTERNAL_KEY_PREFIX,
-} from '../../../src/node/store/record';
+} from '../../../src/node/data/record';
 import { recordOf, StorageMachine } from './machine';
 
 const LONGEST = `${INTERNAL_KEY_PREFIX}${'é'.repeat((KEY_BYTES_MAX + SYSTEM_KEY_EXTRA_BYTES) / 2 - 1)}n`;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 
 import { HEADER_BYTES, versionOf } from '../../../src/node/storage/file-header';
 import type { WalEntry } from '../../../src/node/storage/wal-format';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/store/record';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/data/record';
 import { anyText, anyVersion, recordOf } from '../../support/protocol-arbitraries';
 import { scaledTrials } from '../../support/trials';
 import { recordOf as numbered } from './machine';

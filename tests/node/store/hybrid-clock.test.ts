@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
-import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/store/record';
-import { VersionClock } from '../../../src/node/store/hybrid-clock';
+import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/data/record';
+import { VersionClock } from '../../../src/node/clock/hybrid-clock';
 import { FakeHost } from '../../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
-import { Digest } from '../../../src/node/fields';
-import type { Message } from '../../../src/node/message';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX, type Version } from '../../../src/node/store/record';
-import type { RangeDigest } from '../../../src/node/store/index/range-digests';
+import { Digest } from '../../../src/node/base/fields';
+import type { Message } from '../../../src/node/base/message';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX, type Version } from '../../../src/node/data/record';
+import type { RangeDigest } from '../../../src/node/index/range-digests';
 import {
   RANGE_HEADER_BYTES,
   DIGEST_BYTES,
@@ -13,7 +13,7 @@ import {
   STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
   STREAM_LIST_BYTES,
-} from '../../../src/node/store/messages';
+} from '../../../src/node/messages/store-messages';
 import { REPLICAS_MAX } from '../../../src/scenario/validate/store';
 import { range } from '../../support/course-logs';
 import { anyText, storeMessage } from '../../support/protocol-arbitraries';

@@ -4,12 +4,12 @@ import fc from 'fast-check';
 
 import { LOG_DEFAULTS, MEMORY } from '../../../src/node/storage/storage-options';
 import type { StoreOptions } from '../../../src/node/store/store';
-import type { StoreCompletedEvent } from '../../../src/node/store/events';
+import type { StoreCompletedEvent } from '../../../src/node/messages/store-events';
 import {
   type OperationName,
   type OperationOptions,
   OPERATIONS,
-} from '../../../src/node/store/messages';
+} from '../../../src/node/messages/store-messages';
 import { StoreClients, type StoreSetting } from '../../support/store-clients';
 import { scaledTrials } from '../../support/trials';
 

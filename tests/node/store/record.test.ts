@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { ByteReader, ByteWriter } from '../../../src/node/fields';
+import { ByteReader, ByteWriter } from '../../../src/node/base/fields';
 import {
   compareRecords,
   compareVersions,
@@ -9,7 +9,7 @@ import {
   newest,
   recordField,
   type StoredRecord,
-} from '../../../src/node/store/record';
+} from '../../../src/node/data/record';
 import { anyVersion, closeVersion, recordOf } from '../../support/protocol-arbitraries';
 import { scaledTrials } from '../../support/trials';
 

@@ -2,7 +2,7 @@ import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
 import { firstState } from '../../../src/node/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { Store, type StoreDependencies } from '../../../src/node/store/store';
-import type { Operation } from '../../../src/node/store/messages';
+import type { Operation } from '../../../src/node/messages/store-messages';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { StoreClients } from '../../support/store-clients';

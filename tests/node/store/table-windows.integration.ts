@@ -1,13 +1,13 @@
 /** With `lsm` storage, background work on many keys tracks only a window of them, and finishes. */
 
-import type { Message } from '../../../src/node/message';
+import type { Message } from '../../../src/node/base/message';
 import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
 import { firstState } from '../../../src/node/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
-import type { KeyVersion, StoreMessage } from '../../../src/node/store/messages';
-import { operationOptions } from '../../../src/node/store/operation-options';
-import { type StoredRecord, tombstone } from '../../../src/node/store/record';
+import type { KeyVersion, StoreMessage } from '../../../src/node/messages/store-messages';
+import { operationOptions } from '../../../src/node/messages/operation-options';
+import { type StoredRecord, tombstone } from '../../../src/node/data/record';
 import { Store, type StoreDependencies, type StoreOptions } from '../../../src/node/store/store';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { placedRing } from '../../support/placed-ring';

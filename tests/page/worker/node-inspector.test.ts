@@ -1,6 +1,6 @@
 import { loadScenario } from '../../../src/io/load-scenario';
 import { simulation } from '../../../src/experiment/run-scenario';
-import { clientAddress } from '../../../src/node/address';
+import { clientAddress } from '../../../src/node/base/address';
 import { NodeInspector } from '../../../src/page/worker/node-inspector';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { Application } from '../../../src/experiment/application';

@@ -1,4 +1,4 @@
-import { COURSE_RING } from '../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { ringPlan } from '../../../src/scenario/model/scenario';
 import { scenarioValidator } from '../../../src/scenario/validate/saved-scenario';

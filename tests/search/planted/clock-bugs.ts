@@ -21,7 +21,7 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     name: 'expiry by a fast clock',
     effect: 'A replica expires values early, and repair spreads its tombstones.',
     scenario,
-    file: 'store/replica/replica.ts',
+    file: 'replica/replica.ts',
     right: 'new ExpiryScheduler(host, options, clock, onDeadline',
     wrong: 'new ExpiryScheduler(host, options, unguardedClock(host), onDeadline',
   },

@@ -1,5 +1,5 @@
-import type { RecordedEvent } from '../../../src/node/message';
-import type { ForceCommand, RingCommand } from '../../../src/node/ring/ring-messages';
+import type { RecordedEvent } from '../../../src/node/base/message';
+import type { ForceCommand, RingCommand } from '../../../src/node/ring/consensus/ring-messages';
 import type { RingStatus } from '../../../src/node/ring/ring-status';
 import { Departures } from '../../../src/node/cluster/departures';
 import type { OwnerChange, RingOutcome } from '../../../src/server/admin/ring-control';

@@ -3,7 +3,7 @@
  * within the settle time.
  */
 
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import {
   reportPendingProblems,
   type RawVerdict,

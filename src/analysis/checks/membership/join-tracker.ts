@@ -1,7 +1,7 @@
 /** Tracks which nodes added a given node (the subject) to their views, and when. */
 
-import type { Address } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Address } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 export class JoinTracker implements EventSink {

@@ -1,7 +1,7 @@
 /** Tracks which nodes removed a given node (the subject) from their views, and when. */
 
-import type { Address } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Address } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 const LIFECYCLE_KINDS = ['started', 'crashed', 'stopped'];

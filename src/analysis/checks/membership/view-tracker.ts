@@ -1,7 +1,7 @@
 /** Tracks which nodes are up and what each node's membership view contains. */
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
-import type { EventSink, EventView } from '../../../node/events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 /** The state of a node since its most recent start. */

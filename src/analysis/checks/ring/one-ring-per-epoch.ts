@@ -1,9 +1,9 @@
 /** Agreement check for ring consensus: all nodes that adopt an epoch adopt the same ring state. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
-import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import { type Address, nodeName } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import { Violations } from '../violations';
 import { hasSameContent } from './adopted-ring';
 

@@ -10,10 +10,10 @@ import {
   type RawVerdict,
   reportPendingProblems,
 } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
-import type { RingChangedEvent } from '../../../node/ring/ring-events';
-import type { RingCommand } from '../../../node/ring/ring-messages';
+import { type Address, nodeName } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
+import type { RingCommand } from '../../../node/ring/consensus/ring-messages';
 import { formatNodeList } from '../format-nodes';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
 

@@ -8,10 +8,10 @@
  * check has a time window, it counts the operations that started in that window.
  */
 
-import type { Address } from '../../../node/address';
-import type { StoreCompletedEvent } from '../../../node/store/events';
-import type { Reason } from '../../../node/store/messages';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Address } from '../../../node/base/address';
+import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import type { Reason } from '../../../node/messages/store-messages';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';

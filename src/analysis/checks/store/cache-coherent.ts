@@ -1,10 +1,10 @@
 /** Checks each read against the guarantee of its client's cache policy. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { clientAddress, clientNumber, nodeName } from '../../../node/address';
+import { clientAddress, clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import type { EventSink, EventView } from '../../../node/events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';

@@ -1,4 +1,4 @@
-import type { Address } from '../../../node/address';
+import type { Address } from '../../../node/base/address';
 import type { Scenario } from '../../../scenario/model/scenario';
 
 /**

@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../../history/run';
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { EventSink } from '../../../node/events';
+import type { EventSink } from '../../../node/base/events';
 import { acknowledgedWritesSurvive } from './acknowledged-writes-survive';
 import { AvailabilityCheck } from './availability';
 import { CacheCoherent } from './cache-coherent';

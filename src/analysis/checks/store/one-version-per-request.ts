@@ -5,9 +5,9 @@
  * because operations that the scenario submits directly to a node are never retried.
  */
 
-import { compareVersions } from '../../../node/store/record';
-import type { StoreCompletedEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import { compareVersions } from '../../../node/data/record';
+import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../trackers/uncontended-writes';
 import { requestKey, type RequestKey } from '../../../history/request-key';

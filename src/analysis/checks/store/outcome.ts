@@ -1,9 +1,9 @@
 /** Checks that a scripted operation had the expected outcome. */
 
 import type { RunRecord } from '../../../history/run';
-import type { StoreCompletedEvent, Outcome } from '../../../node/store/events';
+import type { StoreCompletedEvent, Outcome } from '../../../node/messages/store-events';
 import type { Expectation } from '../../../scenario/model/expectation';
-import type { EventSink, EventView } from '../../../node/events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 
 interface ScriptedResult {

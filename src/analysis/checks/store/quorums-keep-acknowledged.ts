@@ -7,11 +7,11 @@
  * that lost its storage, because that replica serves no reads until it is rebuilt.
  */
 
-import type { Address } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
-import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import type { Address } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
-import { compareVersions, type Version } from '../../../node/store/record';
+import { compareVersions, type Version } from '../../../node/data/record';
 import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';

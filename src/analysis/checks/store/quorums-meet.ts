@@ -4,9 +4,9 @@
  * newer version.
  */
 
-import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
-import type { StoreCompletedEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
 import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';

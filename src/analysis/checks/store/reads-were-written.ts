@@ -3,8 +3,8 @@
  * read returns.
  */
 
-import type { StoreCompletedEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { endEventKind } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';

@@ -5,11 +5,11 @@
  * acknowledged.
  */
 
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import type { StorageEvent } from '../../../node/storage/storage-events';
-import { compareVersions, type Version } from '../../../node/store/record';
-import type { StoreEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import { compareVersions, type Version } from '../../../node/data/record';
+import type { StoreEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 

@@ -3,10 +3,10 @@
  * the key or restarts.
  */
 
-import { nodeName } from '../../../node/address';
-import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
-import type { StoreEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import { nodeName } from '../../../node/base/address';
+import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import type { StoreEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 

@@ -4,14 +4,14 @@
  * consult them.
  */
 
-import type { Address } from '../../../node/address';
-import { compareVersions, type Version } from '../../../node/store/record';
+import type { Address } from '../../../node/base/address';
+import { compareVersions, type Version } from '../../../node/data/record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreServedEvent,
-} from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+} from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { startEventKind, endEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';

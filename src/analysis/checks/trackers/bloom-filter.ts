@@ -4,7 +4,7 @@
  * below 1 in 100,000.
  */
 
-import { murmur3 } from '../../../node/ring/placement/murmur3';
+import { murmur3 } from '../../../node/base/murmur3';
 
 /** Filter size in bits (8 MiB). */
 const BITS = 0x400_0000;

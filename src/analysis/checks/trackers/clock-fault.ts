@@ -1,4 +1,4 @@
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 
 /**
  * Whether a `changed` event reports a fault of a node's clock. Network and disk faults, backups and

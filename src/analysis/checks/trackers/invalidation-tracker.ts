@@ -1,10 +1,10 @@
 /** Finds cache entries that the `invalidate` policy should have removed. */
 
-import { type Address, clientNumber, nodeName } from '../../../node/address';
+import { type Address, clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
-import type { EventSink, EventView } from '../../../node/events';
-import type { StoreServedEvent } from '../../../node/store/events';
-import { covers, type Version } from '../../../node/store/record';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreServedEvent } from '../../../node/messages/store-events';
+import { covers, type Version } from '../../../node/data/record';
 
 /** A client's latest entry for a key. */
 export interface TrackedEntry {

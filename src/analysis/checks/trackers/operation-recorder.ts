@@ -3,9 +3,9 @@
 import type { AskedEvent } from '../../../history/event';
 import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import { nodeName } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/store/events';
+import { nodeName } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/messages/store-events';
 import type { HistoryOperation } from '../../linearizability/model';
 import type { StoreInput, StoreOutput } from '../../linearizability/models/store';
 import { isClockFault } from './clock-fault';

@@ -3,13 +3,13 @@
  * outlived its grace period, no replica needs to store that version or any older one.
  */
 
-import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreEvent,
-} from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+} from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;

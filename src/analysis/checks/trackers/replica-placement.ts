@@ -3,9 +3,9 @@
  * otherwise a ring of all live nodes, regardless of membership views.
  */
 
-import type { Address } from '../../../node/address';
+import type { Address } from '../../../node/base/address';
 import { ObservedRing, type RingPlan } from '../../../node/ring/observed-ring';
-import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 
 export class ReplicaPlacement {
   private readonly ring: ObservedRing;

@@ -3,18 +3,18 @@
  * yet acknowledged version also counts as holding the value.
  */
 
-import type { Address } from '../../../node/address';
+import type { Address } from '../../../node/base/address';
 import type { RingPlan } from '../../../node/ring/observed-ring';
-import type { RingChangedEvent } from '../../../node/ring/ring-events';
+import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { StorageEvent } from '../../../node/storage/storage-events';
-import { compareVersions, NO_VERSION, type Version } from '../../../node/store/record';
+import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreServedEvent,
   StoreEvent,
-} from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+} from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { ReplicaPlacement } from './replica-placement';
 import { isClockFault } from './clock-fault';
 

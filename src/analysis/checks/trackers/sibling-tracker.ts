@@ -9,9 +9,9 @@
 
 import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { EventSink, EventView } from '../../../node/events';
-import type { StoreAnsweredEvent } from '../../../node/store/events';
-import type { Version } from '../../../node/store/record';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { Version } from '../../../node/data/record';
 import { isClockFault } from './clock-fault';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */

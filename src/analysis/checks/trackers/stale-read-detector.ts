@@ -9,10 +9,10 @@
  * the scenario submits directly to a node, they are taken from the coordinator.
  */
 
-import type { Address } from '../../../node/address';
-import type { Outcome } from '../../../node/store/events';
-import type { OperationName, OperationOptions } from '../../../node/store/messages';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Address } from '../../../node/base/address';
+import type { Outcome } from '../../../node/messages/store-events';
+import type { OperationName, OperationOptions } from '../../../node/messages/store-messages';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { isClockFault } from './clock-fault';
 

@@ -6,8 +6,8 @@
 
 import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { EventSink, EventView } from '../../../node/events';
-import type { StoreAnsweredEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../store/early-expiry';
 import { isClockFault } from './clock-fault';

@@ -5,7 +5,7 @@
  */
 
 import type { RequestKey } from '../../../history/request-key';
-import type { StoreCompletedEvent, StoreInvokedEvent } from '../../../node/store/events';
+import type { StoreCompletedEvent, StoreInvokedEvent } from '../../../node/messages/store-events';
 
 export class UncontendedWrites {
   /** In-flight writes by key. */

@@ -4,7 +4,7 @@
  * Keys without increments or failed comparisons do not need this, because they have footprints.
  */
 
-import { parseInteger } from '../../../node/store/atomic/numbers';
+import { parseInteger } from '../../../node/data/numbers';
 import type { HistoryOperation } from '../../linearizability/model';
 import { type StoreInput, storeModel, type StoreOutput } from '../../linearizability/models/store';
 

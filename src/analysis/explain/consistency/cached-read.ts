@@ -1,11 +1,11 @@
 /** Explains a read that a client served from its cache: where the entry came from, and its age. */
 
-import { clientNumber, nodeName } from '../../../node/address';
+import { clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import type { CacheOptions } from '../../../node/client/cache/cache-options';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import type { EventSink, EventView } from '../../../node/events';
-import type { StoreAskedEvent } from '../../../node/store/events';
+import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker, type TrackedEntry } from '../../checks/trackers/invalidation-tracker';

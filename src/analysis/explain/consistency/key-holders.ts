@@ -1,10 +1,10 @@
 /** Tracks which version of a key each node holds at the end of a run, and since when. */
 
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import type { StorageEvent } from '../../../node/storage/storage-events';
-import type { Version } from '../../../node/store/record';
-import type { StoreEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Version } from '../../../node/data/record';
+import type { StoreEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import type { Moment } from '../format/times';
 import { WriteVersions } from '../operations/write-versions';
 

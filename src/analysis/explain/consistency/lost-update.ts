@@ -1,6 +1,6 @@
 /** Explains a lost update: last-write-wins kept one of two writes that had not seen each other. */
 
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { eventTimeOf } from '../format/times';
 import { marksOfOperation } from '../operations/describe-attempt';

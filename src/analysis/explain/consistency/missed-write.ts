@@ -1,7 +1,7 @@
 /** Traces a write to explain why some replicas did not have it. */
 
-import { nodeName } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { nodeName } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import type { Section, ExplainContext } from '../types';
 import { describeFate } from '../network/message-fates';

@@ -1,6 +1,6 @@
 /** Describes which replicas a read used, and what each of them returned. */
 
-import type { Outcome } from '../../../node/store/events';
+import type { Outcome } from '../../../node/messages/store-events';
 import { timeOf } from '../format/times';
 import { describeReplicaExchange } from '../operations/describe-attempt';
 import { type Attempt, hasAnswered, type OperationTrace } from '../operations/operation-trace';

@@ -3,7 +3,7 @@
  * newer version to the earlier read, and why the replicas that answered the later read lacked it.
  */
 
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import { describeOperation, describeResult } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf } from '../format/times';

@@ -3,9 +3,9 @@
  * why the stale ones lack the newest write.
  */
 
-import { nodeName } from '../../../node/address';
-import { compareTimes, compareVersions, type Version } from '../../../node/store/record';
-import type { EventView } from '../../../node/events';
+import { nodeName } from '../../../node/base/address';
+import { compareTimes, compareVersions, type Version } from '../../../node/data/record';
+import type { EventView } from '../../../node/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
 import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';

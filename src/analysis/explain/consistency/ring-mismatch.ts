@@ -1,7 +1,7 @@
 /** Explains a write and a later read whose coordinators chose replicas from different rings. */
 
 import type { RingChangedEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import type { DiagramMark, Section, ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Attempt } from '../operations/operation-trace';

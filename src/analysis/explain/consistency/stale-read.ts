@@ -4,7 +4,7 @@
  */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
 import { type NamedAttempt, RingMismatch } from './ring-mismatch';
 import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';

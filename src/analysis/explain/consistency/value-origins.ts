@@ -3,10 +3,10 @@
  * reads of values that no client wrote.
  */
 
-import { nodeName } from '../../../node/address';
-import type { Version } from '../../../node/store/record';
-import type { StoreEvent } from '../../../node/store/events';
-import type { EventSink, EventView } from '../../../node/events';
+import { nodeName } from '../../../node/base/address';
+import type { Version } from '../../../node/data/record';
+import type { StoreEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView } from '../../../node/base/events';
 import type { OperationEndEvent } from './stale-read';
 import { eventTimeOf, type Moment, type TickLength } from '../format/times';
 

@@ -2,8 +2,8 @@
 
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
 import { isInternalClient } from '../../../history/internal-client';
-import type { DropReason } from '../../../node/events';
-import type { DiskOperation } from '../../../node/host';
+import type { DropReason } from '../../../node/base/events';
+import type { DiskOperation } from '../../../node/host/host';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../trace/fault-steps';

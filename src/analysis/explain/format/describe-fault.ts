@@ -1,7 +1,7 @@
 /** Describes the network, clock, disk and backup faults that a step applies. */
 
 import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import type { Delay } from '../../../simulation/network/delay';
 import type { LinkSettings } from '../../../simulation/network/links';
 import { formatDuration } from '../../../common/time-format';

@@ -1,6 +1,6 @@
 /** Describes an unfinished ring change and what blocks it, for summaries and explanations. */
 
-import { type Address, nodeName } from '../../../node/address';
+import { type Address, nodeName } from '../../../node/base/address';
 import { formatTime } from '../../../common/time-format';
 import { joinWithAnd } from './join-with-and';
 import type { ActiveFaults } from '../trace/active-faults';

@@ -1,6 +1,6 @@
 /** Describes why a running node could not serve requests. */
 
-import { parseAddress } from '../../../node/address';
+import { parseAddress } from '../../../node/base/address';
 import type { Condition } from '../../state/node-conditions';
 import type { ExplainContext } from '../types';
 import { eventTimeOf } from './times';

@@ -1,7 +1,7 @@
 /** Describes whether a node was up, down or paused, and which fault step caused that. */
 
 import type { EventKind, SimulationEvent } from '../../../history/event';
-import { parseAddress } from '../../../node/address';
+import { parseAddress } from '../../../node/base/address';
 import type { DiagramMark, ExplainContext } from '../types';
 import { stepOf } from '../trace/fault-steps';
 import { timeOf } from './times';

@@ -4,8 +4,8 @@
  */
 
 import { type HintedEvent, type HintEndedEvent, messageTypeOf } from '../../../history/event';
-import { parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { describeHintEnd, hintLabel } from './describe-hints';

@@ -3,11 +3,11 @@
  * operation that created it.
  */
 
-import { nodeName } from '../../../node/address';
-import { compareVersions, type Version } from '../../../node/store/record';
-import type { StoreEvent } from '../../../node/store/events';
-import type { RequestId } from '../../../node/store/messages';
-import type { EventSink, EventView } from '../../../node/events';
+import { nodeName } from '../../../node/base/address';
+import { compareVersions, type Version } from '../../../node/data/record';
+import type { StoreEvent } from '../../../node/messages/store-events';
+import type { RequestId } from '../../../node/messages/store-messages';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { type OperationResultEvent, WriteVersions } from '../operations/write-versions';
 
 /**

@@ -1,6 +1,6 @@
 /** Describes how each membership protocol learns that a member is alive. */
 
-import type { MembershipOptions } from '../../../node/membership/parameters';
+import type { MembershipOptions } from '../../../node/membership/core/parameters';
 import {
   asHeartbeat,
   type BuiltInMembershipOptions,

@@ -10,8 +10,8 @@ import {
   type SuspicionEvent,
   messageTypeOf,
 } from '../../../history/event';
-import { parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';

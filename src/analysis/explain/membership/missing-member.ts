@@ -4,8 +4,8 @@
  */
 
 import { toSimulationEvent, type LifecycleEvent, type MemberEvent } from '../../../history/event';
-import { type NodeName, parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type NodeName, parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';

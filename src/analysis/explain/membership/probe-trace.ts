@@ -4,8 +4,8 @@
  */
 
 import { messageTypeOf } from '../../../history/event';
-import { type Address, nodeName } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type Address, nodeName } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import type { ExplainContext } from '../types';
 import { describeFate } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';

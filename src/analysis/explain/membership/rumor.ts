@@ -1,10 +1,10 @@
 /** Traces a rumor about one member back through the nodes that passed it on, to its source. */
 
 import { type MemberEvent, type SuspicionEvent, toSimulationEvent } from '../../../history/event';
-import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import { ALIVE } from '../../../node/membership/swim/table/members';
-import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/updates';
+import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/table/updates';
 import { describeEventWithTime } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';

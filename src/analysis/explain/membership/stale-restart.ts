@@ -3,8 +3,8 @@
  * keep the highest incarnation and heartbeat counter of each member, so they ignore such a node.
  */
 
-import { type NodeName, parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type NodeName, parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import type { HeartbeatMessage } from '../../../node/membership/heartbeat/heartbeat-messages';
 import { eventTimeOf, type Moment, type TickLength, timeOf } from '../format/times';
 

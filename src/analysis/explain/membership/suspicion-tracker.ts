@@ -8,8 +8,8 @@ import {
   type SimulationEvent,
   type SuspicionEvent,
 } from '../../../history/event';
-import { type Address, type NodeName, nodeName } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type Address, type NodeName, nodeName } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import { ProbeTrace } from './probe-trace';
 
 /** One node's suspicion of the member, and its source. */

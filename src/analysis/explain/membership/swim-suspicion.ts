@@ -4,8 +4,8 @@
  */
 
 import type { MemberEvent, SuspicionEvent } from '../../../history/event';
-import { type NodeName, parseAddress } from '../../../node/address';
-import type { EventView } from '../../../node/events';
+import { type NodeName, parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
 import { LivenessTracker } from './heartbeat-timeout';
 import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
 import { marksOf } from '../network/message-fates';

@@ -1,8 +1,8 @@
 /** Explains why a failed node is still in an observer's view at the end of the run. */
 
 import type { LifecycleEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
-import { parseAddress } from '../../../node/address';
+import type { EventView } from '../../../node/base/events';
+import { parseAddress } from '../../../node/base/address';
 import { LivenessTracker } from './heartbeat-timeout';
 import { probeSections } from './swim-suspicion';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';

@@ -1,6 +1,6 @@
 /** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
-import { parseAddress } from '../../../node/address';
+import { parseAddress } from '../../../node/base/address';
 import { formatPercent } from '../format/describe-fault';
 import type { DiagramMark, ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';

@@ -1,7 +1,7 @@
 /** Explains why a message was lost or dropped. */
 
 import type { DroppedEvent, LostEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, marksOf, describeFateCause } from './message-fates';
 import { MessageTracker } from '../trace/message-tracker';

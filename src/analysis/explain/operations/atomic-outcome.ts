@@ -5,10 +5,10 @@
 
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
 import { toSimulationEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
-import { isBallot } from '../../../node/store/atomic/ballot';
-import type { Reason } from '../../../node/store/messages';
-import type { Version } from '../../../node/store/record';
+import type { EventView } from '../../../node/base/events';
+import { isBallot } from '../../../node/requests/linearizable/ballot';
+import type { Reason } from '../../../node/messages/store-messages';
+import type { Version } from '../../../node/data/record';
 import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { describeConditions } from '../format/node-condition';

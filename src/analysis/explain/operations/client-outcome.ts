@@ -1,7 +1,7 @@
 /** Explains the result that a client received, attempt by attempt. */
 
 import type { AnsweredEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import {
   summarizeAttempt,
   marksOfOperation,

@@ -1,6 +1,6 @@
 /** Describes the state of the ring and of the replicas at the end of the replay. */
 
-import { parseAddress } from '../../../node/address';
+import { parseAddress } from '../../../node/base/address';
 import { describeBlockers, describeRingChange, formatNodes } from '../format/describe-ring-change';
 import { describeConditions } from '../format/node-condition';
 import { timeOf } from '../format/times';

@@ -5,8 +5,8 @@
 
 import { type AnsweredEvent, type OutcomeEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
-import type { EventView } from '../../../node/events';
-import type { StoreCompletedEvent } from '../../../node/store/events';
+import type { EventView } from '../../../node/base/events';
+import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { StaleRead } from '../../checks/trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
 import { eventTimeOf } from '../format/times';

@@ -1,6 +1,6 @@
 /** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
 
-import type { Outcome } from '../../../node/store/events';
+import type { Outcome } from '../../../node/messages/store-events';
 import type { DiagramMark, ExplainContext } from '../types';
 import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';

@@ -2,23 +2,23 @@
  * Traces one client operation: its attempts, the replica requests, their results and the replies.
  */
 
-import { type EventView } from '../../../node/events';
+import { type EventView } from '../../../node/base/events';
 import { messageTypeOf } from '../../../history/event';
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import { CLIENT_RETRY } from '../../../node/client/retry-loop';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   Outcome,
   StoreServedEvent,
-} from '../../../node/store/events';
+} from '../../../node/messages/store-events';
 import type {
   OperationName,
   Reason,
   ReplicaRequest,
   RequestId,
-} from '../../../node/store/messages';
-import type { Version } from '../../../node/store/record';
+} from '../../../node/messages/store-messages';
+import type { Version } from '../../../node/data/record';
 import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { RingHistory } from './ring-history';

@@ -1,9 +1,9 @@
 /** Tracks which version of the operator-managed ring each node used over time. */
 
 import { toSimulationEvent, type RingChangedEvent } from '../../../history/event';
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import type { Replacement } from '../../../node/ring/ring-version';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import type { ExplainContext } from '../types';
 
 /** A pending replica and the current replica that it replaces. */

@@ -1,7 +1,7 @@
 /** Collects the unanswered operations behind a failed `availability` check. */
 
 import { type AnsweredEvent, toSimulationEvent, type OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
+import type { EventView } from '../../../node/base/events';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import { AvailabilityCheck } from '../../checks/store/availability';
 import { joinWithAnd } from '../format/join-with-and';

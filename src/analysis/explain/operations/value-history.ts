@@ -2,8 +2,8 @@
 
 import { toSimulationEvent } from '../../../history/event';
 import type { AnsweredEvent, InvokedEvent, OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/events';
-import type { StoreAskedEvent } from '../../../node/store/events';
+import type { EventView } from '../../../node/base/events';
+import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { eventTimeOf, type TickLength } from '../format/times';
 

@@ -1,7 +1,7 @@
 /** Maps each version of a key to the write that produced it. */
 
-import type { Version } from '../../../node/store/record';
-import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/store/events';
+import type { Version } from '../../../node/data/record';
+import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/messages/store-events';
 
 /** An event in which a coordinator or a replica reports the result of an operation. */
 export type OperationResultEvent = StoreCompletedEvent | StoreServedEvent;

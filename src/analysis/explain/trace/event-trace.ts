@@ -5,8 +5,8 @@
 
 import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import type { Address } from '../../../node/address';
-import type { EventSink, EventView } from '../../../node/events';
+import type { Address } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';

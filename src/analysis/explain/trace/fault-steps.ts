@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../../history/run';
 import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
 import type { EventKind, SimulationEvent } from '../../../history/event';
-import { parseAddress } from '../../../node/address';
+import { parseAddress } from '../../../node/base/address';
 
 const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
   crashed: 'crash',

@@ -1,9 +1,9 @@
 /** Tracks selected messages from sending to delivery, loss or drop. */
 
 import { messageTypeOf } from '../../../history/event';
-import type { NodeName } from '../../../node/address';
-import { nodeName } from '../../../node/address';
-import { DROP_REASONS, type DropReason, type EventView } from '../../../node/events';
+import type { NodeName } from '../../../node/base/address';
+import { nodeName } from '../../../node/base/address';
+import { DROP_REASONS, type DropReason, type EventView } from '../../../node/base/events';
 
 /** A tracked message and its state at the current point of the replay. */
 export interface TrackedMessage {

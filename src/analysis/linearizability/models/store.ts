@@ -7,7 +7,7 @@
  */
 
 import type { RecordedChange } from '../../../history/event';
-import { addIntegers } from '../../../node/store/atomic/numbers';
+import { addIntegers } from '../../../node/data/numbers';
 import type { Model } from '../model';
 import { formatValue } from './values';
 

@@ -2,7 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { InputError } from '../../../common/input-error';
-import { NO_VERSION, siblingRecord } from '../../../node/store/record';
+import { NO_VERSION, siblingRecord } from '../../../node/data/record';
 import type { RespReply } from '../../../server/client/reply-parser';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
 import { encodeContext } from '../../../server/context-token';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
 import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
-import { isAlive, isExpired, type StoredRecord, visibleSiblings } from '../../../node/store/record';
+import { isAlive, isExpired, type StoredRecord, visibleSiblings } from '../../../node/data/record';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { withStoppedNode } from '../../files/stopped-node';

@@ -1,7 +1,7 @@
 /** `log`: pretty-prints and filters a dbg.log. */
 
 import type { Argv } from 'yargs';
-import { nodeName, parseLoggedAddress } from '../../../node/address';
+import { nodeName, parseLoggedAddress } from '../../../node/base/address';
 import type { LogFilter } from '../../../course/log-filter';
 import { DbgLogReader } from '../../../course/dbg-log-reader';
 import { ReadableLog } from '../../../course/readable-log';

@@ -2,9 +2,9 @@
 
 import type { Passes } from '../../../analysis/explain/explain-event';
 import { quoteInput } from '../../../common/input-error';
-import { isClient } from '../../../node/address';
-import type { EventView } from '../../../node/events';
-import type { StoreAnsweredEvent } from '../../../node/store/events';
+import { isClient } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
+import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { notRecordedError } from './arguments';
 

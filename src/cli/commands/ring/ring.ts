@@ -1,7 +1,7 @@
 /** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
 
 import type { Argv } from 'yargs';
-import { type Address, parseAddress } from '../../../node/address';
+import { type Address, parseAddress } from '../../../node/base/address';
 import { ringOf } from '../../../node/ring/placement/initial-ring';
 import {
   ownersOf,

@@ -7,7 +7,7 @@ import { EventLogWriter } from '../../../history/event-log';
 import { RUN_BYTES_MAX, createSavedRun } from '../../../history/saved-run';
 import type { EventLevel } from '../../../history/history';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import type { EventSink } from '../../../node/events';
+import type { EventSink } from '../../../node/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';

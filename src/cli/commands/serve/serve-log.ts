@@ -2,7 +2,7 @@
 
 import { TABLE_FORMAT_VERSION } from '../../../node/storage/file-header';
 import type { StartupEvent } from '../../../node/cluster/cluster-events';
-import type { RecordedEvent } from '../../../node/message';
+import type { RecordedEvent } from '../../../node/base/message';
 import { nodeEvents } from '../../../node/node';
 import type { RingStatus } from '../../../node/ring/ring-status';
 import { escapeControlCharacters } from '../../../common/input-error';

@@ -1,6 +1,6 @@
 /** `serve`: runs one node of a real cluster. */
 
-import type { Contact } from '../../../node/cluster/identity';
+import type { Contact } from '../../../node/base/contact';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';

@@ -1,9 +1,9 @@
 /** Events that a client's read cache records in a run's history. */
 
-import type { Address } from '../../address';
-import { address, counter, oneOf } from '../../fields';
-import { Catalog } from '../../message';
-import { keyField, type Version, versionField } from '../../store/record';
+import type { Address } from '../../base/address';
+import { address, counter, oneOf } from '../../base/fields';
+import { Catalog } from '../../base/message';
+import { keyField, type Version, versionField } from '../../data/record';
 
 /** @typeParam Node how the event identifies a node */
 export type CacheEvent<Node = Address> =

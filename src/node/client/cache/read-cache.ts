@@ -4,10 +4,10 @@
  * a read too, which is why prefetching cannot weaken a policy.
  */
 
-import { isSameVersion, NO_VERSION } from '../../store/record';
-import type { StepResult } from '../client-messages';
+import { isSameVersion, NO_VERSION } from '../../data/record';
+import type { StepResult } from '../../messages/client-messages';
 import type { CacheEvent } from './cache-events';
-import type { CacheQuery, CacheTerms } from './cache-messages';
+import type { CacheQuery, CacheTerms } from '../../messages/cache-messages';
 import { type CacheOptions, PREFETCHES_MAX } from './cache-options';
 import { Lru } from './lru';
 import { type Predictor, predictorOf } from './predictors';

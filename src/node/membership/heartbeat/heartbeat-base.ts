@@ -1,13 +1,13 @@
 /** The join, leave and rejoin rules shared by gossiped heartbeats and phi accrual detection. */
 
-import type { Address } from '../../address';
-import type { Host, TimerKind } from '../../host';
-import type { Message } from '../../message';
+import type { Address } from '../../base/address';
+import type { Host, TimerKind } from '../../host/host';
+import type { Message } from '../../base/message';
 import { Introducers, type IntroducerOptions } from './introducers';
 import type { HeartbeatMessage } from './heartbeat-messages';
-import { INCARNATION_MAX } from '../incarnations';
-import type { Membership, MembershipListener, MemberState, View } from '../membership';
-import type { MembershipEvent } from '../membership-events';
+import { INCARNATION_MAX } from '../core/incarnations';
+import type { Membership, MembershipListener, MemberState, View } from '../core/membership';
+import type { MembershipEvent } from '../core/membership-events';
 
 /** Timer for the next heartbeat period. Subclasses restart it each time it fires. */
 export const PERIOD: TimerKind = { name: 'period', layer: 'membership' };

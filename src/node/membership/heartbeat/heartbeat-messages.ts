@@ -3,9 +3,9 @@
  * `gossip`.
  */
 
-import { ADDRESS_MAX, nodeName } from '../../address';
-import { type Field, unsigned } from '../../fields';
-import { Catalog } from '../../message';
+import { ADDRESS_MAX, nodeName } from '../../base/address';
+import { type Field, unsigned } from '../../base/fields';
+import { Catalog } from '../../base/message';
 
 /**
  * Consecutive [address, incarnation, heartbeat] rows, stored in `words` from `start` to `end`.

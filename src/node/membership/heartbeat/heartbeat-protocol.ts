@@ -1,6 +1,6 @@
 /** Declares the `heartbeat` protocol and its scenario parameters. */
 
-import type { MembershipProtocol } from '../membership-protocol';
+import type { MembershipProtocol } from '../core/membership-protocol';
 import { Heartbeat, type HeartbeatOptions, MIN_MESSAGE_BYTES } from './heartbeat';
 import { heartbeatMessages } from './heartbeat-messages';
 

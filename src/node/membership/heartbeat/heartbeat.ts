@@ -10,10 +10,10 @@
  * merge through an introducer or, if no introducer is reachable, by contacting removed members.
  */
 
-import type { Address } from '../../address';
-import type { Host, TimerKind } from '../../host';
-import { invariant } from '../../invariant';
-import type { Message } from '../../message';
+import type { Address } from '../../base/address';
+import type { Host, TimerKind } from '../../host/host';
+import { invariant } from '../../base/invariant';
+import type { Message } from '../../base/message';
 import { CONTACT } from './introducers';
 import { fanOutFor } from './fan-out';
 import { HeartbeatBase, PERIOD } from './heartbeat-base';
@@ -25,9 +25,9 @@ import {
   rowsThatFit,
   RowWriter,
 } from './heartbeat-messages';
-import { firstIncarnationOfBoot } from '../incarnations';
+import { firstIncarnationOfBoot } from '../core/incarnations';
 import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
-import type { MembershipListener, MemberState } from '../membership';
+import type { MembershipListener, MemberState } from '../core/membership';
 
 /** Parameters of the gossiped heartbeat protocol. */
 export interface HeartbeatOptions {

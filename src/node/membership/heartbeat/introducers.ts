@@ -3,10 +3,10 @@
  * requests to introducers that are missing from its view, which re-adds them and heals partitions.
  */
 
-import type { Address } from '../../address';
-import type { Host, TimerKind } from '../../host';
-import type { View } from '../membership';
-import type { MembershipEvent } from '../membership-events';
+import type { Address } from '../../base/address';
+import type { Host, TimerKind } from '../../host/host';
+import type { View } from '../core/membership';
+import type { MembershipEvent } from '../core/membership-events';
 
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 

@@ -2,7 +2,7 @@
  * Every member that a node has ever known, stored in typed-array columns. Rows are never deleted.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 
 export const ALIVE = 1;
 export const SUSPECTED = 2;

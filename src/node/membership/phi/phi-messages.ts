@@ -1,7 +1,7 @@
 /** Messages of the phi accrual protocol. */
 
-import { unsigned } from '../../fields';
-import { Catalog } from '../../message';
+import { unsigned } from '../../base/fields';
+import { Catalog } from '../../base/message';
 
 const INT31_MAX = 0x7fffffff;
 

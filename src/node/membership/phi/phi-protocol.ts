@@ -1,6 +1,6 @@
 /** Declares the `phi` protocol and its scenario parameters. */
 
-import type { MembershipProtocol } from '../membership-protocol';
+import type { MembershipProtocol } from '../core/membership-protocol';
 import { initialWindow, suspicionTimeout } from './accrual';
 import { MIN_MESSAGE_BYTES, Phi, type PhiOptions } from './phi';
 import { phiMessages } from './phi-messages';

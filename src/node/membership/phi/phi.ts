@@ -6,9 +6,9 @@
  * learns of its own removal rejoins with a higher incarnation.
  */
 
-import type { Address } from '../../address';
-import type { Host, TimerId, TimerKind } from '../../host';
-import type { Message } from '../../message';
+import type { Address } from '../../base/address';
+import type { Host, TimerId, TimerKind } from '../../host/host';
+import type { Message } from '../../base/message';
 import { HeartbeatBase, PERIOD } from '../heartbeat/heartbeat-base';
 import {
   bytesForRows,
@@ -18,8 +18,8 @@ import {
   rowsThatFit,
   RowWriter,
 } from '../heartbeat/heartbeat-messages';
-import { firstIncarnationOfBoot } from '../incarnations';
-import type { MembershipListener, MemberState } from '../membership';
+import { firstIncarnationOfBoot } from '../core/incarnations';
+import type { MembershipListener, MemberState } from '../core/membership';
 import { type AccrualOptions, initialWindow, isSample, suspicionTimeout } from './accrual';
 import type { ArrivalWindow } from './arrival-window';
 import type { BeatMessage } from './phi-messages';

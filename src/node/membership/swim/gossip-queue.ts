@@ -9,10 +9,10 @@
  * cost of a message depends on its size rather than on the backlog.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import { ceilLog10 } from './logarithm';
 import type { Members } from './table/members';
-import { NO_UPDATES, type Update, UPDATE_WORDS, type Updates, writeUpdate } from './updates';
+import { NO_UPDATES, type Update, UPDATE_WORDS, type Updates, writeUpdate } from './table/updates';
 
 /**
  * The initial buffer capacity, in updates. A typed array this small is as cheap to allocate as an

@@ -4,12 +4,12 @@
  * recently declared dead, so that a live one can refute.
  */
 
-import type { TimerKind } from '../../host';
+import type { TimerKind } from '../../host/host';
 import { GossipQueue, retransmitLimit } from './gossip-queue';
 import { DEAD, isInView, updateOf } from './table/members';
 import { updatesThatFit } from './swim-messages';
 import { sampleOthers, type SwimNode } from './swim-node';
-import { countOf, NO_UPDATES, type Update, type Updates, prependUpdate } from './updates';
+import { countOf, NO_UPDATES, type Update, type Updates, prependUpdate } from './table/updates';
 import { MEMBERLIST_UPDATES } from './wire-size';
 
 export const GOSSIP: TimerKind = { name: 'gossip', layer: 'membership' };

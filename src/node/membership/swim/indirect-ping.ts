@@ -3,8 +3,8 @@
  * 3).
  */
 
-import type { Address } from '../../address';
-import type { TimerId, TimerKind } from '../../host';
+import type { Address } from '../../base/address';
+import type { TimerId, TimerKind } from '../../host/host';
 import type { Gossip } from './gossip';
 import type { Prober } from './prober';
 import type { SwimNode } from './swim-node';

@@ -3,9 +3,9 @@
  * dead members periodically to recover from partitions, as Serf does.
  */
 
-import type { Address } from '../../address';
-import type { TimerKind } from '../../host';
-import { baseIncarnation } from '../incarnations';
+import type { Address } from '../../base/address';
+import type { TimerKind } from '../../host/host';
+import { baseIncarnation } from '../core/incarnations';
 import type { MemberStates } from './member-states';
 import { DEAD, LEFT, stateOf, UNKNOWN } from './table/members';
 import type { Prober } from './prober';

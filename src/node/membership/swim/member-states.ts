@@ -5,9 +5,9 @@
  * Every change is gossiped, recorded and reported to the listener.
  */
 
-import type { Address } from '../../address';
-import { invariant } from '../../invariant';
-import { baseIncarnation } from '../incarnations';
+import type { Address } from '../../base/address';
+import { invariant } from '../../base/invariant';
+import { baseIncarnation } from '../core/incarnations';
 import type { Gossip } from './gossip';
 import { ALIVE, DEAD, isInView, LEFT, SUSPECT } from './table/members';
 import { refute } from './refutation';
@@ -21,7 +21,7 @@ import {
   UPDATE_WORDS,
   updateAt,
   type Updates,
-} from './updates';
+} from './table/updates';
 
 export class MemberStates {
   /** The number of members in state DEAD. */

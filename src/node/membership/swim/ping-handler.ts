@@ -1,6 +1,6 @@
 /** Responds to a ping with an ack that carries piggybacked updates. */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import type { Gossip } from './gossip';
 import { DEAD, LEFT, stateOf, UNKNOWN } from './table/members';
 import type { SwimNode } from './swim-node';

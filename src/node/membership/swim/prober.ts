@@ -5,13 +5,13 @@
  * also pings the member over a reliable channel during the indirect probe.
  */
 
-import type { Address } from '../../address';
-import type { TimerId, TimerKind } from '../../host';
+import type { Address } from '../../base/address';
+import type { TimerId, TimerKind } from '../../host/host';
 import { applyDelta, scaleTimeout } from './awareness';
 import type { Gossip } from './gossip';
 import type { MemberStates } from './member-states';
 import { ALIVE, isInView, SUSPECT } from './table/members';
-import { Permutation } from './permutation';
+import { Permutation } from './table/permutation';
 import { ReliablePing } from './reliable-ping';
 import { sampleOthers, type SwimNode } from './swim-node';
 

@@ -4,13 +4,13 @@
  * table. The initiator drives the exchange and retries requests that time out.
  */
 
-import type { Address } from '../../address';
-import type { TimerId, TimerKind } from '../../host';
+import type { Address } from '../../base/address';
+import type { TimerId, TimerKind } from '../../host/host';
 import type { MemberStates } from './member-states';
 import { ALIVE, UNKNOWN } from './table/members';
 import { type SwimMessage, updatesThatFit } from './swim-messages';
 import { sampleOthers, type SwimNode } from './swim-node';
-import { UPDATE_WORDS, type Updates } from './updates';
+import { UPDATE_WORDS, type Updates } from './table/updates';
 
 export const PUSH_PULL: TimerKind = { name: 'push-pull', layer: 'membership' };
 /** Timeout of one page request. */

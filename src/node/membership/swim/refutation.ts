@@ -3,13 +3,13 @@
  * is alive with a higher incarnation (SWIM, section 4.2).
  */
 
-import type { Address } from '../../address';
-import { invariant } from '../../invariant';
-import { INCARNATION_MAX } from '../incarnations';
+import type { Address } from '../../base/address';
+import { invariant } from '../../base/invariant';
+import { INCARNATION_MAX } from '../core/incarnations';
 import type { Gossip } from './gossip';
 import { ALIVE, DEAD, SUSPECT, updateOf } from './table/members';
 import type { SwimNode } from './swim-node';
-import { type Update, prependUpdate } from './updates';
+import { type Update, prependUpdate } from './table/updates';
 
 export function refute(node: SwimNode, gossip: Gossip, from: Address, update: Update): void {
   const { members, selfIndex } = node;

@@ -4,10 +4,10 @@
  * two aspects of TCP: the handshake and exponential retransmission backoff.
  */
 
-import type { Address } from '../../address';
-import type { Host, TimerId, TimerKind } from '../../host';
+import type { Address } from '../../base/address';
+import type { Host, TimerId, TimerKind } from '../../host/host';
 import type { SwimMessage } from './swim-messages';
-import { NO_UPDATES } from './updates';
+import { NO_UPDATES } from './table/updates';
 
 /** Timer for retransmitting an unanswered message of the TCP-like fallback ping. */
 export const RESEND: TimerKind = { name: 'resend', layer: 'membership' };

@@ -3,13 +3,13 @@
  * have many suspicions at once, so they are stored in parallel arrays and share one timer.
  */
 
-import type { Address } from '../../address';
-import type { TimerId, TimerKind } from '../../host';
-import { invariant } from '../../invariant';
+import type { Address } from '../../base/address';
+import type { TimerId, TimerKind } from '../../host/host';
+import { invariant } from '../../base/invariant';
 import { DEAD } from './table/members';
 import { minSuspicionTicks, Suspicion } from './suspicion';
 import type { SwimNode } from './swim-node';
-import type { Update } from './updates';
+import type { Update } from './table/updates';
 
 /** Timer that checks for expired suspicions. It fires no later than the earliest deadline. */
 export const SUSPICION: TimerKind = { name: 'suspicion', layer: 'membership' };

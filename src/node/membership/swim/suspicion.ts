@@ -4,7 +4,7 @@
  * minimum.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import { ln } from '../heartbeat/fan-out';
 import { log10 } from './logarithm';
 

@@ -1,8 +1,8 @@
 /** Messages of the SWIM protocol. */
 
-import { ADDRESS_MAX, nodeName } from '../../address';
-import { address, type Field, unsigned } from '../../fields';
-import { Catalog } from '../../message';
+import { ADDRESS_MAX, nodeName } from '../../base/address';
+import { address, type Field, unsigned } from '../../base/fields';
+import { Catalog } from '../../base/message';
 import { ALIVE, LEFT } from './table/members';
 import {
   ACCUSER,
@@ -14,7 +14,7 @@ import {
   updateAt,
   type Updates,
   writeUpdate,
-} from './updates';
+} from './table/updates';
 
 export type SwimMessage =
   /** A direct probe. */

@@ -1,9 +1,9 @@
 /** State and callbacks shared by the components of one SWIM node. */
 
-import type { Address } from '../../address';
-import type { Host } from '../../host';
-import type { MembershipListener } from '../membership';
-import type { MembershipEvent } from '../membership-events';
+import type { Address } from '../../base/address';
+import type { Host } from '../../host/host';
+import type { MembershipListener } from '../core/membership';
+import type { MembershipEvent } from '../core/membership-events';
 import { sampleMembers, type Members } from './table/members';
 import type { SwimMessage } from './swim-messages';
 import type { SwimOptions } from './swim-options';

@@ -1,6 +1,6 @@
 /** Parameters and presets for SWIM and its Lifeguard extensions. */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import type { Wire } from './wire-size';
 
 /** Tuning parameters of SWIM and Lifeguard. Durations are in ticks. */

@@ -1,7 +1,7 @@
 /** Declares the `swim` and `lifeguard` protocols and their scenario parameters. */
 
-import type { MembershipProtocol } from '../membership-protocol';
-import type { Parameter, Parameters, ParameterValue } from '../parameters';
+import type { MembershipProtocol } from '../core/membership-protocol';
+import type { Parameter, Parameters, ParameterValue } from '../core/parameters';
 import { type MemberStore, SeparateMembers } from './table/member-store';
 import { SharedMembers } from './table/shared-members';
 import { minSuspicionTicks } from './suspicion';

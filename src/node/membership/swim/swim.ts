@@ -10,12 +10,12 @@
  * - `JoinManager` contacts seed nodes and heals partitions.
  */
 
-import type { Address } from '../../address';
-import type { Host, TimerKind } from '../../host';
-import type { Message } from '../../message';
-import { firstIncarnationOfBoot } from '../incarnations';
-import type { Membership, MembershipListener, View } from '../membership';
-import type { MembershipEvent } from '../membership-events';
+import type { Address } from '../../base/address';
+import type { Host, TimerKind } from '../../host/host';
+import type { Message } from '../../base/message';
+import { firstIncarnationOfBoot } from '../core/incarnations';
+import type { Membership, MembershipListener, View } from '../core/membership';
+import type { MembershipEvent } from '../core/membership-events';
 import { Gossip, GOSSIP } from './gossip';
 import { IndirectPings, RELAY } from './indirect-ping';
 import { CONTACT, JoinManager, missingIntroducers } from './join-manager';
@@ -31,7 +31,7 @@ import { SUSPICION } from './suspicion-timer';
 import { MIN_MESSAGE_BYTES, type SwimMessage } from './swim-messages';
 import { sampleOthers, type SwimNode } from './swim-node';
 import type { SwimOptions } from './swim-options';
-import { prependUpdate } from './updates';
+import { prependUpdate } from './table/updates';
 
 export class Swim implements Membership, SwimNode {
   readonly selfIndex: number;

@@ -5,9 +5,9 @@
  * carry no address but are charged the same size.
  */
 
-import type { Message } from '../../message';
+import type { Message } from '../../base/message';
 import type { SwimMessage } from './swim-messages';
-import { countOf } from './updates';
+import { countOf } from './table/updates';
 
 /**
  * The wire format that determines SWIM's message sizes: ringsim's own encoding, or memberlist's.

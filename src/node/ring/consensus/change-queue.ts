@@ -3,9 +3,9 @@
  * time; further changes wait in a queue.
  */
 
-import type { Address } from '../../address';
-import type { RingRejectionReason } from '../ring-events';
-import type { RingCommand } from '../ring-messages';
+import type { Address } from '../../base/address';
+import type { RingRejectionReason } from './ring-events';
+import type { RingCommand } from './ring-messages';
 import {
   forcedLeavers,
   isOwner,

@@ -3,13 +3,13 @@
  * removing live nodes.
  */
 
-import type { Address } from '../../address';
-import type { Host } from '../../host';
+import type { Address } from '../../base/address';
+import type { Host } from '../../host/host';
 import { forcedState, validateForcedChange, isForcedSince } from './forced-change';
 import type { RejectedChange } from './change-queue';
 import type { RingConsensus } from './ring-consensus';
-import type { RingEvent } from '../ring-events';
-import type { ForcePrepare, RingMessage } from '../ring-messages';
+import type { RingEvent } from './ring-events';
+import type { ForcePrepare, RingMessage } from './ring-messages';
 import { participantsOf } from './ring-state';
 
 /**

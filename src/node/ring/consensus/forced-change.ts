@@ -9,7 +9,7 @@
  * until every surviving write is stored on a new quorum.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import type { RejectedChange } from './change-queue';
 import {
   forcedLeavers,

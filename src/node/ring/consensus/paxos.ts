@@ -5,8 +5,8 @@
  * first queries a majority learns of any value that may have been chosen, and proposes that value.
  */
 
-import type { Address } from '../../address';
-import { invariant } from '../../invariant';
+import type { Address } from '../../base/address';
+import { invariant } from '../../base/invariant';
 
 /**
  * A Paxos proposal number. It includes the proposer's boot number, so that it stays unique across

@@ -2,8 +2,8 @@
  * Serializes the ring state for storage. The stored form is the wire encoding, as a Latin-1 string.
  */
 
-import { oneOf, optional } from '../../fields';
-import { Catalog } from '../../message';
+import { oneOf, optional } from '../../base/fields';
+import { Catalog } from '../../base/message';
 import type { Vote } from './paxos';
 import {
   ballot,
@@ -12,7 +12,7 @@ import {
   ringMessages,
   type RingStateMessage,
   unforcedStateFields,
-} from '../ring-messages';
+} from './ring-messages';
 import { type ForcedChange, forcedLeavers, type RingState } from './ring-state';
 
 /** The ring state that must survive a restart. */

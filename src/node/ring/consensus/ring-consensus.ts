@@ -11,9 +11,9 @@
  * storage, there are no earlier decisions to protect, and they vote as on their first boot.
  */
 
-import type { Address } from '../../address';
-import type { Host } from '../../host';
-import { invariant } from '../../invariant';
+import type { Address } from '../../base/address';
+import type { Host } from '../../host/host';
+import { invariant } from '../../base/invariant';
 import { type TokenRange, mergeRanges } from '../placement/token-range';
 import { instanceOf } from './forced-change';
 import {
@@ -26,7 +26,7 @@ import {
   Proposer,
   type Vote,
 } from './paxos';
-import type { PaxosMessage, RingStateMessage } from '../ring-messages';
+import type { PaxosMessage, RingStateMessage } from './ring-messages';
 import {
   addressesIn,
   isForceRemoved,

@@ -3,7 +3,7 @@
  * changes. Each epoch has exactly one state, and states are immutable.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import {
   type TokenRange,
   rangesContain,

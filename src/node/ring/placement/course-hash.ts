@@ -3,8 +3,8 @@
  * `std::hash<std::string>` (MurmurHash64A with seed 0xc70f6907) modulo the ring's 512 slots.
  */
 
-import type { Address } from '../../address';
-import { utf8Bytes } from '../../utf8';
+import type { Address } from '../../base/address';
+import { utf8Bytes } from '../../base/utf8';
 
 export const RING_SIZE = 512;
 

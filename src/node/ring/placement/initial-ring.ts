@@ -1,6 +1,6 @@
 /** Builds a ring of the given nodes, all at incarnation 0. */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import type { TokenSpace } from './token-space';
 import { TokenRing } from './token-ring';
 

@@ -4,7 +4,7 @@
  * array.
  */
 
-import type { Address } from '../../address';
+import type { Address } from '../../base/address';
 import { type TokenRange, rangesBetween, mergeRanges } from './token-range';
 import type { TokenSpace } from './token-space';
 

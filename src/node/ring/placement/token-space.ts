@@ -1,9 +1,9 @@
 /** The partitioner: hashes keys and node names to ring positions. */
 
-import { type Address, nodeName } from '../../address';
+import { type Address, nodeName } from '../../base/address';
 import { positionOfKey, positionOfNode, RING_SIZE } from './course-hash';
-import { murmur3 } from './murmur3';
-import type { RingSettings, RingTies } from '../ring-settings';
+import { murmur3 } from '../../base/murmur3';
+import type { RingSettings, RingTies } from './ring-settings';
 
 const CACHE_MAX = 4096;
 

@@ -4,7 +4,7 @@
  * crash. The rows are merged when they have grown larger than the sums themselves.
  */
 
-import { type HashSums, TOKEN_COUNT } from '../../store/index/merkle-tree';
+import { type HashSums, TOKEN_COUNT } from '../../index/merkle-tree';
 import type { BufferedTable } from './buffered-table';
 import { encodeNumber, endOf, ROW, TOKEN_WIDTH } from './row-format';
 

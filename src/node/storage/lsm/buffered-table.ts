@@ -3,9 +3,9 @@
  * buffer until the table has accepted it in a batch.
  */
 
-import type { Field } from '../../fields';
-import { SortedMap } from '../../sorted-map';
-import type { Table, TableChange, TableFailure, TableRow } from '../../table';
+import type { Field } from '../../base/fields';
+import { SortedMap } from '../../base/sorted-map';
+import type { Table, TableChange, TableFailure, TableRow } from '../../host/table';
 import { after, decodeRow } from './row-format';
 
 /** The estimated memory cost of a buffered row, in addition to its key and value. */

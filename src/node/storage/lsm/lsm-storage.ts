@@ -3,9 +3,9 @@
  * from the table instead of keeping its own copy of them.
  */
 
-import type { DiskResult, DiskToken, Host, TimerKind } from '../../host';
-import { INTERNAL_KEY_PREFIX, type StoredRecord, type Version } from '../../store/record';
-import { collectionOf } from '../../store/system-records';
+import type { DiskResult, DiskToken, Host, TimerKind } from '../../host/host';
+import { INTERNAL_KEY_PREFIX, type StoredRecord, type Version } from '../../data/record';
+import { collectionOf } from '../system-records';
 import type {
   Deadline,
   DeadlineKind,

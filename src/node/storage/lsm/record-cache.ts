@@ -3,8 +3,8 @@
  * full, the older one is discarded, which is cheaper than evicting entries one by one.
  */
 
-import type { StoredRecord } from '../../store/record';
-import { recordBytes } from '../../store/replica/memory-budget';
+import type { StoredRecord } from '../../data/record';
+import { recordBytes } from '../../data/record-size';
 
 /** A cached record, or null if the key is known to have none. */
 type Cached = StoredRecord | null;

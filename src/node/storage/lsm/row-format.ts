@@ -12,8 +12,8 @@
  * - `m`: the summary of the table
  */
 
-import { ByteReader, ByteWriter, counter, type Field, struct } from '../../fields';
-import { recordField, type StoredRecord } from '../../store/record';
+import { ByteReader, ByteWriter, counter, type Field, struct } from '../../base/fields';
+import { recordField, type StoredRecord } from '../../data/record';
 
 export const ROW = {
   client: 'k',

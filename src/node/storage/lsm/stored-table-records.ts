@@ -1,8 +1,8 @@
 /** Lets offline tools read the records of a stopped node that uses `lsm` storage. */
 
-import { IDENTITY_KEY, isDataComplete } from '../../store/identity-record';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../../store/record';
-import type { Table, TableFailure } from '../../table';
+import { IDENTITY_KEY, isDataComplete } from '../../data/loss-marker';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../../data/record';
+import type { Table, TableFailure } from '../../host/table';
 import type { DiskTask } from '../disk-task';
 import { openFiles } from '../recovery';
 import { Replay } from '../replay';

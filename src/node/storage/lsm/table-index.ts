@@ -1,11 +1,11 @@
 /** Lists and digests the client keys of a table by token, using the order of their rows. */
 
 import type { TokenRange } from '../../ring/placement/token-range';
-import type { HashSums } from '../../store/index/merkle-tree';
-import { hashOf } from '../../store/index/range-digests';
-import { type KeySpace, TokenIndex } from '../../store/index/token-index';
-import type { Version } from '../../store/record';
-import type { TableRow } from '../../table';
+import type { HashSums } from '../../index/merkle-tree';
+import { hashOf } from '../../index/range-digests';
+import { type KeySpace, TokenIndex } from '../../index/token-index';
+import type { Version } from '../../data/record';
+import type { TableRow } from '../../host/table';
 import { addSums, BucketSums, TOKENS_PER_BUCKET } from './bucket-sums';
 import type { BufferedTable } from './buffered-table';
 import { encodeNumber, escapeKey, headerField, ROW, splitRow, TOKEN_WIDTH } from './row-format';

@@ -1,13 +1,13 @@
 /** Stores committed records as rows of a table, and keeps the table's indexes and totals exact. */
 
-import { collectionOf } from '../../store/system-records';
-import type { KeySpace } from '../../store/index/token-index';
+import { collectionOf } from '../system-records';
+import type { KeySpace } from '../../index/token-index';
 import {
   compareVersions,
   INTERNAL_KEY_PREFIX,
   recordField,
   type StoredRecord,
-} from '../../store/record';
+} from '../../data/record';
 import type { Deadline, DeadlineKind } from '../storage';
 import type { Batch, BufferedTable } from './buffered-table';
 import { RecordCache } from './record-cache';

@@ -1,11 +1,11 @@
 /** Opens the table and brings it up to date: by WAL replay, or by migration from `log` storage. */
 
-import type { Host } from '../../host';
+import type { Host } from '../../host/host';
 import { crc32 } from '../crc32';
 import { type DiskTask, RESUME } from '../disk-task';
 import { abortOnDiskError } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';
-import { TABLE } from '../../table';
+import { TABLE } from '../../host/table';
 import { type FileDamage, Replay, type ReplayResult, type StoredFiles } from '../replay';
 import type { StorageEvent } from '../storage-events';
 import type { WalEntry } from '../wal-format';

@@ -3,9 +3,9 @@
  * flush. A snapshot is therefore a checkpoint: it flushes the table and deletes the old WAL.
  */
 
-import type { Host } from '../../host';
-import type { StoredRecord } from '../../store/record';
-import { TABLE, type TableFailure } from '../../table';
+import type { Host } from '../../host/host';
+import type { StoredRecord } from '../../data/record';
+import { TABLE, type TableFailure } from '../../host/table';
 import { REMOVE_OLD_WAL } from '../compaction';
 import type { DiskTask } from '../disk-task';
 import { abortOnDiskError, type DiskTaskRunner } from '../disk-task-runner';

@@ -1,7 +1,7 @@
 /** The totals of a table. Every batch stores them, so recovery does not have to read the records. */
 
-import { counter, listOf, struct, text } from '../../fields';
-import { NO_VERSION, storageKeyField, type Version, versionField } from '../../store/record';
+import { counter, listOf, struct, text } from '../../base/fields';
+import { NO_VERSION, storageKeyField, type Version, versionField } from '../../data/record';
 
 export interface CollectionSize {
   /** The prefix that the names of the collection's records share. */

@@ -1,6 +1,6 @@
 /** Moves buffered changes into the table, and retries operations while the disk is full. */
 
-import type { TableOperation } from '../../table';
+import type { TableOperation } from '../../host/table';
 import type { DiskTask } from '../disk-task';
 import type { TableRecords } from './table-records';
 

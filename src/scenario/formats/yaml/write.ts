@@ -3,7 +3,7 @@
 import { Document, visit } from 'yaml';
 import { withNumbers } from '../../parts/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
-import { nodeName } from '../../../node/address';
+import { nodeName } from '../../../node/base/address';
 import { cluster as clusterKeys } from '../../schema/keys/cluster';
 import { disk as diskKeys } from '../../schema/keys/disk';
 import { writeMembership } from '../../schema/keys/membership';

@@ -1,6 +1,6 @@
 /** The scalar value kinds of scenario files: durations, rates, sizes, nodes and so on. */
 
-import { type Address, nodeName, parseAddress } from '../../../node/address';
+import { type Address, nodeName, parseAddress } from '../../../node/base/address';
 import { truncateInput } from '../../../common/input-error';
 import { nearestWord } from '../../../common/nearest-word';
 import type { Leaf, Path } from './tree';

@@ -2,7 +2,7 @@
  * Resolves parsed quantities to numbers: converts times to ticks, checks limits and samples ranges.
  */
 
-import type { Address } from '../../../node/address';
+import type { Address } from '../../../node/base/address';
 import { RandomRoot } from '../../../simulation/random';
 import { quoteInput } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';

@@ -1,7 +1,7 @@
 /** The schema of `cluster.membership`, derived from the parameters that the protocols declare. */
 
 import * as z from 'zod';
-import type { Parameter } from '../../../node/membership/parameters';
+import type { Parameter } from '../../../node/membership/core/parameters';
 import type { Protocols } from '../../../node/membership/protocols';
 import { fileKeyOf } from '../../builder/membership';
 import { count, decimal, duration, flag, node, word } from '../core/scalar-kinds';

@@ -1,13 +1,13 @@
 /** The `membership` key. Each protocol declares its own parameters. */
 
 import type * as z from 'zod';
-import { type Address, nodeName } from '../../../node/address';
+import { type Address, nodeName } from '../../../node/base/address';
 import {
   type MembershipOptions,
   type Parameter,
   parameterOf,
   type ParameterValue,
-} from '../../../node/membership/parameters';
+} from '../../../node/membership/core/parameters';
 import {
   type AnyProtocol,
   protocolOf,

@@ -1,7 +1,7 @@
 /** The scripted parts of a workload: `workload.operations` and `workload.announcements`. */
 
-import { KEY_BYTES_MAX } from '../../../node/store/record';
-import { ALL_OPERATIONS } from '../../../node/store/messages';
+import { KEY_BYTES_MAX } from '../../../node/data/record';
+import { ALL_OPERATIONS } from '../../../node/messages/store-messages';
 import { quoteInput } from '../../../common/input-error';
 import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../validate/operations';
 import { REPLICAS_MAX } from '../../validate/store';

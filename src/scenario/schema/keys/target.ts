@@ -1,7 +1,7 @@
 /** The file syntax for selecting the nodes that a fault affects. */
 
 import * as z from 'zod';
-import { type Address, nodeName } from '../../../node/address';
+import { type Address, nodeName } from '../../../node/base/address';
 import { RING_SIZE } from '../../../node/ring/placement/course-hash';
 import { NODES_MAX } from '../../builder/cluster';
 import { REPLICAS_MAX } from '../../validate/store';

@@ -1,7 +1,7 @@
 /** The string commands that read and modify a key in one atomic step. */
 
-import type { Change } from '../../../node/store/atomic/change';
-import { VALUE_BYTES_MAX } from '../../../node/store/record';
+import type { Change } from '../../../node/data/change';
+import { VALUE_BYTES_MAX } from '../../../node/data/record';
 import { bulk, error, integer, nullReply } from '../reply';
 import {
   type CommandCall,

@@ -1,7 +1,7 @@
 /** The command interface, and helpers for parsing arguments. */
 
 import { isUtf8 } from 'node:buffer';
-import { parseInteger as parseDecimal } from '../../../node/store/atomic/numbers';
+import { parseInteger as parseDecimal } from '../../../node/data/numbers';
 import type { OrderedStore } from '../ordered-store';
 import { unsupportedCommandError } from './unsupported-commands';
 import type { RespVersion } from '../reply';

@@ -9,8 +9,8 @@ import {
   clientRequestMessages,
   type NodeReplyMessage,
   nodeReplyMessages,
-} from '../../../node/client/client-messages';
-import { INTERNAL_KEY_PREFIX } from '../../../node/store/record';
+} from '../../../node/messages/client-messages';
+import { INTERNAL_KEY_PREFIX } from '../../../node/data/record';
 import { bytesRead } from '../../key-value-store';
 import { encodeToByteString } from '../encode-message';
 import { bulk } from '../reply';

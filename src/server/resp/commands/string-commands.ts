@@ -1,6 +1,6 @@
 /** String commands: GET, SET and their variants. */
 
-import type { StoredRecord } from '../../../node/store/record';
+import type { StoredRecord } from '../../../node/data/record';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from '../../context-token';
 import type { StoreResult } from '../../key-value-store';
 import {

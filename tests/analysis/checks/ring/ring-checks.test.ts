@@ -1,7 +1,7 @@
 import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
 import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
 import { runScenario } from '../../../../src/experiment/run-scenario';
-import type { EventView } from '../../../../src/node/events';
+import type { EventView } from '../../../../src/node/base/events';
 import { scenarioOf } from '../../../support/yaml-files';
 
 describe('oneRingPerEpoch', () => {

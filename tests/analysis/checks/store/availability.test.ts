@@ -1,7 +1,7 @@
 import { AvailabilityCheck } from '../../../../src/analysis/checks/store/availability';
 import { runScenario } from '../../../../src/experiment/run-scenario';
-import type { Outcome } from '../../../../src/node/store/events';
-import type { OperationName, Reason } from '../../../../src/node/store/messages';
+import type { Outcome } from '../../../../src/node/messages/store-events';
+import type { OperationName, Reason } from '../../../../src/node/messages/store-messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';
 
 /** Feeds operation events to an `AvailabilityCheck`. Request numbers start at 1. */

@@ -1,6 +1,6 @@
 import { earlyExpiryTicks } from '../../../../src/analysis/checks/store/early-expiry';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
-import type { EventView } from '../../../../src/node/events';
+import type { EventView } from '../../../../src/node/base/events';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 
 test.each([

@@ -2,7 +2,7 @@ import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica
 import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
 import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-agree';
 import type { Verdict } from '../../../../src/history/verdict';
-import type { EventSink, EventView } from '../../../../src/node/events';
+import type { EventSink, EventView } from '../../../../src/node/base/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { HistoryBuilder } from '../../../support/history-builder';
 

@@ -1,5 +1,5 @@
 import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
-import { NO_VERSION } from '../../../../src/node/store/record';
+import { NO_VERSION } from '../../../../src/node/data/record';
 import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
-import type { Outcome } from '../../../../src/node/store/events';
+import type { Outcome } from '../../../../src/node/messages/store-events';
 import { ClientHistoryBuilder } from '../../../support/client-histories';
 import { scaledTrials } from '../../../support/trials';
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { EventView } from '../../../../src/node/events';
+import type { EventView } from '../../../../src/node/base/events';
 import { eventsOf } from '../../../support/course-runs';
 import { randomScenario, seeds } from '../../../support/random-plans';
 import { compared, trailOf } from './compare-runs';

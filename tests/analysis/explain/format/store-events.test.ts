@@ -4,8 +4,8 @@ import { EventLogWriter, readEventLine } from '../../../../src/history/event-log
 import { describeEvent } from '../../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../../src/history/event';
 import { cluster, runScenario } from '../../../../src/index';
-import { NO_VERSION } from '../../../../src/node/store/record';
-import type { StoreEvent } from '../../../../src/node/store/events';
+import { NO_VERSION } from '../../../../src/node/data/record';
+import type { StoreEvent } from '../../../../src/node/messages/store-events';
 import { runWith } from '../../../support/random-plans';
 
 const version = { timestamp: 3, storageId: 1, counter: 1 };

@@ -1,7 +1,7 @@
-import { CacheableReads } from '../../../../src/node/client/cache/cacheable-reads';
-import { ReaderTable } from '../../../../src/node/client/cache/reader-table';
-import { stepResult } from '../../../../src/node/client/client-messages';
-import { NO_VERSION, tombstone } from '../../../../src/node/store/record';
+import { CacheableReads } from '../../../../src/node/cluster/client-service/cacheable-reads';
+import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
+import { stepResult } from '../../../../src/node/messages/client-messages';
+import { NO_VERSION, tombstone } from '../../../../src/node/data/record';
 import { FakeHost } from '../../../support/fake-host';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });

@@ -1,4 +1,4 @@
-import type { ClientWatch } from '../../../../src/node/client/cache/cache-messages';
+import type { ClientWatch } from '../../../../src/node/messages/cache-messages';
 import {
   CACHE_DEFAULTS,
   type CacheOptions,
@@ -6,9 +6,9 @@ import {
 } from '../../../../src/node/client/cache/cache-options';
 import { ReadCache } from '../../../../src/node/client/cache/read-cache';
 import { LEASE_TICKS } from '../../../../src/node/client/cache/subscriptions';
-import { stepResult } from '../../../../src/node/client/client-messages';
+import { stepResult } from '../../../../src/node/messages/client-messages';
 import type { CallResult, ClientCall } from '../../../../src/node/client/cluster-client';
-import { NO_VERSION } from '../../../../src/node/store/record';
+import { NO_VERSION } from '../../../../src/node/data/record';
 
 const NODE = 'n1:1';
 const SESSION = 7;

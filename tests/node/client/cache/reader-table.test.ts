@@ -1,9 +1,9 @@
 import {
   type ClientInvalidate,
   INVALIDATIONS_MAX,
-} from '../../../../src/node/client/cache/cache-messages';
-import { ReaderTable } from '../../../../src/node/client/cache/reader-table';
-import { NO_VERSION } from '../../../../src/node/store/record';
+} from '../../../../src/node/messages/cache-messages';
+import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
+import { NO_VERSION } from '../../../../src/node/data/record';
 import { FakeHost } from '../../../support/fake-host';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { Digest } from '../../../../src/node/fields';
+import { Digest } from '../../../../src/node/base/fields';
 import {
   type HeartbeatMessage,
   heartbeatMessages,

@@ -1,5 +1,5 @@
 import '../../../../src/jest';
-import type { Host, Program } from '../../../../src/node/host';
+import type { Host, Program } from '../../../../src/node/host/host';
 import { fanOutFor } from '../../../../src/node/membership/heartbeat/fan-out';
 import {
   Heartbeat,
@@ -10,8 +10,8 @@ import {
   heartbeatMessages,
   type Rows,
 } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
-import type { MembershipEvent } from '../../../../src/node/membership/membership-events';
-import type { Message } from '../../../../src/node/message';
+import type { MembershipEvent } from '../../../../src/node/membership/core/membership-events';
+import type { Message } from '../../../../src/node/base/message';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { rowsOf } from '../../../support/protocol-arbitraries';
 import type { Sent } from '../../../support/fake-host';

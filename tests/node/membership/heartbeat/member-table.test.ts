@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-import { ADDRESS_MAX } from '../../../../src/node/address';
+import { ADDRESS_MAX } from '../../../../src/node/base/address';
 import {
   ALIVE,
   MemberTable,

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { heartbeatMessages } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
 import { Phi, type PhiOptions } from '../../../../src/node/membership/phi/phi';
 import { phiMessages } from '../../../../src/node/membership/phi/phi-messages';
-import { Catalog } from '../../../../src/node/message';
+import { Catalog } from '../../../../src/node/base/message';
 import type { NetworkOptions } from '../../../../src/simulation/network/emulnet';
 import { cutBetween } from '../../../../src/simulation/network/links';
 import { MembershipCluster } from '../../../support/membership-cluster';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { GossipQueue, retransmitLimit } from '../../../../src/node/membership/swim/gossip-queue';
 import { MemberColumns } from '../../../../src/node/membership/swim/table/member-columns';
 import { ALIVE, DEAD, SUSPECT } from '../../../../src/node/membership/swim/table/members';
-import type { Update, Updates } from '../../../../src/node/membership/swim/updates';
+import type { Update, Updates } from '../../../../src/node/membership/swim/table/updates';
 import { listOf, updatesOf } from '../../../support/swim-updates';
 import { scaledTrials } from '../../../support/trials';
 

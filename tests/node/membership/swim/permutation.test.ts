@@ -1,4 +1,4 @@
-import { Permutation } from '../../../../src/node/membership/swim/permutation';
+import { Permutation } from '../../../../src/node/membership/swim/table/permutation';
 import { RandomRoot, type Stream } from '../../../../src/simulation/random';
 
 function numbers(size: number, random: Stream): number[] {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
-import { ADDRESS_MAX } from '../../../../src/node/address';
-import { Digest } from '../../../../src/node/fields';
+import { ADDRESS_MAX } from '../../../../src/node/base/address';
+import { Digest } from '../../../../src/node/base/fields';
 import {
   type SwimMessage,
   swimMessages,

@@ -1,6 +1,6 @@
 import { runScenario } from '../../../../src/index';
 import { memberlistBytes } from '../../../../src/node/membership/swim/wire-size';
-import { NO_UPDATES } from '../../../../src/node/membership/swim/updates';
+import { NO_UPDATES } from '../../../../src/node/membership/swim/table/updates';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 
 const IP_AND_UDP = 28;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { ChangeQueue } from '../../../../src/node/ring/consensus/change-queue';
-import { ringMessages } from '../../../../src/node/ring/ring-messages';
+import { ringMessages } from '../../../../src/node/ring/consensus/ring-messages';
 import { ringOf } from '../../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../../src/node/ring/placement/token-space';
 import {

@@ -1,4 +1,4 @@
-import { murmur3, murmur3OfBytes } from '../../../../src/node/ring/placement/murmur3';
+import { murmur3, murmur3OfBytes } from '../../../../src/node/base/murmur3';
 
 /** Published test vectors, shared by ports of MurmurHash3. */
 const VECTORS: readonly (readonly [text: string, seed: number, hash: number])[] = [

@@ -6,7 +6,7 @@ import {
   countPositions,
 } from '../../../../src/node/ring/placement/token-range';
 import { ringOf } from '../../../../src/node/ring/placement/initial-ring';
-import type { RingTies } from '../../../../src/node/ring/ring-settings';
+import type { RingTies } from '../../../../src/node/ring/placement/ring-settings';
 import { type TokenSpace, createTokenSpace } from '../../../../src/node/ring/placement/token-space';
 import {
   changedRanges,

@@ -2,11 +2,11 @@ import * as fc from 'fast-check';
 import { TABLE_FORMAT_VERSION } from '../../../../src/node/storage/file-header';
 import type { StorageEvent } from '../../../../src/node/storage/storage-events';
 import { LOG_DEFAULTS, type StorageOptions } from '../../../../src/node/storage/storage-options';
-import { KeyIndex } from '../../../../src/node/store/index/key-index';
-import { RangeDigests } from '../../../../src/node/store/index/range-digests';
-import { type StoredRecord, tombstone } from '../../../../src/node/store/record';
-import { HINT_PREFIX } from '../../../../src/node/store/system-records';
-import { isTableOperation } from '../../../../src/node/table';
+import { KeyIndex } from '../../../../src/node/index/key-index';
+import { RangeDigests } from '../../../../src/node/index/range-digests';
+import { type StoredRecord, tombstone } from '../../../../src/node/data/record';
+import { HINT_PREFIX } from '../../../../src/node/storage/system-records';
+import { isTableOperation } from '../../../../src/node/host/table';
 import { Aborted } from '../../../support/fake-host';
 import { recordOf, SPACE, StorageMachine } from '../machine';
 

@@ -1,6 +1,6 @@
-import { applyChange, type Entry } from '../../../../src/node/store/atomic/apply-change';
-import { type Change, changeOf } from '../../../../src/node/store/atomic/change';
-import { VALUE_BYTES_MAX } from '../../../../src/node/store/record';
+import { applyChange, type Entry } from '../../../../src/node/data/apply-change';
+import { type Change, changeOf } from '../../../../src/node/data/change';
+import { VALUE_BYTES_MAX } from '../../../../src/node/data/record';
 
 const NOW = 1_000;
 const apply = (change: Partial<Change>, entry?: Entry) => applyChange(changeOf(change), entry, NOW);

@@ -1,15 +1,15 @@
 import { cluster } from '../../../../src/experiment/cluster';
-import type { Address } from '../../../../src/node/address';
-import { asBallot } from '../../../../src/node/store/atomic/ballot';
-import { type Change, changeOf } from '../../../../src/node/store/atomic/change';
+import type { Address } from '../../../../src/node/base/address';
+import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
+import { type Change, changeOf } from '../../../../src/node/data/change';
 import type {
   Accept,
   AtomicMessage,
   ChangeResponse,
-} from '../../../../src/node/store/atomic/messages';
-import { Promises } from '../../../../src/node/store/atomic/promises';
-import type { ReplicaRequest } from '../../../../src/node/store/messages';
-import { type Version, versionAt } from '../../../../src/node/store/record';
+} from '../../../../src/node/requests/linearizable/messages';
+import { Promises } from '../../../../src/node/replica/promises';
+import type { ReplicaRequest } from '../../../../src/node/messages/store-messages';
+import { type Version, versionAt } from '../../../../src/node/data/record';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
 import { ProductionCluster } from '../../../support/production-cluster';
 

@@ -1,5 +1,8 @@
-import { changeOf } from '../../../../src/node/store/atomic/change';
-import { type AtomicMessage, atomicMessages } from '../../../../src/node/store/atomic/messages';
+import { changeOf } from '../../../../src/node/data/change';
+import {
+  type AtomicMessage,
+  atomicMessages,
+} from '../../../../src/node/requests/linearizable/messages';
 
 const ballot = { timestamp: 5, logical: 2, storageId: 7, counter: 2 ** 52 + 1 };
 const result = { status: 'applied', existed: true, previous: '\xff', number: '-1' } as const;

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { applyWrite, repeatWrite } from '../../../../src/node/store/conflicts/dotted-write';
-import { mergeRecords } from '../../../../src/node/store/conflicts/make-resolution';
-import { VectorClocks } from '../../../../src/node/store/conflicts/vector-clocks';
-import { ACTORS_KEPT } from '../../../../src/node/store/conflicts/version-vector';
-import { type StoredRecord, versionAt } from '../../../../src/node/store/record';
+import { applyWrite, repeatWrite } from '../../../../src/node/conflicts/dotted-write';
+import { mergeRecords } from '../../../../src/node/conflicts/make-resolution';
+import { VectorClocks } from '../../../../src/node/conflicts/vector-clocks';
+import { ACTORS_KEPT } from '../../../../src/node/data/version-vector';
+import { type StoredRecord, versionAt } from '../../../../src/node/data/record';
 import { decodeContext, encodeContext } from '../../../../src/server/context-token';
 
 type State = StoredRecord | undefined;

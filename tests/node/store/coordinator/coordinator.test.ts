@@ -1,11 +1,11 @@
 import type { RingVersion } from '../../../../src/node/ring/ring-version';
-import type { CoordinatorOptions } from '../../../../src/node/store/coordinator/coordinator';
-import { NO_VERSION, type StoredRecord, type Version } from '../../../../src/node/store/record';
+import type { CoordinatorOptions } from '../../../../src/node/requests/eventual/coordinator';
+import { NO_VERSION, type StoredRecord, type Version } from '../../../../src/node/data/record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   Outcome,
-} from '../../../../src/node/store/events';
+} from '../../../../src/node/messages/store-events';
 import type {
   Operation,
   OperationName,
@@ -13,7 +13,7 @@ import type {
   Reason,
   ReplicaReply,
   ReplicaRequest,
-} from '../../../../src/node/store/messages';
+} from '../../../../src/node/messages/store-messages';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
 import { FakeHost, type Timer } from '../../../support/fake-host';

@@ -1,4 +1,4 @@
-import type { PendingRule } from '../../../../src/node/ring/ring-settings';
+import type { PendingRule } from '../../../../src/node/ring/placement/ring-settings';
 import { RingVersion } from '../../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../../src/node/ring/placement/token-ring';
 import {
@@ -6,7 +6,7 @@ import {
   quorumOf,
   type QuorumRules,
   targetsOf,
-} from '../../../../src/node/store/coordinator/quorum';
+} from '../../../../src/node/requests/quorum';
 import { placedSpace } from '../../../support/placed-ring';
 
 /** The test key. Nodes 11, 12 and so on occupy consecutive slots from its position. */

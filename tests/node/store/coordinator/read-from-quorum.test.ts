@@ -1,8 +1,8 @@
 /** `readFrom: 'quorum'`: reads that initially contact only a quorum of replicas. */
 
-import type { Reason, ReplicaReply } from '../../../../src/node/store/messages';
+import type { Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
 import { RingVersion } from '../../../../src/node/ring/ring-version';
-import type { StoreCompletedEvent } from '../../../../src/node/store/events';
+import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import { coordinatorOn } from '../../../support/coordinators';
 import { placedRing } from '../../../support/placed-ring';
 import { FakeHost } from '../../../support/fake-host';

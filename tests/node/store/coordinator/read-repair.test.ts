@@ -1,7 +1,7 @@
-import type { CoordinatorOptions } from '../../../../src/node/store/coordinator/coordinator';
-import { NO_VERSION, type StoredRecord } from '../../../../src/node/store/record';
-import type { StoreCompletedEvent } from '../../../../src/node/store/events';
-import type { Operation, Reason, ReplicaReply } from '../../../../src/node/store/messages';
+import type { CoordinatorOptions } from '../../../../src/node/requests/eventual/coordinator';
+import { NO_VERSION, type StoredRecord } from '../../../../src/node/data/record';
+import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
+import type { Operation, Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
 import { FakeHost } from '../../../support/fake-host';

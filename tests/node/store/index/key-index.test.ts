@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 
 import { rangesBetween, mergeRanges } from '../../../../src/node/ring/placement/token-range';
-import { COURSE_RING } from '../../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../../../src/node/ring/placement/token-space';
-import { KeyIndex } from '../../../../src/node/store/index/key-index';
-import { TOKEN_COUNT } from '../../../../src/node/store/index/merkle-tree';
+import { KeyIndex } from '../../../../src/node/index/key-index';
+import { TOKEN_COUNT } from '../../../../src/node/index/merkle-tree';
 import { scaledTrials } from '../../../support/trials';
 
 const COURSE = createTokenSpace(COURSE_RING);

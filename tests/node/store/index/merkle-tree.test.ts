@@ -1,11 +1,7 @@
 import fc from 'fast-check';
 
 import type { TokenRange } from '../../../../src/node/ring/placement/token-range';
-import {
-  TOKEN_COUNT,
-  MerkleTree,
-  type HashSums,
-} from '../../../../src/node/store/index/merkle-tree';
+import { TOKEN_COUNT, MerkleTree, type HashSums } from '../../../../src/node/index/merkle-tree';
 import { scaledTrials } from '../../../support/trials';
 
 /** Counts reads of `Item.point`. */

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 
 import type { TokenRange } from '../../../../src/node/ring/placement/token-range';
-import { COURSE_RING } from '../../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../../src/node/ring/placement/ring-settings';
 import { type TokenSpace, createTokenSpace } from '../../../../src/node/ring/placement/token-space';
-import { KeyIndex } from '../../../../src/node/store/index/key-index';
-import { TOKEN_COUNT } from '../../../../src/node/store/index/merkle-tree';
-import { type RangeDigest, RangeDigests } from '../../../../src/node/store/index/range-digests';
-import type { Version } from '../../../../src/node/store/record';
+import { KeyIndex } from '../../../../src/node/index/key-index';
+import { TOKEN_COUNT } from '../../../../src/node/index/merkle-tree';
+import { type RangeDigest, RangeDigests } from '../../../../src/node/index/range-digests';
+import type { Version } from '../../../../src/node/data/record';
 import { closeVersion } from '../../../support/protocol-arbitraries';
 import { scaledTrials } from '../../../support/trials';
 

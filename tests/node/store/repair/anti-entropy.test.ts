@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 
-import { COURSE_RING } from '../../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../../src/node/ring/placement/ring-settings';
 import { type TokenSpace, createTokenSpace } from '../../../../src/node/ring/placement/token-space';
-import type { AntiEntropyOptions } from '../../../../src/node/store/repair/anti-entropy';
-import { RecordExchange } from '../../../../src/node/store/repair/record-exchange';
-import { compareVersions, type StoredRecord } from '../../../../src/node/store/record';
+import type { AntiEntropyOptions } from '../../../../src/node/repair/anti-entropy';
+import { RecordExchange } from '../../../../src/node/repair/record-exchange';
+import { compareVersions, type StoredRecord } from '../../../../src/node/data/record';
 import type { StoreOptions } from '../../../../src/node/store/store';
-import { type StoreMessage, storeMessages } from '../../../../src/node/store/messages';
+import { type StoreMessage, storeMessages } from '../../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { recordOf, SIXTEENTHS, Stores } from '../../../support/store-world';
 import { trials, scaledTrials } from '../../../support/trials';

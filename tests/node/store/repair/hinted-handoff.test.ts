@@ -1,18 +1,18 @@
-import { ADDRESS_MAX } from '../../../../src/node/address';
-import { HintedHandoff } from '../../../../src/node/store/repair/hinted-handoff';
-import { SystemRecords } from '../../../../src/node/store/system-records';
+import { ADDRESS_MAX } from '../../../../src/node/base/address';
+import { HintedHandoff } from '../../../../src/node/repair/hinted-handoff';
+import { SystemRecords } from '../../../../src/node/storage/system-records';
 import {
   KEY_BYTES_MAX,
   SYSTEM_KEY_EXTRA_BYTES,
   type StoredRecord,
-} from '../../../../src/node/store/record';
+} from '../../../../src/node/data/record';
 import type {
   OperationName,
   ReplicaRequest,
   StabilizationMessage,
-} from '../../../../src/node/store/messages';
+} from '../../../../src/node/messages/store-messages';
 import { MemoryStorage } from '../../../../src/node/storage/memory-storage';
-import { utf8Length } from '../../../../src/node/utf8';
+import { utf8Length } from '../../../../src/node/base/utf8';
 import { completeDisk, FakeHost } from '../../../support/fake-host';
 
 const HOME = 9;

@@ -1,7 +1,7 @@
-import type { KeyVersion } from '../../../../src/node/store/messages';
-import { RecordExchange } from '../../../../src/node/store/repair/record-exchange';
-import { Offers } from '../../../../src/node/store/repair/offers';
-import type { Replica } from '../../../../src/node/store/replica/replica';
+import type { KeyVersion } from '../../../../src/node/messages/store-messages';
+import { RecordExchange } from '../../../../src/node/repair/record-exchange';
+import { Offers } from '../../../../src/node/repair/offers';
+import type { Replica } from '../../../../src/node/replica/replica';
 import { FakeHost } from '../../../support/fake-host';
 
 const RETRY = 5;

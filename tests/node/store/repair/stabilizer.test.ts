@@ -1,8 +1,8 @@
 import '../../../../src/jest';
 import { positionOfKey } from '../../../../src/node/ring/placement/course-hash';
-import type { Message } from '../../../../src/node/message';
+import type { Message } from '../../../../src/node/base/message';
 import type { RingVersion } from '../../../../src/node/ring/ring-version';
-import { storeMessages } from '../../../../src/node/store/messages';
+import { storeMessages } from '../../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import type { Sent } from '../../../support/fake-host';
 import { keyOf, recordOf, SIXTEENTHS, Stores } from '../../../support/store-world';

@@ -1,5 +1,5 @@
 import { placedVersion } from '../../../support/placed-ring';
-import type { KeyVersion } from '../../../../src/node/store/messages';
+import type { KeyVersion } from '../../../../src/node/messages/store-messages';
 import { StoreClients } from '../../../support/store-clients';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);

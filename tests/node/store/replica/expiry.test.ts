@@ -1,6 +1,6 @@
-import { ExpiryScheduler } from '../../../../src/node/store/replica/expiry';
-import type { StoredRecord } from '../../../../src/node/store/record';
-import { unguardedClock } from '../../../../src/node/store/wall-clock';
+import { ExpiryScheduler } from '../../../../src/node/replica/expiry';
+import type { StoredRecord } from '../../../../src/node/data/record';
+import { unguardedClock } from '../../../../src/node/clock/wall-clock';
 import { FakeHost } from '../../../support/fake-host';
 
 function valueOf(timestamp: number, expiresAt?: number): StoredRecord {

@@ -1,5 +1,5 @@
-import { recordBytes } from '../../../../src/node/store/replica/memory-budget';
-import { ReplyCache } from '../../../../src/node/store/replica/reply-cache';
+import { recordBytes } from '../../../../src/node/data/record-size';
+import { ReplyCache } from '../../../../src/node/replica/reply-cache';
 import { FullNodes } from '../../../support/full-nodes';
 import { recordOf } from '../../../support/store-world';
 

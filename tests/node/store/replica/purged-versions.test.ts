@@ -1,4 +1,4 @@
-import { PurgedVersions } from '../../../../src/node/store/replica/purged-versions';
+import { PurgedVersions } from '../../../../src/node/replica/purged-versions';
 
 const MANY = 16_384;
 

@@ -6,19 +6,19 @@ import {
   NO_VERSION,
   type StoredRecord,
   type Version,
-} from '../../../../src/node/store/record';
+} from '../../../../src/node/data/record';
 import {
   Replica,
   type ReplicaOptions,
   type ReplicaRuntimeOptions,
-} from '../../../../src/node/store/replica/replica';
+} from '../../../../src/node/replica/replica';
 import { MemoryStorage } from '../../../../src/node/storage/memory-storage';
-import type { StoreServedEvent } from '../../../../src/node/store/events';
+import type { StoreServedEvent } from '../../../../src/node/messages/store-events';
 import type {
   OperationName,
   ReplicaReply,
   ReplicaRequest,
-} from '../../../../src/node/store/messages';
+} from '../../../../src/node/messages/store-messages';
 import { closeVersion } from '../../../support/protocol-arbitraries';
 import { completeDisk, FakeHost } from '../../../support/fake-host';
 import { scaledTrials } from '../../../support/trials';

@@ -1,4 +1,4 @@
-import { ReplyCache } from '../../../../src/node/store/replica/reply-cache';
+import { ReplyCache } from '../../../../src/node/replica/reply-cache';
 
 interface Reply {
   readonly client: number;

@@ -4,11 +4,11 @@ import {
   mergeRanges,
   countPositions,
 } from '../../../../src/node/ring/placement/token-range';
-import { COURSE_RING } from '../../../../src/node/ring/ring-settings';
+import { COURSE_RING } from '../../../../src/node/ring/placement/ring-settings';
 import { ringOf } from '../../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../../src/node/ring/placement/token-space';
 import { RingVersion } from '../../../../src/node/ring/ring-version';
-import { Rebuild } from '../../../../src/node/store/streaming/rebuild';
+import { Rebuild } from '../../../../src/node/streaming/rebuild';
 import { FakeStreams } from '../../../support/fake-streams';
 
 const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });

@@ -1,23 +1,23 @@
 import fc from 'fast-check';
 
-import type { Message } from '../../../../src/node/message';
+import type { Message } from '../../../../src/node/base/message';
 import {
   type TokenRange,
   rangesBetween,
   rangesContain,
   mergeRanges,
 } from '../../../../src/node/ring/placement/token-range';
-import { RecordExchange } from '../../../../src/node/store/repair/record-exchange';
-import { KeyIndex } from '../../../../src/node/store/index/key-index';
-import { TOKEN_COUNT } from '../../../../src/node/store/index/merkle-tree';
-import type { Replica } from '../../../../src/node/store/replica/replica';
+import { RecordExchange } from '../../../../src/node/repair/record-exchange';
+import { KeyIndex } from '../../../../src/node/index/key-index';
+import { TOKEN_COUNT } from '../../../../src/node/index/merkle-tree';
+import type { Replica } from '../../../../src/node/replica/replica';
 import {
   type StoreMessage,
   storeMessages,
   type StreamKeys,
   type StreamRequest,
-} from '../../../../src/node/store/messages';
-import { StreamSessions } from '../../../../src/node/store/streaming/sessions';
+} from '../../../../src/node/messages/store-messages';
+import { StreamSessions } from '../../../../src/node/streaming/sessions';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { FakeHost } from '../../../support/fake-host';
 import { scaledTrials } from '../../../support/trials';

@@ -4,8 +4,8 @@ import {
   clientRequestMessages,
   nodeReplyMessages,
   stepResult,
-} from '../../../../src/node/client/client-messages';
-import { NO_VERSION } from '../../../../src/node/store/record';
+} from '../../../../src/node/messages/client-messages';
+import { NO_VERSION } from '../../../../src/node/data/record';
 import { ReplyParser, type RespReply } from '../../../../src/server/client/reply-parser';
 import type { LibraryHandler } from '../../../../src/server/library-handler';
 import { InMemoryStore } from '../../../support/in-memory-store';

@@ -4,7 +4,7 @@
  * safely share it.
  */
 
-import type { Address } from '../../../address';
+import type { Address } from '../../../base/address';
 
 const NONE = -1;
 const FIRST_CAPACITY = 8;

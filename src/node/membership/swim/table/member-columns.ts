@@ -1,9 +1,9 @@
 /** A member table owned by a single node, stored in typed arrays. */
 
-import type { Address } from '../../../address';
+import type { Address } from '../../../base/address';
 import { AddressIndex } from './address-index';
 import { ALIVE, isInView, type Members, UNKNOWN } from './members';
-import { writeUpdate } from '../updates';
+import { writeUpdate } from './updates';
 
 const NO_INDEX = -1;
 const FIRST_CAPACITY = 8;

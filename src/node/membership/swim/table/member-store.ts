@@ -1,7 +1,7 @@
 /** Storage for the member tables of all nodes in one cluster. */
 
-import type { Address } from '../../../address';
-import type { ViewStore } from '../../membership-protocol';
+import type { Address } from '../../../base/address';
+import type { ViewStore } from '../../core/membership-protocol';
 import { AddressIndex } from './address-index';
 import { MemberColumns } from './member-columns';
 import type { Members } from './members';

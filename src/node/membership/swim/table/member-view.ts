@@ -1,7 +1,7 @@
 /** Exposes SWIM's member table through the `View` interface. */
 
-import type { Address } from '../../../address';
-import type { MemberState, View } from '../../membership';
+import type { Address } from '../../../base/address';
+import type { MemberState, View } from '../../core/membership';
 import { isInView, type Members, stateOf } from './members';
 
 /** Public state names, indexed by SWIM state: UNKNOWN, ALIVE, SUSPECT, DEAD, LEFT. */

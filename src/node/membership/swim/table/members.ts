@@ -4,10 +4,10 @@
  * skip the members that this node does not know.
  */
 
-import type { Address } from '../../../address';
-import type { Random } from '../../../host';
-import { Permutation } from '../permutation';
-import type { Update } from '../updates';
+import type { Address } from '../../../base/address';
+import type { Random } from '../../../host/host';
+import { Permutation } from './permutation';
+import type { Update } from './updates';
 
 /**
  * The state of a member that this node has never heard of. The states are numbered by precedence:

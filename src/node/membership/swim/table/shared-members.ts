@@ -6,11 +6,11 @@
  * memory: each node still sees exactly the updates that it has received.
  */
 
-import type { Address } from '../../../address';
+import type { Address } from '../../../base/address';
 import { AddressIndex } from './address-index';
 import type { MemberStore } from './member-store';
 import { ALIVE, isInView, type Members, UNKNOWN } from './members';
-import { writeUpdate } from '../updates';
+import { writeUpdate } from './updates';
 
 const NO_INDEX = -1;
 const NO_FACT = -1;

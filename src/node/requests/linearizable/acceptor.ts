@@ -1,0 +1,214 @@
+/**
+ * A replica's part in per-key consensus. The accepted value is the key's ordinary record, and the
+ * accepted ballot is its version.
+ */
+
+import type { Address } from '../../base/address';
+import type { Reason, ReplicaRequest } from '../../messages/store-messages';
+import {
+  laterVersion,
+  compareTimes,
+  compareVersions,
+  covers,
+  isSameVersion,
+  NO_VERSION,
+} from '../../data/record';
+import type { Version } from '../../data/record';
+import { isPastGrace } from '../../replica/expiry';
+import { recordBytes } from '../../data/record-size';
+import type { AtomicContext } from './context';
+import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
+import type { Accept, AtomicEvent, AtomicMessage, KnownRequest } from './messages';
+import type { Prepare, Receipt, Receipts } from './messages';
+import { Promises } from '../../replica/promises';
+import { appendReceipts, bytesOfReceipts, bytesOfResult, type HeldReceipts } from './receipts';
+
+/** How long receipts are kept, in operation timeouts. It covers the retries of the client library. */
+const RECEIPT_TIMEOUTS = 3;
+/** The limit on the known results in one promise, which keeps it within the message size. */
+const RESULT_BYTES_MAX = 1_100_000;
+
+export class Acceptor {
+  readonly promises: Promises;
+  readonly requests: ExpiringTable<KnownRequest>;
+  /** By key. Losing receipts is safe: a retry that needs them ends with an unknown outcome. */
+  private readonly receipts: ExpiringTable<HeldReceipts>;
+
+  constructor(private readonly context: AtomicContext) {
+    const { host, options, replica, systemRecords } = context;
+    this.promises = new Promises(host, replica, systemRecords, () => {
+      context.scheduleSweep();
+    });
+    this.requests = new ExpiringTable(host, options, REQUEST_WINDOW_TICKS);
+    const receiptTicks = RECEIPT_TIMEOUTS * options.operationTimeoutTicks;
+    this.receipts = new ExpiringTable(host, options, receiptTicks);
+  }
+
+  get isIdle(): boolean {
+    return this.promises.size + this.requests.size + this.receipts.size === 0;
+  }
+
+  /** The highest version of the key that this replica has promised or is storing. */
+  floorOf(key: string): Version {
+    const version = this.context.replica.stateOf(key)?.version ?? NO_VERSION;
+    return laterVersion(version, this.promises.openOf(key) ?? NO_VERSION);
+  }
+
+  /** The receipts of the key's most recently accepted record, if they are still in memory. */
+  heldReceiptsOf(key: string): HeldReceipts | undefined {
+    return this.receipts.get(key);
+  }
+
+  /** Returns the version that forbids a plain write, if there is one. */
+  conflictOf({ key, version, options }: ReplicaRequest): Version | undefined {
+    // A write with a timestamp from outside the cluster is merged like a repair.
+    if (version.storageId === NO_VERSION.storageId) return undefined;
+    // A blind write may not count as overwritten, because the newer record may be the result of a
+    // read-modify-write that did not see it.
+    const isBlind = options?.isBlind === true && this.context.isEnabled();
+    const floor = isBlind ? this.floorOf(key) : this.promises.openOf(key);
+    return floor === undefined || covers(version, floor) ? undefined : floor;
+  }
+
+  onPrepare(from: Address, prepare: Prepare): void {
+    const { key, ballot } = prepare;
+    const { replica } = this.context;
+    if (!this.admits(from, prepare, ballot)) return;
+    const floor = this.floorOf(key);
+    const isNew = replica.get(key) === undefined;
+    // Ballots with equal times would have equal fencing tokens.
+    if (compareTimes(ballot, floor) === 0 && !isSameVersion(ballot, floor))
+      this.refuse(from, prepare, ballot, 'stale');
+    else if (isNew && !replica.memory.admitsCopy(recordBytes(key, { value: '' })))
+      this.refuse(from, prepare, ballot, 'out of memory');
+    // Rounds without writes are exempt, because they close the promises of other replicas.
+    else if (prepare.growth > 0 && !this.promises.hasRoomFor(key))
+      this.refuse(from, prepare, ballot, 'no quorum');
+    else {
+      this.promises.add(key, ballot, (isStored) => {
+        if (!isStored) this.refuse(from, prepare, ballot, 'full');
+        // The ring or the key may have changed while the promise was being stored.
+        else if (this.admits(from, prepare, ballot)) this.promise(from, prepare);
+      });
+    }
+  }
+
+  onAccept(from: Address, accept: Accept): void {
+    const { key, record } = accept;
+    const { replica } = this.context;
+    const ballot = record.version;
+    if (!this.admits(from, accept, ballot)) return;
+    const growth = recordBytes(key, record) - recordBytes(key, replica.stateOf(key));
+    if (!record.deleted && !replica.memory.admitsCopy(growth)) {
+      this.refuse(from, accept, ballot, 'out of memory');
+      return;
+    }
+    this.keepReceipts(accept);
+    this.context.scheduleSweep();
+    replica.accept(from, key, record, (isStored) => {
+      if (isStored) this.send(from, { kind: 'keyAccepted', ballot });
+      else this.refuse(from, accept, ballot, 'full');
+    });
+  }
+
+  onLearn(receipts: readonly Receipt[]): void {
+    for (const { id, stamp, result } of receipts)
+      this.requests.set(id, { firstBallot: stamp, results: [result] }, bytesOfResult(result));
+    this.context.scheduleSweep();
+  }
+
+  /** @param settle called for each key whose round was abandoned after this replica promised */
+  sweep(settle: (key: string) => void): void {
+    const { host, options, replica } = this.context;
+    this.requests.expire();
+    this.receipts.expire();
+    if (replica.recovering) return;
+    const isOwned = (key: string) => this.context.replicasOf(key).includes(host.self);
+    this.promises.sweep(isOwned, options.operationTimeoutTicks, settle);
+  }
+
+  /** Returns true if this replica may act on a ballot. Otherwise it refuses or ignores it. */
+  private admits(from: Address, proposal: Prepare | Accept, ballot: Version): boolean {
+    const { context } = this;
+    const { clock, options, replica } = context;
+    const { key, ring } = proposal;
+    clock.observe(ballot);
+    if (!context.servesRing(ring)) return this.refuse(from, proposal, ballot, 'wrong epoch');
+    if (!context.isIntact(key)) return false;
+    const record = replica.stateOf(key);
+    if (replica.isTooFarAhead(ballot, record))
+      return this.refuse(from, proposal, ballot, 'clock ahead');
+    // A tombstone above an old ballot may have been purged.
+    if (record === undefined && isPastGrace(ballot, options, clock.wall.now()))
+      return this.refuse(from, proposal, ballot, 'stale', clock.stamp());
+    return covers(ballot, this.floorOf(key)) || this.refuse(from, proposal, ballot, 'stale');
+  }
+
+  private keepReceipts({ key, record, receipts, isIncremental }: Accept): void {
+    const ballot = record.version;
+    // The receipts that a duplicate accept would extend have already been replaced.
+    if (this.receiptsOf(key, ballot) !== undefined) return;
+    const earlier = isIncremental ? this.receiptsOf(key, receipts.since) : undefined;
+    const { since, list } =
+      earlier === undefined ? receipts : appendReceipts(earlier, receipts.list);
+    this.receipts.set(key, { since, list, ballot }, bytesOfReceipts(list));
+  }
+
+  private receiptsOf(key: string, version: Version): Receipts | undefined {
+    const known = this.receipts.get(key);
+    return known !== undefined && isSameVersion(known.ballot, version) ? known : undefined;
+  }
+
+  private promise(to: Address, { key, ballot, growth, ids, held }: Prepare): void {
+    const { host, replica } = this.context;
+    const record = replica.stateOf(key);
+    const version = record?.version ?? NO_VERSION;
+    // This is a duplicate of a prepare whose round has already stored its record.
+    if (isSameVersion(version, ballot)) return;
+    const none = { since: version, list: [] };
+    const receipts = this.receiptsOf(key, version) ?? none;
+    const isHeld =
+      held !== undefined &&
+      isSameVersion(held.ballot, version) &&
+      covers(receipts.since, held.since);
+    const event: AtomicEvent = { kind: 'promised', key, ballot };
+    host.record(event);
+    this.send(to, {
+      kind: 'keyPromise',
+      ballot,
+      isFull: growth > 0 && !replica.memory.admitsWrite(growth),
+      requests: this.register(ids, ballot),
+      receipts: isHeld ? none : receipts,
+      record,
+    });
+  }
+
+  /** Records that commands may be applied from a ballot on, and returns what is known of each. */
+  private register(ids: readonly string[], ballot: Version): KnownRequest[] {
+    let room = RESULT_BYTES_MAX;
+    return ids.map((id) => {
+      const known = this.requests.get(id) ?? { firstBallot: ballot, results: [] };
+      const isEarlier = compareVersions(ballot, known.firstBallot) < 0;
+      const request = isEarlier ? { ...known, firstBallot: ballot } : known;
+      const bytes = request.results.reduce((sum, result) => sum + bytesOfResult(result), 0);
+      this.requests.set(id, request, bytes);
+      room -= bytes;
+      return room >= 0 ? request : { ...request, results: [] };
+    });
+  }
+
+  private refuse(
+    to: Address,
+    { kind, key }: Prepare | Accept,
+    ballot: Version,
+    reason: Reason,
+    conflict = this.floorOf(key),
+  ): false {
+    this.send(to, { kind: 'keyRefusal', ballot, refused: kind, reason, conflict });
+    return false;
+  }
+
+  private send(to: Address, message: AtomicMessage): void {
+    this.context.host.send(to, message);
+  }
+}

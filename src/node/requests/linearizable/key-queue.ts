@@ -1,0 +1,305 @@
+/**
+ * The commands for one key at its coordinator. One step runs at a time, and the commands that
+ * arrive meanwhile share the next round, so a hot key costs two disk writes per batch.
+ */
+
+import type { Reason } from '../../messages/store-messages';
+import {
+  laterVersion,
+  compareVersions,
+  covers,
+  NO_VERSION,
+  type Version,
+  versionAt,
+} from '../../data/record';
+import { recordBytes } from '../../data/record-size';
+import { nextBallot } from './ballot';
+import { applyBatch, type BatchOutput } from './batch';
+import type { AtomicContext } from './context';
+import { FastPath } from './fast-path';
+import { type AtomicEvent, type AtomicMessage, type ChangeResponse, failure } from './messages';
+import type { KeyCommand, KeyPromise, Prepare } from './messages';
+import type { HeldReceipts } from './receipts';
+import { type ProposedState, Round } from './round';
+
+export interface QueueContext extends AtomicContext {
+  readonly fastPath: FastPath;
+  /** The rounds in progress on this node, by the counter of their ballots. */
+  readonly rounds: Map<number, Round>;
+  /** See `Acceptor.floorOf`. */
+  floorOf(key: string): Version;
+  /** See `Acceptor.heldReceiptsOf`. */
+  heldReceiptsOf(key: string): HeldReceipts | undefined;
+  /** Called when a key's queue has nothing left to do or to remember. */
+  onIdle(key: string): void;
+}
+
+interface Queued {
+  readonly command: KeyCommand;
+  readonly done: (response: ChangeResponse) => void;
+  /** The deadline on the monotonic clock. */
+  readonly endsAt: number;
+  /** Whether this coordinator has sent replicas a record that includes the command's effect. */
+  isProposed: boolean;
+}
+
+const BATCH_MAX = 256;
+/** The number of sweeps after which waiting commands overtake an unanswered read or put. */
+const FAST_PATH_SWEEPS = 2;
+const BACKOFF_DOUBLINGS_MAX = 4;
+
+export class KeyQueue {
+  private waiting: Queued[] = [];
+  /** The step in progress. A fast step holds its commands, whereas a round has `batch`. */
+  private step: Round | 'backoff' | { readonly batch: Queued[]; sweeps: number } | undefined;
+  /** The batch of the current round until it is proposed. Commands may still leave it. */
+  private preparing: Queued[] | undefined;
+  /** Whether the replicas may disagree or hold an open promise, which only a round resolves. */
+  private needsRound = false;
+  /** The highest version that has made a ballot stale. */
+  private conflict = NO_VERSION;
+  private failures = 0;
+  /**
+   * Until this monotonic time, puts go through rounds. A plain put discards the key's receipts, so
+   * it would make a command stale again that was just sent back for a new stamp.
+   */
+  private contendedUntil = -Infinity;
+
+  constructor(
+    private readonly context: QueueContext,
+    private readonly key: string,
+  ) {}
+
+  add(command: KeyCommand, done: Queued['done']): void {
+    const endsAt = this.now + this.context.options.operationTimeoutTicks;
+    this.waiting.push({ command, done, endsAt, isProposed: false });
+    this.advance();
+  }
+
+  /** Runs a round even without commands, which closes the promises of an abandoned round. */
+  settle(): void {
+    this.needsRound = true;
+    this.advance();
+  }
+
+  sweep(): void {
+    const { step } = this;
+    this.waiting = this.failExpired(this.waiting);
+    if (this.preparing !== undefined)
+      this.preparing.push(...this.failExpired(this.preparing.splice(0)));
+    if (step instanceof Round) step.check();
+    else if (typeof step === 'object') {
+      if (++step.sweeps > FAST_PATH_SWEEPS && this.waiting.length > 0) this.fallBack(step.batch);
+    } else this.advance();
+  }
+
+  /** Fails the commands whose deadline has passed, and returns the others. */
+  private failExpired(commands: readonly Queued[]): Queued[] {
+    const { now } = this;
+    for (const queued of commands) if (queued.endsAt <= now) this.fail(queued, 'no quorum');
+    return commands.filter(({ endsAt }) => endsAt > now);
+  }
+
+  private get now(): number {
+    return this.context.host.monotonicNow();
+  }
+
+  private advance(): void {
+    const { waiting, context, key } = this;
+    if (this.step !== undefined) return;
+    const first = waiting[0]?.command;
+    if (this.needsRound) this.beginRound();
+    else if (first === undefined) {
+      if (this.now >= this.contendedUntil) context.onIdle(key);
+    } else if (waiting.every(({ command }) => command.type === 'read'))
+      context.fastPath.read(key, this.beginFastStep());
+    else if (waiting.length === 1 && this.isPlainPut(first))
+      context.fastPath.put(first, this.beginFastStep());
+    else this.beginRound();
+  }
+
+  private isPlainPut({ type, stamp }: KeyCommand): boolean {
+    if (type === 'change' || this.now < this.contendedUntil) return false;
+    return covers(stamp, this.context.floorOf(this.key));
+  }
+
+  /** Takes all waiting commands, and returns the handler for their common response. */
+  private beginFastStep(): Queued['done'] {
+    const step = { batch: this.waiting, sweeps: 0 };
+    this.step = step;
+    this.waiting = [];
+    return (response) => {
+      if (this.step !== step) return;
+      if (FastPath.needsRound(response)) {
+        this.fallBack(step.batch, response.outcome !== 'fail');
+        return;
+      }
+      for (const queued of step.batch) this.respond(queued, response);
+      this.endStep([]);
+    };
+  }
+
+  private fallBack(batch: Queued[], mayBeStored = true): void {
+    for (const queued of batch) queued.isProposed ||= mayBeStored;
+    this.needsRound = true;
+    this.endStep(batch);
+  }
+
+  private endStep(unanswered: readonly Queued[]): void {
+    if (unanswered.length > 0) this.waiting = [...unanswered, ...this.waiting];
+    this.step = undefined;
+    this.advance();
+  }
+
+  private beginRound(): void {
+    const { context } = this;
+    // Take the lowest stamps first, so that dropping old receipts makes no waiting command stale.
+    this.waiting.sort((a, b) => compareVersions(a.command.stamp, b.command.stamp));
+    const batch = this.waiting.splice(0, BATCH_MAX).filter((queued) => this.checkStamp(queued));
+    if (!context.clock.wall.isKnown()) {
+      this.abandon(batch, 'clock skew');
+      return;
+    }
+    const held = context.heldReceiptsOf(this.key);
+    const prepare = this.prepareFor(
+      batch.map(({ command }) => command),
+      held,
+    );
+    const { key, ballot } = prepare;
+    let output: BatchOutput | undefined;
+    const round: Round = new Round(context, prepare, {
+      propose: (promises) => {
+        this.preparing = undefined;
+        output = this.propose(prepare, batch, promises, held);
+        return this.stateToSend(batch, output);
+      },
+      ended: (reason, conflict) => {
+        this.preparing = undefined;
+        context.rounds.delete(ballot.counter);
+        this.record({ kind: 'roundEnded', key, ballot, reason });
+        if (reason === '') this.onChosen(round, batch, output!);
+        else if (reason === 'stale' || reason === 'wrong epoch') this.retry(batch, conflict);
+        else this.abandon(batch, reason);
+      },
+    });
+    this.step = round;
+    this.preparing = batch;
+    context.rounds.set(ballot.counter, round);
+    round.start();
+  }
+
+  /** Fails a write whose stamp would make the replicas reject the ballot of the whole batch. */
+  private checkStamp(queued: Queued): boolean {
+    const { replica } = this.context;
+    const { type, stamp } = queued.command;
+    if (type === 'read' || !replica.isTooFarAhead(stamp, replica.stateOf(this.key))) return true;
+    this.fail(queued, 'clock ahead');
+    return false;
+  }
+
+  private prepareFor(commands: readonly KeyCommand[], held: HeldReceipts | undefined): Prepare {
+    const { context, key } = this;
+    const writes = commands.filter(({ type }) => type !== 'read');
+    const floor = laterVersion(this.conflict, context.floorOf(key));
+    const ballot = nextBallot(
+      context.clock,
+      writes.reduce((above, { stamp }) => laterVersion(above, stamp), floor),
+    );
+    const growth = writes.reduce(
+      (most, { change }) => Math.max(most, recordBytes(key, { value: change.operand })),
+      0,
+    );
+    const ids = writes.map(({ id }) => id).filter((id) => id !== '');
+    return {
+      kind: 'keyPrepare',
+      key,
+      ring: context.ring().requestTag,
+      ballot,
+      growth,
+      ids,
+      held: held && { ballot: held.ballot, since: held.since },
+    };
+  }
+
+  private propose(
+    { key, ballot, ids }: Prepare,
+    batch: readonly Queued[],
+    promises: readonly KeyPromise[],
+    held: HeldReceipts | undefined,
+  ): BatchOutput {
+    const now = this.context.clock.wall.now();
+    // Half of the tombstone grace period is left as a margin for clock skew.
+    const { graceTicks = Infinity } = this.context.options;
+    const horizon = versionAt({ timestamp: Math.max(0, now - Math.ceil(graceTicks / 2)) }, 0, 0);
+    const commands = batch.map(({ command }) => command);
+    const output = applyBatch({ ballot, commands, ids, promises, held, now, horizon });
+    const { base, changes, effects, responses } = output;
+    for (const [i, { outcome }] of responses.entries()) batch[i]!.isProposed ||= outcome === 'ok';
+    this.record({ kind: 'proposed', key, ballot, base, changes, effects });
+    return output;
+  }
+
+  /**
+   * Omits the earlier receipts unless there is a sign of a fault or of another coordinator. A replica
+   * may then lack them, and they are likely to be needed.
+   */
+  private stateToSend(batch: readonly Queued[], output: BatchOutput): ProposedState {
+    const { record, receipts, base, added, isInSync } = output;
+    const isIncremental =
+      isInSync && this.failures === 0 && !batch.some(({ command }) => command.isRetry);
+    return {
+      record,
+      receipts: isIncremental ? { since: base, list: added } : receipts,
+      isIncremental,
+    };
+  }
+
+  private onChosen({ prepare, quorum }: Round, batch: Queued[], output: BatchOutput): void {
+    const { host, options } = this.context;
+    const receipts = output.receipts.list.filter(({ id }) => prepare.ids.includes(id));
+    const learn: AtomicMessage = { kind: 'keyLearn', receipts };
+    if (receipts.length > 0) for (const { address } of quorum.targets) host.send(address, learn);
+    for (const [i, response] of output.responses.entries()) {
+      if (response.reason === 'stale')
+        this.contendedUntil = this.now + options.operationTimeoutTicks;
+      this.respond(batch[i]!, response);
+    }
+    this.needsRound = false;
+    this.failures = 0;
+    this.endStep(batch.slice(output.responses.length));
+  }
+
+  /** Starts another round after a random delay, so that one of two competing coordinators wins. */
+  private retry(batch: readonly Queued[], conflict: Version): void {
+    const { context } = this;
+    this.conflict = laterVersion(this.conflict, conflict);
+    this.waiting = [...batch, ...this.waiting];
+    this.needsRound = this.waiting.length > 0;
+    this.step = 'backoff';
+    const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
+    const limit = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
+    context.after(context.host.random.below(limit + 1), () => {
+      this.endStep([]);
+    });
+  }
+
+  private abandon(batch: readonly Queued[], reason: Reason): void {
+    for (const queued of batch) this.fail(queued, reason);
+    this.needsRound = false;
+    this.conflict = NO_VERSION;
+    this.endStep([]);
+  }
+
+  private fail(queued: Queued, reason: Reason): void {
+    this.respond(queued, failure('fail', reason, NO_VERSION));
+  }
+
+  private respond({ command, done, isProposed }: Queued, response: ChangeResponse): void {
+    const isUncertain = response.outcome === 'fail' && (isProposed || command.type === 'read');
+    done(isUncertain ? { ...response, outcome: 'unknown' } : response);
+  }
+
+  private record(event: AtomicEvent): void {
+    this.context.host.record(event);
+  }
+}

@@ -1,0 +1,303 @@
+/** The messages and events of per-key consensus, and their wire formats. */
+
+import {
+  counter,
+  flag,
+  listOf,
+  maybe,
+  oneOf,
+  optional,
+  struct,
+  text,
+  unsigned,
+} from '../../base/fields';
+import { Catalog } from '../../base/message';
+import {
+  type Outcome,
+  outcomeField,
+  type Reason,
+  reasonField,
+} from '../../messages/store-messages';
+import {
+  keyField,
+  recordField,
+  type StoredRecord,
+  valueField,
+  type Version,
+  versionField,
+} from '../../data/record';
+import { type Change, changeField, type ChangeResult, changeResultField } from '../../data/change';
+
+/** A client's operation on one key, as the node that received it sends it to a coordinator. */
+export interface KeyCommand {
+  readonly kind: 'keyCommand';
+  /**
+   * Identifies the command across its attempts. A command takes effect only at this version or at a
+   * higher one.
+   */
+  readonly stamp: Version;
+  readonly key: string;
+  /**
+   * - `read`: changes nothing, so it may run any number of times.
+   * - `put`: sets a value regardless of the old one. Its result reveals nothing about the key.
+   * - `ordered put`: a put whose stamp exceeds a version that was read after the put began.
+   * - `change`: any other read-modify-write.
+   */
+  readonly type: 'read' | 'put' | 'ordered put' | 'change';
+  readonly change: Change;
+  /** Identifies the attempts of a client that cannot keep a stamp; otherwise empty. */
+  readonly id: string;
+  /** Whether the command has been sent before, so that a failure is not taken as definite. */
+  readonly isRetry: boolean;
+}
+
+export interface ChangeResponse {
+  /** `ok` means that `result` is set, even if the condition was not met. */
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  /** The version that was read or written. After `stale`, the version that a new stamp must exceed. */
+  readonly version: Version;
+  /** The expiry time of the value that was read, on the wall clock; 0 if there is none. */
+  readonly expiresAt: number;
+  readonly result?: ChangeResult | undefined;
+}
+
+export interface KeyResponse extends ChangeResponse {
+  readonly kind: 'keyResponse';
+  readonly stamp: Version;
+}
+
+/** The evidence that a command has taken effect. */
+export interface Receipt {
+  /** The command's stamp or, if it has an ID, the ballot that applied it. */
+  readonly stamp: Version;
+  readonly id: string;
+  readonly result: ChangeResult;
+}
+
+/** The recent commands that led to a record. */
+export interface Receipts {
+  /** Every command that took effect with a higher stamp than this has a receipt. */
+  readonly since: Version;
+  /** Oldest first. */
+  readonly list: readonly Receipt[];
+}
+
+export interface ReceiptsSummary {
+  /** The version of the record that the receipts belong to. */
+  readonly ballot: Version;
+  readonly since: Version;
+}
+
+interface Proposal {
+  readonly key: string;
+  /** The proposer's `RingVersion.requestTag`. */
+  readonly ring: number;
+}
+
+export interface Prepare extends Proposal {
+  readonly kind: 'keyPrepare';
+  readonly ballot: Version;
+  /** An upper bound on the memory that the round adds to the record, in bytes. */
+  readonly growth: number;
+  /** The IDs of the commands in the round that have one. */
+  readonly ids: readonly string[];
+  /** Describes the receipts that the coordinator already has, which a promise need not repeat. */
+  readonly held?: ReceiptsSummary | undefined;
+}
+
+/** An acceptor's record of a command ID. */
+export interface KnownRequest {
+  /** The lowest ballot that was prepared for the ID. */
+  readonly firstBallot: Version;
+  /** The command's result as a one-element list, or an empty list if it is not known. */
+  readonly results: readonly ChangeResult[];
+}
+
+export interface KeyPromise {
+  readonly kind: 'keyPromise';
+  readonly ballot: Version;
+  /** Whether the acceptor lacks the memory for `Prepare.growth`. */
+  readonly isFull: boolean;
+  /** One entry for each of `Prepare.ids`. */
+  readonly requests: readonly KnownRequest[];
+  readonly receipts: Receipts;
+  readonly record?: StoredRecord | undefined;
+}
+
+/** Asks an acceptor to store a record whose version is the ballot. */
+export interface Accept extends Proposal {
+  readonly kind: 'keyAccept';
+  readonly record: StoredRecord;
+  readonly receipts: Receipts;
+  /**
+   * Whether `receipts` has only this round's receipts. Its `since` is then the version of the record
+   * that the round built on, and an acceptor that has that record's receipts keeps them.
+   */
+  readonly isIncremental: boolean;
+}
+
+export interface Refusal {
+  readonly kind: 'keyRefusal';
+  readonly ballot: Version;
+  readonly refused: 'keyPrepare' | 'keyAccept';
+  readonly reason: Reason;
+  /** For a `stale` ballot, the version that the next ballot must exceed. */
+  readonly conflict: Version;
+}
+
+export type AcceptorReply =
+  KeyPromise | Refusal | { readonly kind: 'keyAccepted'; readonly ballot: Version };
+
+export type AtomicMessage =
+  | KeyCommand
+  | KeyResponse
+  | Prepare
+  | Accept
+  | AcceptorReply
+  /** Tells the replicas the final results of commands that have IDs. */
+  | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };
+
+/** What one command of a round found and left. It takes effect only if the round does. */
+export interface CommandEffect {
+  /** Identifies the command. */
+  readonly stamp: Version;
+  /** Whether the command met its condition and was applied. */
+  readonly isApplied: boolean;
+  /** The key's value before the command; undefined if it had none. */
+  readonly before: string | undefined;
+  /** The key's value after the command; undefined if it has none. */
+  readonly after: string | undefined;
+  /** The expiry time of that value on the wall clock; 0 if there is none. */
+  readonly expiresAt: number;
+}
+
+export type AtomicEvent =
+  /** The replica stored its promise to reject versions of the key below `ballot`. */
+  | { readonly kind: 'promised'; readonly key: string; readonly ballot: Version }
+  /** A quorum promised, and the coordinator applied `changes` to the record with version `base`. */
+  | {
+      readonly kind: 'proposed';
+      readonly key: string;
+      readonly ballot: Version;
+      readonly base: Version;
+      readonly changes: number;
+      readonly effects: readonly CommandEffect[];
+    }
+  /** A round ended. The reason is empty if a quorum accepted its record. */
+  | {
+      readonly kind: 'roundEnded';
+      readonly key: string;
+      readonly ballot: Version;
+      readonly reason: Reason;
+    };
+
+const LIST_MAX = 0xffff;
+const id = text(128);
+const ballot = versionField;
+const proposal = { key: keyField, ring: unsigned(0xffff_ffff) };
+const receiptList = listOf(
+  struct<Receipt>({ stamp: versionField, id, result: changeResultField }),
+  LIST_MAX,
+);
+const receipts = struct<Receipts>({ since: versionField, list: receiptList });
+const request = struct<KnownRequest>({
+  firstBallot: ballot,
+  results: listOf(changeResultField, 1),
+});
+const effect = struct<CommandEffect>({
+  stamp: versionField,
+  isApplied: flag,
+  before: maybe(valueField),
+  after: maybe(valueField),
+  expiresAt: counter,
+});
+
+export const atomicMessages = Catalog.of<AtomicMessage>({
+  keyCommand: {
+    number: 130,
+    isDivisible: true,
+    fields: {
+      stamp: versionField,
+      key: keyField,
+      type: oneOf('read', 'put', 'ordered put', 'change'),
+      change: changeField,
+      id,
+      isRetry: flag,
+    },
+  },
+  keyResponse: {
+    number: 131,
+    isDivisible: true,
+    fields: {
+      stamp: versionField,
+      outcome: outcomeField,
+      reason: reasonField,
+      version: versionField,
+      expiresAt: counter,
+      result: optional(changeResultField),
+    },
+  },
+  keyPrepare: {
+    number: 132,
+    isDivisible: true,
+    fields: {
+      ...proposal,
+      ballot,
+      growth: counter,
+      ids: listOf(id, LIST_MAX),
+      held: optional(struct<ReceiptsSummary>({ ballot, since: versionField })),
+    },
+  },
+  keyPromise: {
+    number: 133,
+    isDivisible: true,
+    fields: {
+      ballot,
+      isFull: flag,
+      requests: listOf(request, LIST_MAX),
+      receipts,
+      record: optional(recordField),
+    },
+  },
+  keyAccept: {
+    number: 134,
+    isDivisible: true,
+    fields: { ...proposal, record: recordField, receipts, isIncremental: flag },
+  },
+  keyAccepted: { number: 135, fields: { ballot } },
+  keyRefusal: {
+    number: 136,
+    fields: {
+      ballot,
+      refused: oneOf('keyPrepare', 'keyAccept'),
+      reason: reasonField,
+      conflict: versionField,
+    },
+  },
+  keyLearn: { number: 137, isDivisible: true, fields: { receipts: receiptList } },
+});
+
+export const atomicEvents = Catalog.of<AtomicEvent>({
+  promised: { number: 84, fields: { key: keyField, ballot } },
+  proposed: {
+    number: 85,
+    fields: {
+      key: keyField,
+      ballot,
+      base: versionField,
+      changes: unsigned(LIST_MAX),
+      effects: listOf(effect, LIST_MAX),
+    },
+  },
+  roundEnded: { number: 86, fields: { key: keyField, ballot, reason: reasonField } },
+});
+
+/** The response to a command that has no result. */
+export function failure(outcome: Outcome, reason: Reason, version: Version): ChangeResponse {
+  return { outcome, reason, version, expiresAt: 0, result: undefined };
+}
+
+export function success(result: ChangeResult, version: Version, expiresAt = 0): ChangeResponse {
+  return { outcome: 'ok', reason: '', version, expiresAt, result };
+}

@@ -1,0 +1,115 @@
+/**
+ * One round of CASPaxos (Rystsov, 2018) for a key: a quorum promises the ballot and reports its
+ * records, and then a quorum accepts the new record. Both phases use the same ring version.
+ */
+
+import type { Address } from '../../base/address';
+import type { Quorum } from '../quorum';
+import type { Reason } from '../../messages/store-messages';
+import { NO_VERSION, type Version } from '../../data/record';
+import type { AtomicContext } from './context';
+import type { Accept, AcceptorReply, KeyPromise, Prepare, Refusal } from './messages';
+
+export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'isIncremental'>;
+
+export interface RoundListener {
+  /** Returns the state to propose, given the promises of a quorum. */
+  propose(promises: readonly KeyPromise[]): ProposedState;
+  /**
+   * Called once. The reason is empty if a quorum accepted the record.
+   * @param conflict for a `stale` ballot, the version that the next ballot must exceed
+   */
+  ended(reason: Reason, conflict: Version): void;
+}
+
+export class Round {
+  readonly quorum: Quorum;
+  private request: Prepare | Accept;
+  /** The replicas that have agreed to the current phase, and those that never will. */
+  private agreed: Address[] = [];
+  private refused: Address[] = [];
+  private readonly promises: KeyPromise[] = [];
+  private readonly endsAt: number;
+  private sentAt = 0;
+  private resendTicks: number;
+
+  constructor(
+    private readonly context: AtomicContext,
+    readonly prepare: Prepare,
+    private readonly listener: RoundListener,
+  ) {
+    this.quorum = context.coordinator.writeQuorumOf(prepare.key);
+    this.request = prepare;
+    this.endsAt = context.host.monotonicNow() + context.options.operationTimeoutTicks;
+    this.resendTicks = context.sweepTicks;
+  }
+
+  start(): void {
+    if (this.isPossible) this.send();
+    else this.listener.ended('no quorum', NO_VERSION);
+  }
+
+  onReply(from: Address, reply: AcceptorReply): void {
+    const { request, agreed } = this;
+    const phase = reply.kind === 'keyPromise' ? 'keyPrepare' : 'keyAccept';
+    if ((reply.kind === 'keyRefusal' ? reply.refused : phase) !== request.kind) return;
+    // After the deadline, the replica may have lost its disk and been rebuilt without this reply.
+    if (!this.awaited.includes(from) || this.context.host.monotonicNow() > this.endsAt) return;
+    if (reply.kind === 'keyRefusal') {
+      this.onRefusal(from, reply);
+      return;
+    }
+    agreed.push(from);
+    if (reply.kind === 'keyPromise') this.promises.push(reply);
+    if (!this.quorum.isMetBy(agreed)) return;
+    if (request.kind === 'keyAccept') this.listener.ended('', NO_VERSION);
+    else this.beginAccept();
+  }
+
+  /** Ends the round if it cannot succeed anymore, and otherwise resends unanswered requests. */
+  check(): void {
+    const now = this.context.host.monotonicNow();
+    if (now >= this.endsAt) this.listener.ended('no quorum', NO_VERSION);
+    else if (this.context.ring().requestTag !== this.request.ring)
+      this.listener.ended('wrong epoch', NO_VERSION);
+    else if (now - this.sentAt >= this.resendTicks) {
+      this.resendTicks *= 2;
+      this.send();
+    }
+  }
+
+  private get awaited(): Address[] {
+    const targets = this.quorum.targets.map(({ address }) => address);
+    return targets.filter((node) => !this.agreed.includes(node) && !this.refused.includes(node));
+  }
+
+  private get isPossible(): boolean {
+    return this.quorum.isMetBy([...this.agreed, ...this.awaited]);
+  }
+
+  private onRefusal(from: Address, { reason, conflict }: Refusal): void {
+    // The replica is asked again, because it may be the one whose ring is outdated.
+    if (reason === 'wrong epoch') {
+      this.context.onRingMismatch(from);
+      return;
+    }
+    this.refused.push(from);
+    // Do not wait for the others after `stale`, because one of them may be down.
+    if (reason === 'stale' || !this.isPossible) this.listener.ended(reason, conflict);
+  }
+
+  private beginAccept(): void {
+    const { key, ring } = this.prepare;
+    const { record, receipts, isIncremental } = this.listener.propose(this.promises);
+    this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental };
+    this.agreed = [];
+    this.refused = [];
+    this.send();
+  }
+
+  private send(): void {
+    const { host } = this.context;
+    this.sentAt = host.monotonicNow();
+    for (const node of this.awaited) host.send(node, this.request);
+  }
+}

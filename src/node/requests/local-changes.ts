@@ -1,0 +1,61 @@
+/** Lists the records on one node that an external replica lacks, one bounded page at a time. */
+
+import type { Node } from '../node';
+import {
+  mergeRanges,
+  rangesContain,
+  subtractRange,
+  type TokenRange,
+} from '../ring/placement/token-range';
+import { compareTimes, type HybridTime, type StoredRecord, tombstone } from '../data/record';
+
+/** About how many keys one page examines. */
+const KEYS_MAX = 1_000;
+/** A page ends once its keys and values reach this length. */
+const CHARACTERS_MAX = 1024 * 1024;
+
+export interface ChangesRequest {
+  readonly ranges: readonly TokenRange[];
+  /** The keys that the external replica has, each with the timestamp of its version. */
+  readonly known: readonly (readonly [string, HybridTime])[];
+}
+
+export interface ChangesPage {
+  /** The keys and their records. An expired value is listed as a tombstone. */
+  readonly records: readonly (readonly [string, StoredRecord])[];
+  /** The token ranges that were not examined; empty after the last page. */
+  readonly remaining: readonly TokenRange[];
+}
+
+/**
+ * Returns the first page of the local records in some token ranges, or undefined if this node is
+ * rebuilding and may therefore lack acknowledged writes.
+ */
+export function localChanges(
+  node: Pick<Node, 'keysFrom' | 'recordOf' | 'status'>,
+  { ranges, known }: ChangesRequest,
+): ChangesPage | undefined {
+  if (node.status().store!.isRebuilding) return undefined;
+  const merged = mergeRanges(ranges);
+  const times = new Map(known);
+  const records: [string, StoredRecord][] = [];
+  const { keys, next } = node.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
+  let end = next === 0 ? Infinity : next;
+  let characters = 0;
+  for (const { key, point, version, holds } of keys.toSorted((a, b) => a.point - b.point)) {
+    if (point >= end) break;
+    const record = holds === 'value' ? node.recordOf(key)! : tombstone(version);
+    if (!rangesContain(merged, point) || !isNewer(record, times.get(key))) continue;
+    records.push([key, record]);
+    characters += key.length + record.value.length;
+    // Keys with the same token stay on one page, because a range cannot separate them.
+    if (characters >= CHARACTERS_MAX) end = point + 1;
+  }
+  return { records, remaining: subtractRange(merged, { first: 0, last: end - 1 }) };
+}
+
+function isNewer({ version, deleted }: StoredRecord, known: HybridTime | undefined): boolean {
+  const order = known === undefined ? 1 : compareTimes(version, known);
+  // An expired value becomes a tombstone with the same timestamp.
+  return order > 0 || (order === 0 && deleted);
+}

@@ -1,0 +1,69 @@
+/**
+ * Streams the same token ranges from several source nodes in parallel. The transfer is complete
+ * once enough sources have finished to cover every acknowledged write.
+ */
+
+import type { Address } from '../base/address';
+import { invariant } from '../base/invariant';
+import { type TokenRange, mergeRanges } from '../ring/placement/token-range';
+import type { StreamSession, StreamSessions } from './sessions';
+
+export interface StreamGroup {
+  readonly ranges: readonly TokenRange[];
+  readonly sources: readonly Address[];
+  /** The number of sources with intact data that must finish. */
+  readonly needed: number;
+  /**
+   * Whether to accept data from sources that are themselves rebuilding. Such sources do not count
+   * toward `needed`; if it cannot be reached, the transfer waits for all sources.
+   */
+  readonly partial: boolean;
+}
+
+/** The nodes to stream from, and how many of them must finish. */
+export type SourceSelection = Pick<StreamGroup, 'sources' | 'needed'>;
+
+/**
+ * Groups token ranges that are streamed from the same nodes.
+ * @param sourcesAt must return the same result for all positions within one of the given ranges
+ */
+export function groupBySource(
+  pieces: readonly TokenRange[],
+  sourcesAt: (position: number) => SourceSelection,
+): (SourceSelection & Pick<StreamGroup, 'ranges'>)[] {
+  const groups = new Map<string, { from: SourceSelection; ranges: TokenRange[] }>();
+  for (const piece of pieces) {
+    const from = sourcesAt(piece.last);
+    const name = from.sources.join();
+    const group = groups.get(name) ?? { from, ranges: [] };
+    groups.set(name, group);
+    group.ranges.push(piece);
+  }
+  return [...groups.values()].map(({ from, ranges }) => ({ ...from, ranges: mergeRanges(ranges) }));
+}
+
+/**
+ * Starts one session per source.
+ * @param onDone called once, when enough sources have finished
+ */
+export function startStreamGroup(
+  streams: StreamSessions,
+  { ranges, sources, needed, partial }: StreamGroup,
+  epoch: number,
+  onDone: () => void,
+): StreamSession[] {
+  let isDone = false;
+  let answered = 0;
+  let whole = 0;
+  const onSource = (isWhole: boolean) => {
+    answered++;
+    invariant(answered <= sources.length, 'each stream completes at most once');
+    if (isWhole) whole++;
+    if (isDone || (whole < needed && answered < sources.length)) return;
+    isDone = true;
+    onDone();
+  };
+  return sources.map((source) => {
+    return streams.begin({ source, epoch, partial, onDone: onSource }, ranges);
+  });
+}
