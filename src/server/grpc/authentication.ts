@@ -21,8 +21,8 @@ export class Authenticator {
   private readonly token: Password | undefined;
 
   constructor(password: string | undefined, secret: string | undefined) {
-    this.password = password === undefined ? undefined : new Password(`Bearer ${password}`);
-    this.token = secret === undefined ? undefined : new Password(`Bearer ${clusterToken(secret)}`);
+    this.password = password === undefined ? undefined : new Password(password);
+    this.token = secret === undefined ? undefined : new Password(clusterToken(secret));
   }
 
   /** Returns the reason to reject a call, or undefined if the call is allowed. */
@@ -30,7 +30,9 @@ export class Authenticator {
     const { password, token } = this;
     // Text metadata is limited to ASCII, so other passwords need the binary variant.
     const [given = ''] = [...metadata.get('authorization'), ...metadata.get('authorization-bin')];
-    const matches = (expected: Password | undefined) => expected?.matches(Buffer.from(given));
+    const candidates = bearerCredentials(Buffer.from(given));
+    const matches = (expected: Password | undefined) =>
+      candidates.some((candidate) => expected?.matches(candidate));
     if (!CLUSTER_METHODS.test(path)) {
       if (password === undefined || matches(password) || matches(token)) return undefined;
       return unauthenticated('password');
@@ -41,6 +43,17 @@ export class Authenticator {
       'this method is disabled, because the node has no cluster secret; start it with --secret-file',
     );
   }
+}
+
+/**
+ * Returns the possible credentials in an `authorization` value. In HTTP, the scheme is
+ * case-insensitive and several spaces may follow it, but a password may also start with a space.
+ */
+function bearerCredentials(value: Buffer): Buffer[] {
+  const prefix = /^bearer +/i.exec(value.toString('latin1'))?.[0];
+  return prefix === undefined
+    ? []
+    : [value.subarray(prefix.length), value.subarray('bearer '.length)];
 }
 
 function unauthenticated(credential: string): CallError {

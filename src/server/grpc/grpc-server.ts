@@ -2,12 +2,8 @@
 
 import { once } from 'node:events';
 import { createServer, type Server as TcpServer } from 'node:net';
-import {
-  type ConnectionInjector,
-  Server,
-  ServerCredentials,
-  type ServiceDefinition,
-} from '@grpc/grpc-js';
+import { type ConnectionInjector, Server, ServerCredentials } from '@grpc/grpc-js';
+import type { ServiceDefinition } from '@grpc/proto-loader';
 import { HealthImplementation, protoPath as HEALTH_PROTO } from 'grpc-health-check';
 import { VALUE_BYTES_MAX } from '../../node/data/record';
 import type { ClientServices } from '../client-services';
@@ -18,10 +14,12 @@ import type { Certificates } from '../net/tls';
 import { Authenticator } from './authentication';
 import { ClientLimits } from './client-limits';
 import { kvStoreMethods } from './kv-store';
+import { ignoreLongDeadlines } from './long-deadlines';
 import { loadDefinitions } from './messages';
 import { nodeInternalMethods } from './node-internal';
 import { addReflection } from './reflection';
 import { addService } from './service';
+import { unqualified } from './unqualified-clients';
 
 const SERVICES = { 'ringsim.KVStore': kvStoreMethods, 'ringsim.NodeInternal': nodeInternalMethods };
 /** Leaves room for a key and the other fields besides a value of the maximum size. */
@@ -66,6 +64,7 @@ export class GrpcServer {
     this.health.addToServer(server);
     addReflection(server, definitions);
     this.injector = server.createConnectionInjector(credentialsOf(certificates));
+    ignoreLongDeadlines(server);
     this.listener = createServer(TCP_OPTIONS, (socket) => {
       this.limits.add(socket);
       node.services()?.resp.traffic.add(socket);
@@ -101,8 +100,9 @@ export class GrpcServer {
     const isHealthy = this.node.isHealthy();
     if (isHealthy === this.wasHealthy) return;
     this.wasHealthy = isHealthy;
+    const names = Object.keys(SERVICES);
     // The empty name stands for the whole server.
-    for (const service of ['', ...Object.keys(SERVICES)])
+    for (const service of ['', ...names, ...names.map(unqualified)])
       this.health.setStatus(service, isHealthy ? 'SERVING' : 'NOT_SERVING');
   };
 }

@@ -9,6 +9,7 @@ import type { ValueFields } from './messages';
 import { fromNanoseconds, keyOf, recordFields, toNanoseconds, valueOf } from './messages';
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, readError, writeError } from './status';
+import { collectChanges } from './sync-pages';
 
 interface ReplicateRequest extends ValueFields {
   readonly key: string;
@@ -61,10 +62,13 @@ async function syncKeys({ key_timestamps, key_ranges }: SyncRequest, { services 
   const known = Object.entries(key_timestamps).map(
     ([key, time]) => [key, fromNanoseconds(time)] as const,
   );
-  const page = await new Promise<ChangesPage | undefined>((resolve) => {
-    services.active.execute('localChanges', { ranges, known }, resolve);
+  const page = await collectChanges({ ranges, known }, async (request) => {
+    const next = await new Promise<ChangesPage | undefined>((resolve) => {
+      services.active.execute('localChanges', request, resolve);
+    });
+    if (next === undefined) throw readError('the node is rebuilding its data; try another node');
+    return next;
   });
-  if (page === undefined) throw readError('the node is rebuilding its data; try another node');
   const { records } = page;
   const values = records.filter(([, { deleted }]) => !deleted);
   const deletions = records.filter(([, { deleted }]) => deleted);

@@ -1,6 +1,7 @@
 /** Connects the methods of a gRPC service to a running node. */
 
-import type { handleUnaryCall, MethodDefinition, Server } from '@grpc/grpc-js';
+import type { handleUnaryCall, Server } from '@grpc/grpc-js';
+import type { ServiceDefinition } from '@grpc/proto-loader';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
 import type { ChangeRequest } from '../../node/requests/request-router';
 import type { ChangeResponse } from '../../node/requests/linearizable/messages';
@@ -9,7 +10,9 @@ import type { OperationName } from '../metrics/instrumented-store';
 import type { AdmittedOperation } from '../resp/admission-control';
 import { Queue } from '../resp/queue';
 import { toChangeAnswer, toStoreResult } from '../router-store';
-import { CallError, invalidArgument, readError, writeError } from './status';
+import { CallError, readError, writeError } from './status';
+import { requireTextValues, unqualified } from './unqualified-clients';
+import { findEncodingError, type MessageDescriptor } from './wire-format';
 
 /** The commands that read or write one key. */
 type KeyCommand = 'route' | 'write' | 'replicate';
@@ -34,44 +37,60 @@ export interface Method {
   readonly run: (request: never, context: CallContext) => object | Promise<object>;
 }
 
-/** Replaces a request that has a string field with invalid UTF-8. */
-const MALFORMED = {};
+interface UnaryCall {
+  /** The decoded request, or a CallError if its encoding is invalid. */
+  readonly request: object;
+  readonly cancelled: boolean;
+}
 
 /** @param current returns the node's services, or undefined while the node is starting */
 export function addService(
   server: Server,
-  definition: Readonly<Record<string, MethodDefinition<object, object>>>,
+  definition: ServiceDefinition,
   methods: Readonly<Record<string, Method>>,
   current: () => ClientServices | undefined,
 ): void {
   const waiting = new Queue<AdmittedOperation>();
   for (const [name, { isWrite, run }] of Object.entries(methods)) {
-    const respond = async (call: { readonly request: object; readonly cancelled: boolean }) => {
+    const respond = async (call: UnaryCall) => {
       const services = current();
-      if (call.request === MALFORMED)
-        throw invalidArgument('strings must be valid UTF-8; put binary values in value_bytes');
+      if (call.request instanceof CallError) throw call.request;
       if (services !== undefined)
         return run(call.request as never, contextOf(services, waiting, call));
       const reason = 'the node is starting';
       throw isWrite ? writeError('fail', reason) : readError(reason);
     };
-    const handler: handleUnaryCall<object, object> = (call, callback) => {
-      respond(call).then(
-        (response) => {
-          callback(null, response);
-        },
-        (error: unknown) => {
-          if (!(error instanceof CallError)) throw error;
-          callback(error);
-        },
-      );
+    const { path, responseSerialize, requestDeserialize, requestType } = definition[name]!;
+    const decode = (bytes: Buffer) =>
+      findEncodingError(requestType.type as MessageDescriptor, bytes) ?? requestDeserialize(bytes);
+    server.register(path, toHandler(respond), responseSerialize, decode, 'unary');
+    const respondWithText = async (call: UnaryCall) => {
+      const response = await respond(call);
+      requireTextValues(response);
+      return response;
     };
-    const { path, responseSerialize, requestDeserialize } = definition[name]!;
-    const decode = (bytes: Buffer) => orMalformed(requestDeserialize(bytes), bytes);
-    // Also serve clients that were generated from a .proto file without the package name.
-    for (const each of [path, path.replace('/ringsim.', '/')])
-      server.register(each, handler, responseSerialize, decode, 'unary');
+    server.register(
+      unqualified(path),
+      toHandler(respondWithText),
+      responseSerialize,
+      decode,
+      'unary',
+    );
   }
+}
+
+function toHandler(respond: (call: UnaryCall) => Promise<object>): handleUnaryCall<object, object> {
+  return (call, callback) => {
+    respond(call).then(
+      (response) => {
+        callback(null, response);
+      },
+      (error: unknown) => {
+        if (!(error instanceof CallError)) throw error;
+        callback(error);
+      },
+    );
+  };
 }
 
 function contextOf(
@@ -112,14 +131,4 @@ function contextOf(
       });
     });
   return { services, execute, change };
-}
-
-/**
- * Detects invalid UTF-8, which the decoder silently replaces with U+FFFD. A string that was sent
- * with that character appears unchanged in the encoded request.
- */
-function orMalformed(request: object, encoded: Buffer): object {
-  const isAltered = (field: unknown) =>
-    typeof field === 'string' && field.includes('\uFFFD') && !encoded.includes(field);
-  return Object.values(request).some(isAltered) ? MALFORMED : request;
 }

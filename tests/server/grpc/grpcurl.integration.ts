@@ -205,6 +205,12 @@ describe('a cluster of three', () => {
     );
     expect(await one.call('/KVStore/Get', { key: 'bare' }, ...flags)).toMatchObject({ value: 'a' });
     expect(await one.call('/NodeInternal/SyncKeys', {}, ...flags)).toMatch(/^Unauthenticated/);
+    await one.call('KVStore/Put', { key: 'bare', value_bytes: BINARY });
+    expect(await one.call('/KVStore/Get', { key: 'bare' }, ...flags)).toMatch(/^OutOfRange/);
+    const sync = await one.call('/NodeInternal/SyncKeys', {}, ...flags, ...TOKEN);
+    expect(sync).toMatch(/^OutOfRange: the value of .*bare/);
+    const put = await one.call('/KVStore/Put', { key: 'bare' }, ...flags);
+    expect(put).toMatch(/^OutOfRange: the write took effect/);
   });
 
   test('Replicate needs the cluster token, and stores only newer records', async () => {
@@ -280,6 +286,8 @@ describe('a single node', () => {
       missing: { [changed]: { value: 'changed', timestamp: expect.any(String) as string } },
       deletions: { [deleted]: expect.any(String) as string },
     });
+    // A caller that ignores `remaining_ranges` also gets past the first page.
+    expect(await sync({ key_timestamps: known })).toHaveProperty(['missing', changed]);
     expect(await sync({ key_ranges: { a: 'z' } })).toMatch(/^InvalidArgument: each key_ranges/);
   });
 
