@@ -148,9 +148,11 @@ golden: build
 grade-full: build
 	./Application grade testcases/*.conf --seeds 1000
 
-# Large clusters, full property-test budgets and every way to install the package.
+# Large clusters and every way to install the package, then each property test with its full budget.
 test-slow: build
 	$(BIN)/jest --ci --testMatch '**/*.slow.ts'
+	$(BIN)/jest --ci --testMatch '**/*.{test,integration}.ts' --setupFiles ./tests/support/all-trials.ts \
+	  --findRelatedTests tests/support/trials.ts
 
 # Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
 # STORAGE=lsm tests that engine.

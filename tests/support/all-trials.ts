@@ -1,4 +1,4 @@
-/** Import this before a test file to run its property tests with their full trial counts. */
+/** Loaded before a test file, this runs its property tests with their full trial counts. */
 
 import { trials } from './trials';
 

@@ -1,6 +1,6 @@
 /**
- * Scales the trial counts of property tests. `make test` runs an eighth of each count. A
- * `*.slow.ts` file re-imports the test file to run the full count.
+ * Scales the trial counts of property tests. `make test` runs an eighth of each count.
+ * `make test-slow` finds the tests that import this file, and runs the full count.
  */
 
 export const trials = { share: 0.125 };

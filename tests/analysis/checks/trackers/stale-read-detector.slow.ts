@@ -1,2 +1,0 @@
-import '../../../support/all-trials';
-import './stale-read-detector.test';
