@@ -19,6 +19,7 @@ import { type SessionExit, MachineHost } from './host/machine-host';
 import { RecordingWriter } from './host/recording-writer';
 import { withNodeIds } from './admin/node-ids';
 import { ClusterSecret } from './net/cluster-secret';
+import type { PasswordKeys } from './net/password-keys';
 import type { ServeOptions } from './config/serve-options';
 import type { GrpcServer } from './grpc/grpc-server';
 import type { Metrics } from './metrics/metrics';
@@ -47,6 +48,7 @@ export class NodeServer {
   constructor(
     private readonly options: ServeOptions,
     private readonly callbacks: NodeServerCallbacks,
+    passwordKeys: PasswordKeys | undefined,
     table?: RocksTable,
   ) {
     const {
@@ -64,9 +66,10 @@ export class NodeServer {
       directory,
       table,
       credentials: {
-        secret: secret === undefined ? undefined : new ClusterSecret(secret),
+        authentication: secret === undefined ? passwordKeys : new ClusterSecret(secret),
         certificates,
       },
+      onIdentity: (identity) => passwordKeys?.observe(identity),
       lookup: options.lookup,
       record: (event) => {
         this.onEvent(event);

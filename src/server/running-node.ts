@@ -12,6 +12,7 @@ import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './host/ide
 import type { SessionExit } from './host/machine-host';
 import { RocksTable } from './host/rocks-table';
 import { loadRocksDb, type RocksBinding } from './host/rocksdb';
+import { loadPasswordKeys } from './net/password-keys-file';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './config/serve-options';
 import { defaultSettings } from './config/settings';
@@ -101,6 +102,8 @@ export class RunningNode {
   private async runSession(ready: () => void): Promise<SessionExit | undefined> {
     if (this.isStopping) return undefined;
     const stored = loadIdentity(this.options);
+    const passwordKeys =
+      this.options.secret === undefined ? loadPasswordKeys(this.options, stored) : undefined;
     const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
@@ -114,6 +117,7 @@ export class RunningNode {
         },
         exited: (exit) => this.endSession?.(exit),
       },
+      passwordKeys,
       table,
     );
     await server.open(stored);

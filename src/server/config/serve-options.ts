@@ -35,7 +35,7 @@ export interface ServeOptions {
    */
   readonly isSpare?: boolean;
   readonly settings: ClusterSettings;
-  /** Client password. */
+  /** Client password. Without a secret, it also authenticates peers. */
   readonly password?: string | undefined;
   /** Shared cluster secret. */
   readonly secret?: string | undefined;
@@ -54,6 +54,8 @@ export interface ServeOptions {
    * a value with the operator's node IDs.
    */
   readonly log: (event: RecordedEvent, withIds: <T>(value: T) => WithIds<T>) => void;
+  /** Called with a message for the operator that no event of the node carries. */
+  readonly onNotice?: ((event: string, text: string) => void) | undefined;
   /** Called when a peer does not respond while this node joins, or when a handshake is rejected. */
   readonly onPeerFailure: (address: string, rejection?: string) => void;
   /**

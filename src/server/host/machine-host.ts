@@ -41,6 +41,8 @@ export interface MachineHostOptions {
   readonly directory: string;
   readonly table?: RocksTable | undefined;
   readonly credentials: Credentials;
+  /** Called whenever the node's identity, which includes its peers, changes. */
+  readonly onIdentity?: (identity: StoredIdentity) => void;
   readonly lookup?: LookupFunction | undefined;
   readonly record: (event: RecordedEvent) => void;
   readonly exited: (exit: SessionExit) => void;
@@ -158,6 +160,7 @@ export class MachineHost implements ClusterHost {
 
   save(identity: StoredIdentity): void {
     const count = ++this.saves;
+    this.options.onIdentity?.(identity);
     this.identity.save(identity, () => {
       this.deliver({ kind: 'saved', count });
     });

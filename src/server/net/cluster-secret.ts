@@ -1,58 +1,31 @@
-/**
- * Challenge-response authentication with the shared cluster secret. The secret is never sent, and a
- * proof is valid for only one connection.
- */
+/** Peer authentication with the shared cluster secret. */
 
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
+import { truncateInput } from '../../common/input-error';
+import { type Challenge, isProof, proofOf } from './challenge';
+import { HandshakeError, type HandshakeMessage, type PeerAuthentication } from './handshake';
 
-/**
- * Which end of the connection computes a proof. The role is part of the proof, which prevents
- * reflection attacks.
- */
-type HandshakeRole = 'connects' | 'accepts';
+const MISMATCH = 'the cluster secrets do not match';
 
-const NONCE_BYTES = 16;
-const NONCE = /^[0-9a-f]{32}$/;
+export class ClusterSecret implements PeerAuthentication {
+  readonly nonceField = 'nonce';
 
-export function newNonce(): string {
-  return randomBytes(NONCE_BYTES).toString('hex');
-}
-
-export function isNonce(value: unknown): value is string {
-  return typeof value === 'string' && NONCE.test(value);
-}
-
-export class ClusterSecret {
   constructor(private readonly secret: string) {}
 
-  /**
-   * Computes the HMAC with which one side proves that it knows the cluster secret.
-   * @param hello the initiator's first frame, which includes its nonce
-   * @param nonce the acceptor's nonce
-   */
-  proof(side: HandshakeRole, socket: Socket, hello: Uint8Array, nonce: string): string {
-    return createHmac('sha256', this.secret)
-      .update(`${side} ${nonce} ${channelBinding(socket)} `)
-      .update(hello)
-      .digest('hex');
+  respond(challenge: Challenge): object {
+    return { proof: proofOf(this.secret, 'connects', challenge) };
   }
 
-  verifyProof(given: unknown, ...of: Parameters<ClusterSecret['proof']>): boolean {
-    const proof = Buffer.from(this.proof(...of));
-    const other = Buffer.from(typeof given === 'string' ? given : '');
-    return other.length === proof.length && timingSafeEqual(other, proof);
+  verifyInitiator(id: string, challenge: Challenge, response: HandshakeMessage | undefined) {
+    if (response === undefined)
+      throw new HandshakeError(`${truncateInput(id)} has no cluster secret`);
+    if (!isProof(response['proof'], this.secret, 'connects', challenge))
+      throw new HandshakeError(MISMATCH);
+    return proofOf(this.secret, 'accepts', challenge);
   }
-}
 
-/**
- * Returns a value unique to this TLS connection (channel binding). A man in the middle has two
- * connections with different values, so it cannot relay an authentication proof between them.
- */
-function channelBinding(socket: Socket): string {
-  if (!(socket instanceof TLSSocket)) return '';
-  return socket
-    .exportKeyingMaterial(32, 'EXPORTER-ringsim-secret', Buffer.alloc(0))
-    .toString('hex');
+  verifyAcceptor(challenge: Challenge, proof: unknown): void {
+    if (challenge.nonce === '')
+      throw new HandshakeError('this node has a cluster secret, but the peer has none');
+    if (!isProof(proof, this.secret, 'accepts', challenge)) throw new HandshakeError(MISMATCH);
+  }
 }

@@ -1,13 +1,14 @@
 /**
  * The handshake that starts a peer connection. The initiator sends a hello, and the acceptor
- * replies with a welcome. If the cluster has a secret, both sides also prove that they know it.
+ * replies with a welcome. If the cluster has a secret or a password, both sides also prove that
+ * they know it.
  */
 
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { truncateInput } from '../../common/input-error';
+import { describeCertificateError } from './tls';
 import { FrameReader, encodeFrame } from './frames';
-import { isNonce, newNonce, type ClusterSecret } from './cluster-secret';
+import { type Challenge, isNonce, newNonce } from './challenge';
 
 /** The first bytes of a peer connection. No Redis request starts with them. */
 export const MAGIC_BYTES = Buffer.from('\0ringsim');
@@ -15,8 +16,6 @@ export const MAGIC_BYTES = Buffer.from('\0ringsim');
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Maximum length of a rejection reason received from a peer. */
 const REASON_LENGTH_MAX = 200;
-
-const SECRET_MISMATCH = 'the cluster secrets do not match';
 
 /** One side rejected the handshake. The message gives the reason. */
 export class HandshakeError extends Error {
@@ -33,10 +32,32 @@ export function rejectionReason(socket: Socket, error: Error): string | undefine
   // Despite its declared type, `authorizationError` holds the code of the certificate error.
   const isCertificateError =
     String(socket.authorizationError) === (error as NodeJS.ErrnoException).code;
-  return isCertificateError ? `the peer's certificate was rejected: ${error.message}` : undefined;
+  return isCertificateError
+    ? `the peer's certificate was rejected: ${describeCertificateError(error as NodeJS.ErrnoException, 'serverAuth')}`
+    : undefined;
 }
 
-type HandshakeMessage = Readonly<Record<string, unknown>>;
+export type HandshakeMessage = Readonly<Record<string, unknown>>;
+
+/** How peers prove to each other that they may belong to the same cluster. */
+export interface PeerAuthentication {
+  /** The field of the hello that holds the initiator's nonce, and so asks for a challenge. */
+  readonly nonceField: string;
+  /** Returns the initiator's response to the challenge. */
+  respond(challenge: Challenge): object;
+  /**
+   * Checks the initiator, and returns the acceptor's proof.
+   * @param response undefined if the initiator did not ask for a challenge
+   * @throws HandshakeError
+   */
+  verifyInitiator(
+    id: string,
+    challenge: Challenge,
+    response: HandshakeMessage | undefined,
+  ): string | undefined;
+  /** @throws HandshakeError */
+  verifyAcceptor(challenge: Challenge, proof: unknown): void;
+}
 
 export function sendJson(socket: Socket, message: object): void {
   socket.write(encodeFrame(encodeJson(message)));
@@ -62,27 +83,23 @@ function parseHandshakeFrame(bytes: Buffer): HandshakeMessage {
 export function initiateHandshake(
   socket: Socket,
   hello: object,
-  secret: ClusterSecret | undefined,
+  authentication: PeerAuthentication | undefined,
   onReply: (reply: HandshakeMessage) => void,
 ): void {
   const reader = new FrameReader();
-  const helloBytes = encodeJson(secret === undefined ? hello : { ...hello, nonce: newNonce() });
-  let nonce: string | undefined;
+  const request = authentication && { [authentication.nonceField]: newNonce() };
+  const helloBytes = encodeJson({ ...hello, ...request });
+  const challenge = { socket, hello: helloBytes, nonce: '' };
   let isAuthenticated = false;
   const onFrame = (bytes: Buffer) => {
     const message = parseHandshakeFrame(bytes);
-    if (secret !== undefined && nonce === undefined) {
-      if (!isNonce(message['nonce']))
-        throw new HandshakeError('this node has a cluster secret, but the peer has none');
-      nonce = message['nonce'];
-      sendJson(socket, { proof: secret.proof('connects', socket, helloBytes, nonce) });
-      return;
-    }
-    if (
-      !isAuthenticated &&
-      secret?.verifyProof(message['proof'], 'accepts', socket, helloBytes, nonce!) === false
-    ) {
-      throw new HandshakeError(SECRET_MISMATCH);
+    if (authentication !== undefined && !isAuthenticated) {
+      if (challenge.nonce === '' && isNonce(message['nonce'])) {
+        challenge.nonce = message['nonce'];
+        sendJson(socket, authentication.respond(challenge));
+        return;
+      }
+      authentication.verifyAcceptor(challenge, message['proof']);
     }
     clearTimeout(timer);
     isAuthenticated = true;
@@ -105,18 +122,17 @@ export function initiateHandshake(
 }
 
 /**
- * The accepting side of the handshake. It proves that it knows the cluster secret only after the
- * initiator has done so. Otherwise, anyone could connect, obtain a proof and guess the secret
- * offline.
+ * The accepting side of the handshake. It proves that it knows the key only after the initiator has
+ * done so. Otherwise, anyone could connect, obtain a proof and guess the key offline.
  */
 export class InboundHandshake {
-  private helloBytes: Buffer | undefined;
-  private hello: HandshakeMessage | undefined;
-  private readonly nonce = newNonce();
+  /** Set while the initiator's response to the challenge is outstanding. */
+  private pending: { id: string; hello: HandshakeMessage; challenge: Challenge } | undefined;
+  private proof: string | undefined;
 
   constructor(
     private readonly socket: Socket,
-    private readonly secret: ClusterSecret | undefined,
+    private readonly authentication: PeerAuthentication | undefined,
   ) {}
 
   /**
@@ -125,30 +141,27 @@ export class InboundHandshake {
    * @throws Error for an invalid frame, or HandshakeError if there is a reason to send to the peer
    */
   onFrame(bytes: Buffer): HandshakeMessage | undefined {
-    const { socket, secret, nonce, helloBytes, hello } = this;
+    const { socket, authentication, pending } = this;
     const message = parseHandshakeFrame(bytes);
-    if (helloBytes !== undefined && secret !== undefined) {
-      if (secret.verifyProof(message['proof'], 'connects', socket, helloBytes, nonce)) return hello;
-      throw new HandshakeError(SECRET_MISMATCH);
+    if (pending !== undefined) {
+      this.proof = authentication?.verifyInitiator(pending.id, pending.challenge, message);
+      return pending.hello;
     }
     const { id } = message;
     if (typeof id !== 'string') throw new Error('invalid hello: missing node ID');
-    if (secret === undefined) return message;
-    if (!isNonce(message['nonce']))
-      throw new HandshakeError(`${truncateInput(id)} has no cluster secret`);
-    this.helloBytes = Buffer.from(bytes);
-    this.hello = message;
-    sendJson(socket, { nonce });
+    if (authentication === undefined) return message;
+    const challenge = { socket, hello: Buffer.from(bytes), nonce: newNonce() };
+    if (!isNonce(message[authentication.nonceField])) {
+      authentication.verifyInitiator(id, challenge, undefined);
+      return message;
+    }
+    this.pending = { id, hello: message, challenge };
+    sendJson(socket, { nonce: challenge.nonce });
     return undefined;
   }
 
-  /**
-   * Completes the handshake by sending the reply and, if there is a cluster secret, proof of
-   * knowing it.
-   */
+  /** Completes the handshake by sending the reply and this side's proof, if there is one. */
   welcome(welcome: object): void {
-    const { socket, secret, nonce, helloBytes } = this;
-    const proof = helloBytes && secret?.proof('accepts', socket, helloBytes, nonce);
-    sendJson(socket, { ...welcome, proof });
+    sendJson(this.socket, { ...welcome, proof: this.proof });
   }
 }

@@ -9,8 +9,7 @@ import type { Certificates } from './tls';
 import { replySchema } from '../cluster-schemas';
 import { encodeFrames } from './frames';
 import { fromLegacyWelcome, toLegacyHello } from './legacy-handshake';
-import { initiateHandshake, rejectionReason } from './handshake';
-import type { ClusterSecret } from './cluster-secret';
+import { initiateHandshake, type PeerAuthentication, rejectionReason } from './handshake';
 
 /**
  * The first byte of a frame that holds a discovery message (greeting). Other frames start with a
@@ -30,7 +29,7 @@ const REPLY_TIMEOUT_MS = 10_000;
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Credentials {
-  readonly secret?: ClusterSecret | undefined;
+  readonly authentication?: PeerAuthentication | undefined;
   readonly certificates?: Certificates | undefined;
 }
 
@@ -57,14 +56,14 @@ export class OutboundConnection {
   constructor(
     readonly socket: Socket,
     private readonly firstGreeting: Greeting,
-    secret: ClusterSecret | undefined,
+    authentication: PeerAuthentication | undefined,
     private readonly listener: OutboundListener,
   ) {
     let rejection: string | undefined;
     initiateHandshake(
       socket,
       { ...toLegacyHello(firstGreeting.sender), greeting: firstGreeting },
-      secret,
+      authentication,
       (json) => {
         this.onReply(json);
       },

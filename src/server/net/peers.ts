@@ -12,7 +12,7 @@ import type { Greeting, Profile } from '../../node/cluster/greeting';
 import { addressOf, type Contact } from '../../node/base/contact';
 import type { NodeQueries } from '../../node/cluster/queries';
 import type { Message } from '../../node/base/message';
-import { isTrusted } from './tls';
+import { findCertificateProblem } from './tls';
 import { greetingSchema } from '../cluster-schemas';
 import type { Dialer } from './dialer';
 import { FrameReader } from './frames';
@@ -71,7 +71,7 @@ export class Peers {
     this.inbound.add(socket);
     this.traffic.add(socket);
     const reader = new FrameReader();
-    const handshake = new InboundHandshake(socket, this.credentials.secret);
+    const handshake = new InboundHandshake(socket, this.credentials.authentication);
     let sender: Profile | undefined;
     let handshakeBytes = 0;
     const onFrame = (bytes: Buffer) => {
@@ -108,10 +108,9 @@ export class Peers {
       if (hello === undefined) return undefined;
       const parsed: Greeting =
         'greeting' in hello ? greetingSchema.parse(hello['greeting']) : fromLegacyHello(hello);
-      if (isTrusted(socket, this.credentials.certificates)) return parsed;
-      throw new HandshakeError(
-        `${parsed.sender.id} did not present a certificate signed by the CA`,
-      );
+      const problem = findCertificateProblem(socket, this.credentials.certificates);
+      if (problem === undefined) return parsed;
+      throw new HandshakeError(`the certificate of ${parsed.sender.id} was rejected: ${problem}`);
     });
     if (greeting === undefined) return undefined;
     const { sender } = greeting;
@@ -152,7 +151,7 @@ export class Peers {
   private dial(contact: Contact, greeting: Greeting): void {
     const address = addressOf(contact);
     const socket = this.dialer.connect(contact);
-    const connection = new OutboundConnection(socket, greeting, this.credentials.secret, {
+    const connection = new OutboundConnection(socket, greeting, this.credentials.authentication, {
       reply: (reply) => {
         this.node.deliver({ kind: 'greetingReply', contact, reply });
       },

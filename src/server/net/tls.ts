@@ -74,10 +74,36 @@ export function connectToPeer(
   }).setNoDelay(true);
 }
 
-/**
- * Whether an inbound peer presented a certificate signed by the CA. True if no CA is configured.
- */
-export function isTrusted(socket: Socket, certificates: Certificates | undefined): boolean {
-  if (certificates?.ca === undefined) return true;
-  return socket instanceof TLSSocket && socket.authorized;
+/** Returns why an inbound peer's certificate is unacceptable. Without a CA, any is accepted. */
+export function findCertificateProblem(
+  socket: Socket,
+  certificates: Certificates | undefined,
+): string | undefined {
+  if (certificates?.ca === undefined) return undefined;
+  if (!(socket instanceof TLSSocket) || socket.getPeerX509Certificate() === undefined)
+    return 'the node sent none';
+  if (socket.authorized) return undefined;
+  // Despite its declared type, `authorizationError` holds the code of the certificate error.
+  const code = String(socket.authorizationError);
+  return describeCertificateError({ code, message: code }, 'clientAuth');
+}
+
+const NOT_SIGNED = 'it is not signed by the CA in --tls-ca';
+const CERTIFICATE_ERRORS: Readonly<Record<string, string>> = {
+  CERT_HAS_EXPIRED: 'it or its CA has expired; renew it',
+  CERT_NOT_YET_VALID: 'it or its CA is not valid yet; check the clocks',
+  CERT_SIGNATURE_FAILURE: NOT_SIGNED,
+  DEPTH_ZERO_SELF_SIGNED_CERT: NOT_SIGNED,
+  SELF_SIGNED_CERT_IN_CHAIN: NOT_SIGNED,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: NOT_SIGNED,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: `${NOT_SIGNED}, or an intermediate certificate is missing`,
+};
+
+/** @param usage the extended key usage that the certificate needs on this connection */
+export function describeCertificateError(
+  { code = '', message }: { readonly code?: string | undefined; readonly message: string },
+  usage: 'clientAuth' | 'serverAuth',
+): string {
+  if (code !== 'INVALID_PURPOSE') return CERTIFICATE_ERRORS[code] ?? message;
+  return `its key usage does not allow ${usage}; a node needs both serverAuth and clientAuth`;
 }

@@ -7,7 +7,7 @@ import { encodeFrame } from '../../../src/server/net/frames';
 import { MAGIC_BYTES } from '../../../src/server/net/handshake';
 import { readSettings } from '../../../src/server/config/settings';
 import { PendingConnections } from '../../../src/server/net/pending-connections';
-import { NODE_TLS, UNTRUSTED_TLS } from '../../support/certificates';
+import { NODE_TLS, SERVER_ONLY_TLS, UNTRUSTED_TLS } from '../../support/certificates';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 import { openConnection, readUntilClose, withServer } from '../../support/resp-servers';
@@ -60,7 +60,7 @@ test.each([
   [
     'a self-signed certificate',
     { ...ACCESS, certificates: UNTRUSTED_TLS },
-    'node3 did not present a certificate signed by the CA',
+    'the certificate of node3 was rejected: it is not signed by the CA',
   ],
   [
     'a different CA',
@@ -78,6 +78,15 @@ test.each([
   ['a duplicate ID', { ...ACCESS, id: 'node1' }, 'another node1 is running'],
 ])('a node with %s is rejected with the reason', async (_, access, reason) => {
   await expect(guarded.start(3, access)).rejects.toThrow(reason);
+});
+
+test('a certificate that the CA signed for servers only is rejected with that reason', async () => {
+  const nodes = new RealNodes();
+  await nodes.start(1, { certificates: SERVER_ONLY_TLS });
+  await expect(nodes.start(2, { certificates: SERVER_ONLY_TLS })).rejects.toThrow(
+    'the certificate of node2 was rejected: its key usage does not allow clientAuth',
+  );
+  await nodes.end();
 });
 
 test('a node rejects a change to a permanent setting', async () => {

@@ -81,6 +81,9 @@ export const serve = command({
         log: (event, named) => {
           log.writeEvent(event, named, () => running?.active?.status().ring);
         },
+        onNotice: (event, text) => {
+          log.write(event, text);
+        },
         onPeerFailure: (node, refusal) => {
           if (refusal === undefined)
             log.write('unanswered', `${node} is not responding; retrying`, { node });
