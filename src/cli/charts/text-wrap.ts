@@ -1,27 +1,11 @@
 /** Wraps and truncates text for SVG, which has no automatic line wrapping. */
 
 import columnsOf from 'string-width';
+import { wordsOf, wrapWords } from '../../common/word-wrap';
 
 /** Wraps at spaces, and inside any word that is longer than a line. */
 export function wrapText(text: string, columns: number): string[] {
-  const lines: string[] = [];
-  let last = '';
-  for (const part of text.split(/(?<= )/)) {
-    if (columnsOf(last + part.trimEnd()) <= columns) {
-      last += part;
-      continue;
-    }
-    if (last !== '') lines.push(last.trimEnd());
-    last = '';
-    for (const character of part) {
-      if (columnsOf(last + character) > columns) {
-        lines.push(last);
-        last = '';
-      }
-      last += character;
-    }
-  }
-  return [...lines, last.trimEnd()];
+  return wrapWords(wordsOf(text.trimEnd()), columns, { widthOf: columnsOf, splitsLongWords: true });
 }
 
 /** Truncates `text` with an ellipsis if it is wider than `columns`. */

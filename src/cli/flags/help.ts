@@ -3,6 +3,7 @@
  * it wraps examples so that they can no longer be pasted into a shell.
  */
 
+import { wordsOf, wrapWords } from '../../common/word-wrap';
 import type { Command, CommandGroup } from '../commands/command';
 import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
 import { wrapTerminalLine } from '../terminal/word-wrap';
@@ -28,9 +29,9 @@ export function formatProgramHelp(
   const column = descriptionColumn(groups.flatMap(rowsOf));
   const { name } = defaultCommand;
   return joinSections([
-    wrapWords(ABOUT, helpWidth()),
+    wrapProse(ABOUT, helpWidth()),
     ...groups.map((group) => formatSection(group.title, rowsOf(group), column)),
-    wrapWords(
+    wrapProse(
       `Add --help to any command to list its options. The default command is ${name}, which takes the following arguments and options.`,
       helpWidth(),
     ),
@@ -41,7 +42,7 @@ export function formatProgramHelp(
 export function formatCommandHelp(command: Command): string {
   return joinSections([
     [formatUsage(command)],
-    wrapWords(command.describe, helpWidth()),
+    wrapProse(command.describe, helpWidth()),
     ...formatDeclarations(readDeclarations(command)),
   ]);
 }
@@ -90,7 +91,7 @@ function formatExample(command: string, description: string): string[] {
   const prefix = `${INDENT}# `;
   const line = INDENT + command.replaceAll('$0', () => PROGRAM);
   return [
-    ...wrapWords(description, helpWidth() - prefix.length).map((text) => prefix + text),
+    ...wrapProse(description, helpWidth() - prefix.length).map((text) => prefix + text),
     ...wrapTerminalLine(line, helpWidth(), ({ length }) => length),
   ];
 }
@@ -111,7 +112,7 @@ function formatSection(
   const lines = rows.flatMap(([term, description]) => {
     const head = INDENT + term;
     const fits = (head + GAP).length <= column;
-    const body = wrapWords(description, helpWidth() - column).map(
+    const body = wrapProse(description, helpWidth() - column).map(
       (text, i) => (fits && i === 0 ? head : '').padEnd(column) + text,
     );
     return fits ? body : [head, ...body];
@@ -120,7 +121,6 @@ function formatSection(
 }
 
 /** Wraps at spaces. A word longer than `width` is left whole. */
-function wrapWords(text: string, width: number): string[] {
-  const line = new RegExp(`\\S.{0,${Math.max(0, width - 1)}}(?= |$)|\\S+`, 'gm');
-  return text.match(line) ?? [''];
+function wrapProse(text: string, width: number): string[] {
+  return text.split('\n').flatMap((line) => wrapWords(wordsOf(line), width));
 }

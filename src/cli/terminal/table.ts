@@ -1,6 +1,7 @@
 /** Formats borderless tables with aligned columns. */
 
 import columnsOf from 'string-width';
+import { wrapWords } from '../../common/word-wrap';
 import { stdoutColumns } from './terminal';
 
 export interface Column {
@@ -73,15 +74,5 @@ function wrapRow(cells: readonly string[], widths: readonly number[]): string[][
 function wrapCell(cell: string, width: number): string[] {
   if (columnsOf(cell) <= width) return [cell];
   const parts = cell.match(new RegExp(`[^ ./]{1,${width - 1}}[ ./]?|[ ./]`, 'gu')) ?? [];
-  const lines: string[] = [];
-  let last = '';
-  for (const part of parts) {
-    if (columnsOf(last + part.trimEnd()) <= width) {
-      last += part;
-    } else {
-      lines.push(last.trimEnd());
-      last = part;
-    }
-  }
-  return [...lines, last];
+  return wrapWords(parts, width, { widthOf: columnsOf });
 }

@@ -1,5 +1,6 @@
 /** Wraps lines to the terminal width. */
 
+import { wordsOf, wrapWords } from '../../common/word-wrap';
 import { PROGRAM } from '../process/program-name';
 import { detectShell } from '../../io/detect-shell';
 
@@ -35,29 +36,12 @@ export function wrapTerminalLine(
   const indent = ' '.repeat(label || INDENT);
   const blank = line.indexOf(` ${PROGRAM} `, Math.max(0, label - 1));
   const command = blank < 0 ? undefined : line.slice(blank + 1);
-  const prose = blank < 0 ? line.slice(label) : line.slice(label, Math.max(label, blank));
-  const parts = [
-    ...(prose === '' ? [] : prose.split(' ')),
-    ...(command === undefined ? [] : [command]),
-  ];
-  const lines: string[] = [];
-  let last = line.slice(0, label);
-  let remaining = columns - widthOf(last);
-  for (const [i, part] of parts.entries()) {
-    const width = widthOf(part);
-    if (width >= remaining && i > 0) {
-      lines.push(last);
-      last = indent;
-      remaining = columns - indent.length;
-    } else if (i > 0) {
-      last += ' ';
-      remaining--;
-    }
-    last += part;
-    remaining -= width;
-  }
-  if (command === undefined) return [...lines, last];
-  const before = last.slice(0, last.length - command.length);
+  const [first, ...rest] = wordsOf(line.slice(label, blank < 0 ? undefined : blank + 1));
+  const words = [line.slice(0, label) + first!, ...rest];
+  if (command === undefined) return wrapWords(words, columns, { indent, widthOf });
+  const parts = first === '' ? [words[0]! + command] : [...words, command];
+  const lines = wrapWords(parts, columns, { indent, widthOf });
+  const before = lines.pop()!.slice(0, -command.length);
   return [...lines, ...wrapCommand(before, command, columns, widthOf)];
 }
 

@@ -1,28 +1,20 @@
 /** Word wrapping and truncation for 80-column output. */
 
+import { wrapWords } from '../../../common/word-wrap';
+
 export const WIDTH = 80;
 
-/** Matches a digit, a space and a time unit, as in `5 ms`. Lines are not broken at such a space. */
-const BEFORE_TIME_UNIT = /^\d (s|ms|us)\b/;
+/** Matches after each space, except for one between a digit and a time unit, as in `5 ms`. */
+const BREAK = /(?<= )(?!(?<=\d )(?:s|ms|us)\b)/;
 
 /**
  * Wraps a line with a hanging indent. Splits words that do not fit on a line, and keeps a number
  * together with its time unit.
  */
 export function wrapLine(line: string): string[] {
+  if (line.length <= WIDTH) return [line];
   const indent = `${/^ {0,38}/.exec(line)![0]}  `;
-  const lines: string[] = [];
-  let last = line;
-  while (last.length > WIDTH) {
-    let space = last.lastIndexOf(' ', WIDTH);
-    if (space > 0 && BEFORE_TIME_UNIT.test(last.slice(space - 1, space + 4))) {
-      space = last.lastIndexOf(' ', space - 1);
-    }
-    const isWord = space <= indent.length;
-    lines.push(last.slice(0, isWord ? WIDTH : space));
-    last = indent + last.slice(isWord ? WIDTH : space + 1);
-  }
-  return [...lines, last];
+  return wrapWords(line.split(BREAK), WIDTH, { indent, splitsLongWords: true });
 }
 
 /**
