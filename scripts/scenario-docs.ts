@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { nodeMessages } from '../src/node/node';
 import { TOKENS_MAX } from '../src/scenario/formats/yaml/document';
 import { YAML_BYTES_MAX } from '../src/scenario/formats/yaml/read';
-import { jsonSchema, type JsonSchema as Schema } from '../src/scenario/schema/schema';
+import type { JsonSchema as Schema } from '../src/scenario/schema/json-schema';
+import { jsonSchema, publishedSchema } from '../src/scenario/schema/schema';
 import { withTables } from './protocol-docs';
 import { withTypes } from './type-docs';
 import { validatorsSource, inputTypesSource } from './scenario-types';
@@ -182,11 +183,10 @@ function valueOf(schema: Schema): string {
 }
 
 if (require.main === module) {
-  const schema = jsonSchema();
   const top = join(__dirname, '..');
-  writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(schema, null, 2));
+  writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(publishedSchema(), null, 2));
   const reference = join(top, 'docs', 'reference');
-  writeFileSync(join(reference, 'scenarios.md'), scenarioDocs(schema));
+  writeFileSync(join(reference, 'scenarios.md'), scenarioDocs(jsonSchema()));
   writeFileSync(join(top, 'src', 'scenario', 'generated', 'input-types.ts'), inputTypesSource());
   writeFileSync(join(top, 'src', 'scenario', 'generated', 'validators.ts'), validatorsSource());
   const membership = join(reference, 'membership.md');

@@ -141,7 +141,7 @@ export function validatorsSource(): string {
   ].join('\n');
   return [
     `/**\n * Validators for the sections of a scenario, and the types of its faults and checks.\n * ${GENERATED_NOTICE}\n */\n`,
-    "import type { Address } from '../../node/address';",
+    "import type { Address } from '../../node/base/address';",
     "import type { LogOptions } from '../../node/storage/storage-options';",
     "import type { StoreOptions } from '../../node/store/store';",
     "import type { DiskOptions } from '../../simulation/disk';",

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenarioDocs } from '../../scripts/scenario-docs';
 import { validatorsSource, inputTypesSource } from '../../scripts/scenario-types';
-import { jsonSchema } from '../../src/scenario/schema/schema';
+import { jsonSchema, publishedSchema } from '../../src/scenario/schema/schema';
 import { ROOT } from '../support/cli-program';
 import { problemsIn, SHIPPED_YAML } from '../support/yaml-files';
 
@@ -15,7 +15,21 @@ test('the scenario reference is up to date', () => {
 
 test('scenario.schema.json is up to date', () => {
   const shipped = readFileSync(join(ROOT, 'scenario.schema.json'), 'utf8');
-  expect({ [GENERATED]: JSON.parse(shipped) as unknown }).toEqual({ [GENERATED]: jsonSchema() });
+  expect({ [GENERATED]: JSON.parse(shipped) as unknown }).toEqual({
+    [GENERATED]: publishedSchema(),
+  });
+});
+
+test('the published schema equals the full one once its references are resolved', () => {
+  const { $defs, ...published } = publishedSchema();
+  const resolve = (schema: unknown): unknown =>
+    JSON.parse(JSON.stringify(schema), (_, value: { $ref?: string } | null) => {
+      if (value?.$ref === undefined) return value;
+      const { $ref, ...annotations } = value;
+      return { ...(resolve($defs![$ref.replace('#/$defs/', '')]) as object), ...annotations };
+    });
+  expect(resolve(published)).toEqual(jsonSchema());
+  expect(Object.keys($defs!)).toEqual(expect.arrayContaining(['time', 'latency', 'expect']));
 });
 
 test.each([

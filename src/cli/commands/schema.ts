@@ -14,8 +14,8 @@ export const schema = command({
   run: async ({ _: rest }) => {
     const [word] = collectPositionals([], rest, 'schema');
     if (word !== undefined) throw new InputError(word, 'schema takes no arguments');
-    const { jsonSchema } = await import('../../scenario/schema/schema.js');
-    printLine(formatJson(jsonSchema()));
+    const { publishedSchema } = await import('../../scenario/schema/schema.js');
+    printLine(formatJson(publishedSchema()));
     return 0;
   },
 });

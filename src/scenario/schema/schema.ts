@@ -8,6 +8,7 @@ import { duration, text, tickLength } from './core/scalar-kinds';
 import { network } from './keys/network';
 import { workload } from './keys/workload';
 import { expectationSchema } from './expectations';
+import { type JsonSchema, withSharedDefinitions } from './json-schema';
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
 
@@ -48,25 +49,7 @@ export function scenarioSchemaWith(protocols: Protocols): typeof scenarioSchema 
  */
 export type ScenarioDocument = z.output<typeof scenarioSchema>;
 
-/**
- * The subset of JSON Schema that ringsim emits. The custom `x-` keywords are used to generate the
- * reference documentation.
- */
-export interface JsonSchema {
-  readonly type?: string | string[];
-  readonly description?: string;
-  readonly enum?: readonly string[];
-  readonly default?: string | number | boolean;
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
-  readonly required?: readonly string[];
-  readonly items?: JsonSchema;
-  readonly anyOf?: readonly JsonSchema[];
-  readonly 'x-is'?: string;
-  readonly 'x-unit'?: string;
-  readonly 'x-range'?: string;
-  readonly 'x-default'?: string;
-}
-
+/** Returns the schema as a tree without references, for code that walks it. */
 export function jsonSchema(): JsonSchema {
   const schema = z.toJSONSchema(scenarioSchema, {
     io: 'input',
@@ -78,4 +61,9 @@ export function jsonSchema(): JsonSchema {
     },
   });
   return { ...(schema as JsonSchema), title: 'ringsim scenario' } as JsonSchema;
+}
+
+/** Returns the schema for editors, in which each repeated part appears once, under `$defs`. */
+export function publishedSchema(): JsonSchema {
+  return withSharedDefinitions(jsonSchema());
 }

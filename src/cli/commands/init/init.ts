@@ -22,9 +22,9 @@ export const init = command({
     const [directory = '.', ...more] = given;
     if (more.length > 0)
       throw new InputError(PROGRAM, 'the init command accepts only one directory');
-    const { jsonSchema } = await import('../../../scenario/schema/schema.js');
+    const { publishedSchema } = await import('../../../scenario/schema/schema.js');
     const texts = template === undefined ? starterFiles() : projectFiles(template);
-    texts.set(SCHEMA, `${JSON.stringify(jsonSchema(), null, 2)}\n`);
+    texts.set(SCHEMA, `${JSON.stringify(publishedSchema(), null, 2)}\n`);
     const existing = [...texts.keys()].find((name) => existsSync(join(directory, name)));
     if (existing !== undefined) {
       throw new InputError(join(directory, existing), 'already exists; nothing was written');

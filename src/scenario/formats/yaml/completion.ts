@@ -1,7 +1,8 @@
 /** Autocompletion and hover text for scenario files, derived from the JSON Schema. */
 
 import { isMap, isScalar, isSeq, parseDocument, type Scalar } from 'yaml';
-import { jsonSchema, type JsonSchema } from '../../schema/schema';
+import type { JsonSchema } from '../../schema/json-schema';
+import { jsonSchema } from '../../schema/schema';
 
 export interface Suggestion {
   readonly word: string;
