@@ -140,7 +140,7 @@ bench-page: build
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=dist/bench-page.js
 	node dist/bench-page.js
 
-# Updates the golden fingerprints. Explain the change in the commit message.
+# Updates the golden fingerprints and transcripts. Explain the change in the commit message.
 golden: build
 	UPDATE_GOLDEN=1 $(BIN)/jest --ci golden
 
