@@ -7,6 +7,7 @@ import { maxClientConnections } from '../net/connection-limit';
 import { NodeListener } from '../net/listener';
 import type { Certificates, Contact } from '../net/tls';
 import { RespServer } from '../resp/resp-server';
+import { CacheProbe } from './cache-probe';
 import { ProxyStore } from './proxy-store';
 
 /** The proxy requires `password` from its clients, and sends the same password to the nodes. */
@@ -14,10 +15,13 @@ export interface ProxyOptions extends SocketHostOptions, Contact {
   /** The proxy's own TLS credentials. If they are set, its clients must use TLS. */
   readonly certificates?: Certificates | undefined;
   readonly version: string;
+  /** Called if the proxy has a cache that the cluster rejects. The proxy then stays unhealthy. */
+  readonly onCacheRejected?: () => void;
 }
 
 export class ProxyServer {
   private readonly host: SocketHost;
+  private readonly probe: CacheProbe | undefined;
   private readonly store: InstrumentedStore;
   private readonly resp: RespServer;
   private readonly listener: NodeListener;
@@ -27,6 +31,7 @@ export class ProxyServer {
     const connectionsMax = maxClientConnections();
     const info = () => ({ Server: { ringsim_version: version, tcp_port: port } });
     this.host = new SocketHost(options);
+    this.probe = options.cache && new CacheProbe(options, () => options.onCacheRejected?.());
     this.store = new InstrumentedStore(new ProxyStore(this.host), info);
     this.resp = new RespServer(this.store, { password, connectionsMax });
     this.listener = new NodeListener({
@@ -50,13 +55,15 @@ export class ProxyServer {
       await server.listener.open(options);
       return server;
     } catch (error) {
+      server.probe?.close();
       server.host.close();
       throw error;
     }
   }
 
   healthProblem(): string | undefined {
-    return this.host.client.owners().length === 0 ? 'no node has responded yet' : undefined;
+    if (this.host.client.owners().length === 0) return 'no node has responded yet';
+    return this.probe?.hasPassed === false ? 'no node has accepted the cache yet' : undefined;
   }
 
   metricsSnapshot(): ProxySnapshot {
@@ -65,6 +72,7 @@ export class ProxyServer {
 
   /** Stops accepting commands, and resolves once those in flight have been answered. */
   async close(): Promise<void> {
+    this.probe?.close();
     await Promise.all([this.listener.close(), this.resp.close()]);
     this.host.close();
   }

@@ -1,6 +1,7 @@
 /** `proxy`: gives Redis clients one address for a whole cluster. */
 
 import type { Argv } from 'yargs';
+import { InputError } from '../../../common/input-error';
 import { mapDefined } from '../../../common/omit-undefined';
 import { seedsOf } from '../../../node/cluster/seeds';
 import type { ProxyServer } from '../../../server/proxy/proxy-server';
@@ -12,6 +13,9 @@ import { command, requireNoPositionals } from '../command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
+
+const NO_CACHE =
+  'the cluster uses replication.clock: vector, and a cache cannot hold siblings; remove --cache';
 
 export const proxy = command({
   name: 'proxy',
@@ -31,9 +35,12 @@ export const proxy = command({
     const { ProxyServer } = await import('../../../server/proxy/proxy-server.js');
     const log = new ServeLog('proxy', 'text');
     const nodes = new NodeWatcher(seeds, log, redisCliCommand(port, access));
-    const stopped = new Promise((resolve) =>
-      process.once('SIGINT', resolve).once('SIGTERM', resolve),
-    );
+    let stop: (error?: InputError) => void;
+    const stopped = new Promise<InputError | undefined>((resolve) => (stop = resolve));
+    const onSignal = () => {
+      stop();
+    };
+    process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
     const server = await ProxyServer.start({
       host,
       port,
@@ -42,6 +49,9 @@ export const proxy = command({
       cache,
       seeds: () => nodes.seeds,
       version: VERSION,
+      onCacheRejected: () => {
+        stop(new InputError('--cache', NO_CACHE));
+      },
       onNodeStatus: (node, problem) => {
         nodes.onStatus(node, problem);
       },
@@ -49,8 +59,9 @@ export const proxy = command({
     try {
       const metrics = metricsAddress && (await startMetricsServer(metricsAddress, server));
       log.write('starting', `proxy listening on ${host}:${port}, joining ${join.join(' ')}`);
-      await stopped;
+      const error = await stopped;
       metrics?.close().closeAllConnections();
+      if (error !== undefined) throw error;
     } finally {
       await server.close();
     }
