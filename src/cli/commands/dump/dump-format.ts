@@ -79,6 +79,12 @@ export function isHeader(line: string): boolean {
   );
 }
 
+/** Whether a line has exactly the fields of an entry or of the trailer. */
+export function isBodyLine(line: string): boolean {
+  const names = Object.keys(parseObject(line) ?? {}).sort();
+  return /^(?:(?:expiresAt,)?key,(?:siblings,)?value(?:Base64)?|end,keys)$/.test(names.join());
+}
+
 /** Parses a line after the header. Returns an entry, or the number of keys in the trailer. */
 export function parseLine(line: string): DumpEntry | number {
   const fields = parseObject(line);

@@ -1,12 +1,14 @@
 /** Reads the input of `restore`: a dump, or a plain JSON object. */
 
 import { InputError } from '../../../common/input-error';
-import { type DumpEntry, FormatError, isHeader, parseLine } from './dump-format';
+import { type DumpEntry, FormatError, isBodyLine, isHeader, LINE_BYTES_MAX, parseLine } from './dump-format';
 import { plainEntries } from './plain-object';
 import { type ReadAt, TextScanner } from './text-scanner';
 
-/** How much of the first line is checked for a header. A plain object can be one huge line. */
-const HEADER_BYTES_MAX = 4096;
+/** How much of the first line is examined. A plain object can be one huge line. */
+const FIRST_LINE_BYTES_MAX = LINE_BYTES_MAX / 2;
+const NO_HEADER =
+  'this line belongs to a dump, but the header line of the dump is missing; restore the whole dump, or to import the fields as keys, put each on its own line';
 
 /**
  * Yields the entries of a file in order. The file is known to be valid only after the last entry.
@@ -16,7 +18,9 @@ const HEADER_BYTES_MAX = 4096;
 export function* readEntries(name: string, read: ReadAt): Generator<DumpEntry, void> {
   let scanner = new TextScanner(read);
   try {
-    if (scanner.peek() === '{' && isHeader(takeHeader(scanner))) yield* dumpEntries(scanner);
+    const first = scanner.peek() === '{' ? takeFirstLine(scanner) : '';
+    if (isHeader(first)) yield* dumpEntries(scanner);
+    else if (isBodyLine(first)) throw new FormatError(NO_HEADER);
     else {
       scanner = new TextScanner(read);
       yield* plainEntries(scanner);
@@ -28,10 +32,10 @@ export function* readEntries(name: string, read: ReadAt): Generator<DumpEntry, v
   }
 }
 
-function takeHeader(scanner: TextScanner): string {
+function takeFirstLine(scanner: TextScanner): string {
   let length = 0;
   // Stop only at an ASCII byte, so that no character is split.
-  return scanner.takeUntil((byte) => ++length > HEADER_BYTES_MAX && byte < 0x80);
+  return scanner.takeUntil((byte) => ++length > FIRST_LINE_BYTES_MAX && byte < 0x80);
 }
 
 function* dumpEntries(scanner: TextScanner): Generator<DumpEntry, void> {

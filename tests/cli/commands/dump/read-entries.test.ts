@@ -111,6 +111,22 @@ test('a plain object may use the field names of the header, and keeps long numbe
   ]);
 });
 
+test.each([
+  formatEntry({ key: 'a', value: Buffer.from('1') }),
+  formatEntry({ key: 'a', value: Buffer.alloc(100_000, 0xff), expiresAt: 5 }),
+  formatTrailer(0),
+  dumpOf([{ key: 'a', value: Buffer.from('1') }]).slice(HEADER.length),
+])('rejects the lines of a dump without its header (%#)', (content) => {
+  expect(() => read(content)).toThrow(/^f:1: .* the header line of the dump is missing/);
+});
+
+test('a plain object on several lines may use the field names of an entry', () => {
+  expect(pairs(read('{"key":"a",\n"value":"1"}'))).toEqual([
+    ['key', 'a'],
+    ['value', '1'],
+  ]);
+});
+
 test('reads the longest possible line', () => {
   const entry = { key: '\x01'.repeat(1024), value: Buffer.alloc(1_048_576, 1) };
   expect(read(dumpOf([entry]))[0]!.value.equals(entry.value)).toBe(true);
@@ -126,10 +142,7 @@ test.each<[string, string | Buffer]>([
   ['f:2: "key" must be a string', withLine('{"value":""}')],
   ['f:2: the last line reports 1 keys, but the file contains 0', HEADER + formatTrailer(1)],
   ['f:3: unexpected text after the trailer', dumpOf([]) + dumpOf([])],
-  [
-    'f:2: unexpected text after the JSON object',
-    withLine('{"key":"a","value":""}').slice(HEADER.length),
-  ],
+  ['f:2: unexpected text after the JSON object', '{"a":""}\n{"b":""}'],
   ['f:2: the key is 0 bytes long', '{\n"":""}'],
   ['f:1: the key is 1026 bytes long', `{"${'é'.repeat(513)}":""}`],
   ['f:1: the key must not start with U+0000', '{"\\u0000a":""}'],
