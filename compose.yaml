@@ -1,12 +1,12 @@
 # A three-node cluster. Create the two secrets first:
-#   mkdir secrets
+#   mkdir -m 700 secrets
 #   openssl rand -hex 32 > secrets/password
 #   openssl rand -hex 32 > secrets/secret
+#   chmod 644 secrets/*
 name: ringsim
 
-x-node: &node
+x-node: &node # Each service gets its own tag, because parallel builds of one tag conflict.
   build: .
-  image: ringsim
   # The init process forwards signals even during startup, so `stop` always ends a node cleanly.
   init: true
   restart: unless-stopped

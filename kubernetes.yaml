@@ -73,6 +73,12 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+            # The heap size sets the node's memory limit. Keep it at half of the container's memory.
+            - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+          # There is no CPU limit, because a throttled node delays its heartbeats.
+          resources:
+            requests: { cpu: '1', memory: 2Gi }
+            limits: { memory: 2Gi }
           ports:
             - { name: resp, containerPort: 7000 }
             - { name: metrics, containerPort: 9000 }

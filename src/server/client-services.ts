@@ -12,6 +12,7 @@ import { libraryHandler } from './library-handler';
 import { RouterStore } from './router-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './admin/ring-operator';
+import { fsyncOf } from './config/describe-settings';
 import type { ServeOptions } from './config/serve-options';
 import type { TrafficCounter } from './net/traffic-counter';
 import { type LatencyObserver, InstrumentedStore } from './metrics/instrumented-store';
@@ -33,19 +34,21 @@ export class ClientServices {
     observer: LatencyObserver | undefined,
     private readonly recording: { readonly isRecording: boolean } | undefined,
   ) {
-    const { id, port, version = '', password } = options;
+    const { id, port, version = '', password, settings } = options;
     const info = () => ({
       ...clusterInfo(withNodeIds(active, active.status())),
       foreign_nodes: active.foreignNodes().join(' '),
     });
     const server = { ringsim_version: version, node: id, tcp_port: port };
+    const withoutAtomic = settings.store!.atomic === true ? 'pending' : 'off';
     const sections = () => ({
       Server: { ...server, recording: Number(recording?.isRecording ?? false) },
+      Persistence: { storage_engine: settings.storage!.kind, fsync: fsyncOf(settings) },
       Stats: {
         evicted_request_ids: active.evictedRequestIds(),
         tracking_clients: active.cacheReaders().sessions,
       },
-      Cluster: info(),
+      Cluster: { ...info(), atomic_operations: active.isAtomic() ? 'on' : withoutAtomic },
     });
     this.store = new InstrumentedStore(new RouterStore(active), sections, observer);
     this.operator = new RingOperator({

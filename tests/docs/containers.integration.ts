@@ -1,10 +1,11 @@
 /** Tests the Dockerfile and compose.yaml without a container runtime. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { Redis } from 'ioredis';
 import { parse } from 'yaml';
 import { ENVIRONMENT, ROOT } from '../support/cli-program';
@@ -32,6 +33,18 @@ test('the Dockerfile copies only files that exist, and runs serve', () => {
   expect(copied).toEqual(expect.arrayContaining(['Application', 'proto']));
   expect(copied.filter((name) => !existsSync(join(ROOT, name)))).toEqual([]);
   expect(text).toContain('ENTRYPOINT ["./Application", "serve"]');
+});
+
+test('as process 1, the program exits on SIGTERM unless a command handles the signal', () => {
+  const exit = jest.fn();
+  const fake = Object.assign(new EventEmitter(), { pid: 1, argv: [], exit });
+  const require = () => ({ join, existsSync: () => true });
+  const launcher = readFileSync(join(ROOT, 'Application'), 'utf8');
+  runInNewContext(launcher, { process: fake, require, __dirname: ROOT });
+  fake.once('SIGTERM', () => undefined).emit('SIGTERM');
+  expect(exit).not.toHaveBeenCalled();
+  fake.emit('SIGTERM');
+  expect(exit).toHaveBeenCalledWith(143);
 });
 
 test('the nodes of compose.yaml form a cluster, become healthy and stop cleanly', async () => {

@@ -1,6 +1,7 @@
 /** A single node on a real socket and data directory. */
 
 import { mkdirSync } from 'node:fs';
+import { readSettings } from '../../src/server/config/settings';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { call } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
@@ -30,6 +31,19 @@ test('values, TTLs and deletes survive a restart', async () => {
   expect(await send('DBSIZE')).toBe(2);
   const [, keys] = (await send('SCAN', '0', 'COUNT', '100')) as [string, string[]];
   expect(keys.sort()).toEqual(['k', 'short']);
+});
+
+test.each([
+  ['{}', 'fsync:always', 'atomic_operations:on'],
+  [
+    '{ storage: { fsync: never }, replication: { r: 1, w: 3 } }',
+    'fsync:never',
+    'atomic_operations:off',
+  ],
+])('INFO shows the guarantees of %s', async (cluster, ...fields) => {
+  await nodes.start(1, { settings: readSettings('c', Buffer.from(`cluster: ${cluster}`)) });
+  const lines = String(await send('INFO')).split('\r\n');
+  expect(lines).toEqual(expect.arrayContaining(['storage_engine:log', 'loading:0', ...fields]));
 });
 
 test('startup fails on a locked directory, an unreadable directory or a port in use', async () => {

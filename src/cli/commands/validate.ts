@@ -1,4 +1,4 @@
-/** `validate`: checks scenario files without running them. */
+/** `validate`: checks scenarios and server configuration files without running them. */
 
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
@@ -7,6 +7,8 @@ import { command, requireScenarioFiles } from './command';
 import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { loadColors, printLine, warn } from '../terminal/terminal';
+import { durabilityWarning, summarizeSettings } from '../../server/config/describe-settings';
+import { loadSettingsIfConfig } from '../flags/config-file';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../scenario/builder/plugins';
@@ -16,7 +18,7 @@ const BAD_INPUT = 2;
 export const validate = command({
   name: 'validate',
   words: '[files..]',
-  describe: 'Check scenario files without running them',
+  describe: 'Check scenario and --config files without running them',
   flags: validateFlags,
   run: async (flags) =>
     validateFiles(requireScenarioFiles(flags, 'validate'), flags, await loadPlugins(flags)),
@@ -27,13 +29,13 @@ function validateFlags(flags: Argv) {
     .positional('files', {
       type: 'string',
       array: true,
-      describe: 'Scenario files to validate',
+      describe: 'Scenario files, or configuration files for "serve --config"',
     } as const)
     .example('$0 validate testcases/minority.yaml', 'Validate one scenario')
     .example('$0 validate testcases/*', 'Validate all files in a directory');
 }
 
-/** Validates each file. Returns exit code 0 if all are valid scenarios, otherwise 2. */
+/** Validates each file. Returns exit code 0 if all are valid, otherwise 2. */
 async function validateFiles(
   files: readonly string[],
   paths: PluginPaths,
@@ -41,14 +43,18 @@ async function validateFiles(
 ): Promise<number> {
   printLine(`Validating ${count(files.length, 'file')}`);
   let wrong = 0;
+  const scenarios: string[] = [];
   for (const file of files) {
     try {
-      const [read] = readScenarios([file], undefined, plugins);
-      const scenario = read!.scenarioFor(DEFAULT_SEED);
-      const { faults, expect, expectFailure } = scenario;
-      const checks = expect.length + expectFailure.length;
-      const plan = `${count(faults.length, 'fault')}, ${count(checks, 'check')}`;
-      printLine(escapeControlCharacters(`${file}: ${formatTitle(scenario)}; ${plan}`));
+      const settings = await loadSettingsIfConfig(file);
+      if (settings === undefined) scenarios.push(file);
+      const summary =
+        settings === undefined
+          ? summarizeScenario(file, plugins)
+          : `server configuration; ${summarizeSettings(settings)}`;
+      printLine(escapeControlCharacters(`${file}: ${summary}`));
+      const warning = settings && durabilityWarning(settings);
+      if (warning !== undefined) warn(escapeControlCharacters(`warning: ${file}: ${warning}`));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       wrong++;
@@ -59,15 +65,25 @@ async function validateFiles(
   if (wrong === 0) {
     const words =
       files.length === 1 ? 'The file is valid.' : `All ${files.length} files are valid.`;
-    printLine(
-      `${color.green(words)} To run: ${formatCommand('run', ...files)}${formatPluginFlags(paths)}`,
-    );
+    const next =
+      scenarios.length === 0
+        ? 'To use a configuration, pass it to serve or cluster with --config.'
+        : `To run: ${formatCommand('run', ...scenarios)}${formatPluginFlags(paths)}`;
+    printLine(`${color.green(words)} ${next}`);
     return 0;
   }
   printLine(
     color.red(`${wrong} of ${count(files.length, 'file')} ${wrong === 1 ? 'has' : 'have'} errors.`),
   );
   return BAD_INPUT;
+}
+
+function summarizeScenario(file: string, plugins: Plugins): string {
+  const [read] = readScenarios([file], undefined, plugins);
+  const scenario = read!.scenarioFor(DEFAULT_SEED);
+  const { faults, expect, expectFailure } = scenario;
+  const checks = expect.length + expectFailure.length;
+  return `${formatTitle(scenario)}; ${count(faults.length, 'fault')}, ${count(checks, 'check')}`;
 }
 
 function count(number: number, what: string): string {

@@ -32,6 +32,8 @@ export interface NodeQueries {
   isAdmitted(peer: Address, session: number): boolean;
   /** The `--join` addresses at which a member of another cluster is running. */
   foreignNodes(): string[];
+  /** Whether the cluster has enabled atomic operations. */
+  isAtomic(): boolean;
   /** The number of request IDs that were forgotten early to limit memory use. */
   evictedRequestIds(): number;
   /** The state of the table of clients that cache this node's keys. */
@@ -55,6 +57,7 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     isUp: (number) => node.isUp(number),
     isAdmitted: (peer, given) => peers.admitted(peer)?.session === given,
     foreignNodes: () => active.foreignNodes(),
+    isAtomic: () => identityStore.isAtomic,
     evictedRequestIds: () =>
       active.deduplicator.votes.evictions + (node.atomic?.acceptor.requests.evictions ?? 0),
     cacheReaders: () => active.readers.status(),

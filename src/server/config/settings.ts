@@ -3,6 +3,7 @@
 import { InputErrors } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
 import { YamlDocument } from '../../scenario/formats/yaml/document';
+import { isMap } from '../../scenario/formats/yaml/preset';
 import { YAML_BYTES_MAX } from '../../scenario/formats/yaml/read';
 import {
   type ClusterSettings,
@@ -18,6 +19,15 @@ export type { ClusterSettings };
 
 export function defaultSettings(): ClusterSettings {
   return readSettings('settings', new Uint8Array());
+}
+
+/** Whether a YAML file is a config file: unlike a scenario, it has only `cluster`, without `nodes`. */
+export function isConfigFile(file: string, bytes: Uint8Array): boolean {
+  if (bytes.length > YAML_BYTES_MAX) return false;
+  const { tree } = new YamlDocument(decodeText(file, bytes));
+  if (!isMap(tree) || Object.keys(tree).join() !== 'cluster') return false;
+  const { cluster } = tree;
+  return isMap(cluster) && !('nodes' in cluster);
 }
 
 /**

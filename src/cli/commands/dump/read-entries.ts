@@ -1,7 +1,14 @@
 /** Reads the input of `restore`: a dump, or a plain JSON object. */
 
 import { InputError } from '../../../common/input-error';
-import { type DumpEntry, FormatError, isBodyLine, isHeader, LINE_BYTES_MAX, parseLine } from './dump-format';
+import {
+  type DumpEntry,
+  FormatError,
+  isBodyLine,
+  isHeader,
+  LINE_BYTES_MAX,
+  parseLine,
+} from './dump-format';
 import { plainEntries } from './plain-object';
 import { type ReadAt, TextScanner } from './text-scanner';
 
