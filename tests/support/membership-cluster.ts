@@ -6,13 +6,14 @@ import type { Membership, MembershipListener } from '../../src/node/membership/c
 import { membershipEvents } from '../../src/node/membership/core/membership-events';
 import type { Catalog } from '../../src/node/base/message';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
-import { Kernel } from '../../src/simulation/kernel';
+import { ClusterWithViews } from './kernel-cluster';
 
 export interface Recorded {
   readonly time: number;
   readonly node: Address;
   readonly kind: string;
   readonly member: Address;
+  readonly incarnation: number;
 }
 
 export interface MembershipClusterOptions {
@@ -20,86 +21,72 @@ export interface MembershipClusterOptions {
   readonly create: (host: Host, listener: MembershipListener) => Membership;
   readonly nodes: number;
   readonly seed?: string;
-  readonly network?: Partial<NetworkOptions>;
+  readonly network?: Partial<NetworkOptions> | undefined;
 }
 
-const NO_OP_LISTENER: MembershipListener = {
-  joined: () => undefined,
-  returned: () => undefined,
-  suspected: () => undefined,
-  aliveAgain: () => undefined,
-  removed: () => undefined,
-  left: () => undefined,
-};
-
-export class MembershipCluster {
-  readonly simulation: Kernel;
+export class MembershipCluster extends ClusterWithViews {
   readonly events: Recorded[] = [];
+  /** Each node's listener notifications, across all its boots. */
+  readonly notifications: string[][];
   private readonly memberships = new Map<Address, Membership>();
 
-  constructor({ messages, create, nodes, seed = '1', network }: MembershipClusterOptions) {
-    this.simulation = new Kernel({
-      seed,
-      nodes,
-      nodeOrder: 'arrival',
-      checkMessages: true,
-      network: {
-        delay: { distribution: 'uniform', minTicks: 1, maxTicks: 5 },
-        maxMessageBytes: 1400,
-        maxInFlight: 1_000_000,
-        ...network,
+  constructor({ messages, create, ...options }: MembershipClusterOptions) {
+    const program = {
+      messages,
+      events: membershipEvents,
+      create: (host: Host) => {
+        const membership = create(host, listenerOf(this.notifications[host.self]!));
+        this.memberships.set(host.self, membership);
+        return programOf(membership);
       },
-      disk: { latencyTicks: 0, maxRecords: 10 },
-      program: {
-        messages,
-        events: membershipEvents,
-        create: (host) => {
-          const membership = create(host, NO_OP_LISTENER);
-          this.memberships.set(host.self, membership);
-          return programOf(membership);
-        },
-      },
-    });
+    };
+    super({ ...options, program });
+    this.notifications = Array.from({ length: options.nodes + 1 }, () => []);
     this.simulation.subscribe({
       kinds: membershipEvents.kinds().map(({ name }) => name),
       on: ({ time, node, kind, data }) => {
-        const { member = 0 } = data as { readonly member?: Address };
-        this.events.push({ time, node, kind, member });
+        const { member = 0, incarnation = 0 } = data as Partial<Recorded>;
+        this.events.push({ time, node, kind, member, incarnation });
       },
     });
   }
 
-  /** Starts nodes `first` to `last`, `apart` ticks apart. */
-  start(first: Address, last: Address, apart = 0): this {
-    for (let node = first; node <= last; node++) {
-      this.simulation.start(node);
-      this.run(apart);
-    }
+  /** Starts nodes 1 to `last`, `apart` ticks apart. */
+  startInTurn(last: Address, apart = 0): this {
+    for (let node = 1; node <= last; node++) this.start(node).run(apart);
     return this;
   }
 
-  run(ticks: number): this {
-    this.simulation.advance(this.simulation.now + ticks);
-    return this;
-  }
-
-  /** The members in a node's view, in ascending order. */
   view(node: Address): Address[] {
     return [...this.memberships.get(node)!.view.members()].sort((a, b) => a - b);
   }
 
-  /** Describes each live node whose view differs from the set of live nodes. */
-  disagreeing(): string[] {
-    const up = this.simulation.upNodes();
-    return up
-      .filter((node) => this.view(node).join() !== up.join())
-      .map((node) => `n${node} sees ${this.view(node).join()}, up are ${up.join()}`);
+  /** Returns the events of one kind, optionally only those about a member or from a tick on. */
+  recorded(
+    kind: string,
+    { member, since = 0 }: { member?: Address; since?: number } = {},
+  ): Recorded[] {
+    return this.events.filter(
+      (event) =>
+        event.kind === kind && event.time >= since && event.member === (member ?? event.member),
+    );
   }
+}
 
-  /** Returns the events of one kind recorded at or after tick `since`. */
-  recorded(kind: string, since = 0): Recorded[] {
-    return this.events.filter((event) => event.kind === kind && event.time >= since);
-  }
+function listenerOf(notifications: string[]): MembershipListener {
+  const notify = (what: string) => (member: number, incarnation?: number) => {
+    notifications.push(
+      [what, `n${member}`, incarnation].filter((part) => part !== undefined).join(' '),
+    );
+  };
+  return {
+    joined: notify('joined'),
+    returned: notify('returned'),
+    suspected: notify('suspected'),
+    aliveAgain: notify('aliveAgain'),
+    removed: notify('removed'),
+    left: notify('left'),
+  };
 }
 
 function programOf(membership: Membership): Program {

@@ -13,7 +13,7 @@ import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
 /** A simulated cluster with the production preset, driven step by step. */
 export class ProductionCluster {
   readonly log: (StartupEvent & { readonly node: Address })[] = [];
-  private readonly application: Application;
+  readonly application: Application;
   private faults = 0;
 
   constructor(options: ScenarioWords, seed = '1', discovery?: Discovery) {

@@ -11,7 +11,7 @@ import type { StoredRecord } from '../../src/node/data/record';
 import type { StoreCompletedEvent, StoreEvent } from '../../src/node/messages/store-events';
 import type { Operation, OperationName } from '../../src/node/messages/store-messages';
 import type { EventView } from '../../src/node/base/events';
-import { Kernel } from '../../src/simulation/kernel';
+import { ClusterWithViews } from './kernel-cluster';
 
 export interface ClusterOptions {
   readonly seed: string;
@@ -37,15 +37,12 @@ interface Inspected {
   };
 }
 
-export class Cluster {
-  readonly simulation: Kernel;
+export class Cluster extends ClusterWithViews {
   readonly completed: StoreCompletedEvent[] = [];
   readonly events: { time: number; node: Address; event: StoreEvent | { kind: string } }[] = [];
   private requests = 0;
-  private readonly nodes: number;
 
   constructor(options: ClusterOptions) {
-    this.nodes = options.nodes ?? 10;
     const introducers = options.introducers ?? [1];
     const membership = {
       protocol: 'heartbeat',
@@ -71,22 +68,16 @@ export class Cluster {
         store: options.store === false ? undefined : store,
         ring: { settings: COURSE_RING, initial: TokenRing.empty(SPACE) },
       });
-    this.simulation = new Kernel({
+    super({
       seed: options.seed,
-      nodes: this.nodes,
+      nodes: options.nodes ?? 10,
       nodeOrder: options.nodeOrder ?? 'falling',
       program: { messages: nodeMessages, events: nodeEvents, create },
-      network: {
-        delay: { distribution: 'constant', ticks: 1 },
-        maxMessageBytes: 3983,
-        maxInFlight: 30_000,
-        ...(options.loss === undefined ? {} : { loss: options.loss }),
-      },
+      network: options.loss && { loss: options.loss },
       disk: {
         latencyTicks: options.diskLatency ?? 0,
         maxRecords: options.maxRecords ?? 100_000,
       },
-      checkMessages: true,
     });
     this.simulation.subscribe({
       kinds: nodeEvents.kinds().map(({ name }) => name),
@@ -96,22 +87,8 @@ export class Cluster {
     });
   }
 
-  get now(): number {
-    return this.simulation.now;
-  }
-
   get fingerprint(): string {
     return this.simulation.log.fingerprint.toString();
-  }
-
-  startAll(): this {
-    for (let node = 1; node <= this.nodes; node++) this.simulation.start(node);
-    return this;
-  }
-
-  run(ticks: number): this {
-    this.simulation.advance(this.now + ticks);
-    return this;
   }
 
   /** Submits an operation to a coordinator and returns its request number. */
@@ -131,19 +108,10 @@ export class Cluster {
     return this.simulation.inspect(node) as Inspected;
   }
 
-  /** The members in a node's view, in ascending order. */
   view(node: Address): Address[] {
     const { members } = this.inspect(node);
     const inView = members.filter(({ state }) => state !== 'removed');
     return inView.map(({ member }) => member).sort((a, b) => a - b);
-  }
-
-  /** Describes each live node whose view differs from the set of live nodes. */
-  disagreeing(): string[] {
-    const up = this.simulation.upNodes();
-    return up
-      .filter((node) => this.view(node).join() !== up.join())
-      .map((node) => `n${node} sees ${this.view(node).join()}, up are ${up.join()}`);
   }
 
   /** The records on the live nodes, by key and node. */

@@ -13,8 +13,8 @@ import type { MemoryLimitOptions } from '../../src/node/replica/memory-budget';
 import type { StoreEvent } from '../../src/node/messages/store-events';
 import type { Operation } from '../../src/node/messages/store-messages';
 import { defaultSettings } from '../../src/server/config/settings';
-import { Kernel } from '../../src/simulation/kernel';
 import { range } from './course-logs';
+import { KernelCluster } from './kernel-cluster';
 import { scenarioOf } from './yaml-files';
 
 export const KEYS = range(1, 40).map((i) => `key${i}`);
@@ -26,20 +26,18 @@ network: { latency: 1ms..10ms }
 `);
 const SETTINGS = defaultSettings();
 
-export class RecoveryCluster {
-  readonly kernel: Kernel;
+export class RecoveryCluster extends KernelCluster {
   readonly initial: TokenRing;
   readonly refusals: string[] = [];
   private readonly nodes = new Map<Address, Node>();
   private readonly results = new Map<string, string>();
-  private readonly rules: string[] = [];
   private requests = 0;
 
   /** Nodes 1 to `owners` own the ring; two more are spares. Every key starts with the value "old". */
   constructor(owners: number, seed = '1', memory: MemoryLimitOptions = {}) {
     const all = range(1, owners + 2);
     const settings = { ...SETTINGS.ring, tokens: 8 };
-    this.initial = ringOf(createTokenSpace(settings), range(1, owners));
+    const initial = ringOf(createTokenSpace(settings), range(1, owners));
     // Background repair would hide a recovery that copies too little.
     const { hints: _, ...store } = SETTINGS.store!;
     const options = {
@@ -47,7 +45,7 @@ export class RecoveryCluster {
       store: { ...store, ...memory, antiEntropy: { kind: 'merkle', everyTicks: 1e9 } as const },
       ring: {
         settings,
-        initial: this.initial,
+        initial,
         reportsHealth: true,
       },
     };
@@ -61,62 +59,37 @@ export class RecoveryCluster {
       return node;
     };
     const program = { messages: nodeMessages, events: nodeEvents, create };
-    this.kernel = new Kernel({
-      seed,
-      network,
-      disk,
-      program,
-      nodes: all.length,
-      nodeOrder: 'arrival',
-    });
-    this.kernel.subscribe({
+    super({ seed, network, disk, program, nodes: all.length, checkMessages: false });
+    this.initial = initial;
+    this.simulation.subscribe({
       kinds: ['moveRefused', 'completed'],
       on: ({ data }) => {
         this.onEvent(data as RingEvent | StoreEvent);
       },
     });
-    this.start(...all)
-      .run(10)
-      .write(1, 'old');
+    this.startAll().run(10).write(1, 'old');
   }
 
-  run(seconds: number): this {
-    this.kernel.advance(this.kernel.now + Math.round(1000 * seconds));
-    return this;
+  /** Counts in seconds instead of ticks. */
+  override run(seconds: number): this {
+    return super.run(Math.round(1000 * seconds));
   }
 
-  start(...nodes: Address[]): this {
-    for (const node of nodes) this.kernel.start(node);
-    return this;
-  }
-
-  crash(...nodes: Address[]): this {
-    for (const node of nodes) this.kernel.crash(node, 'lost');
+  /** Simulates a power failure. */
+  override crash(...nodes: Address[]): this {
+    for (const node of nodes) this.simulation.crash(node, 'lost');
     return this;
   }
 
   /** Restarts nodes with empty disks. */
   wipe(...nodes: Address[]): this {
     this.crash(...nodes);
-    for (const node of nodes) this.kernel.wipe(node);
+    for (const node of nodes) this.simulation.wipe(node);
     return this.start(...nodes);
   }
 
-  /** Drops messages to the given nodes until `heal`. By default, drops every message kind. */
-  drop(to: Address[], kinds?: string[], from = [...this.nodes.keys()]): this {
-    const id = String(this.rules.length);
-    this.rules.push(id);
-    this.kernel.net.addRule(id, { from, to, cut: true, ...(kinds && { messages: kinds }) });
-    return this;
-  }
-
-  heal(): this {
-    for (const id of this.rules.splice(0)) this.kernel.net.removeRule(id);
-    return this;
-  }
-
   command(by: Address, command: RingCommand | ForceCommand): this {
-    this.kernel.command(by, command);
+    this.simulation.command(by, command);
     return this;
   }
 
@@ -136,8 +109,8 @@ export class RecoveryCluster {
 
   /** The running nodes that store this value under a key. */
   holders(key: string, value: string): Address[] {
-    return this.kernel.upNodes().filter((node) => {
-      const { store } = this.kernel.inspect(node) as {
+    return this.simulation.upNodes().filter((node) => {
+      const { store } = this.simulation.inspect(node) as {
         store: { records: Record<string, { value: string }> };
       };
       return store.records[key]?.value === value;
@@ -154,7 +127,7 @@ export class RecoveryCluster {
 
   /** The distinct rings that running nodes use. */
   rings(): string[] {
-    const rings = this.kernel.upNodes().map((node) => {
+    const rings = this.simulation.upNodes().map((node) => {
       const { owners, movement } = this.nodes.get(node)!.status().ring!;
       return owners.join(' ') + (movement === undefined ? '' : ', moving');
     });
@@ -172,7 +145,7 @@ export class RecoveryCluster {
         key,
         value,
       };
-      this.kernel.command(by, command);
+      this.simulation.command(by, command);
     }
     while (this.results.size < KEYS.length) this.run(0.1);
     const groups = new Map<string, string[]>();

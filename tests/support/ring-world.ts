@@ -19,8 +19,8 @@ import type { PendingRule } from '../../src/node/ring/placement/ring-settings';
 import type { PersistedRing } from '../../src/node/ring/consensus/persisted-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../src/node/ring/ring-version';
-import { Kernel } from '../../src/simulation/kernel';
 import { range } from './course-logs';
+import { KernelCluster } from './kernel-cluster';
 
 const STREAM: TimerKind = { name: 'stream', layer: 'store' };
 const STORED: TimerKind = { name: 'stored', layer: 'store' };
@@ -131,21 +131,15 @@ export interface Recorded {
   readonly event: RingEvent;
 }
 
-export class RingWorld {
-  readonly simulation: Kernel;
+export class RingWorld extends KernelCluster {
   readonly recorded: Recorded[] = [];
   private readonly disks: Disks = { kept: new Map(), wiped: new Set() };
   private readonly lost = new Map<Address, number>();
-  private isCut = false;
-  private readonly all: readonly Address[];
 
   constructor(options: RingWorldOptions) {
     const { seed = 'ring world', nodes, loss = 0 } = options;
-    this.all = range(1, nodes);
     const network = {
       delay: { distribution: 'uniform', minTicks: 1, maxTicks: 4 } as const,
-      maxMessageBytes: 3983,
-      maxInFlight: 30_000,
       loss: { probability: loss, firstTick: 0, lastTick: 1000 },
     };
     const isUp = (node: Address) => this.simulation.isUp(node);
@@ -154,16 +148,7 @@ export class RingWorld {
       events: ringEvents,
       create: (host: Host) => new RingProgram(host, this.disks, isUp, options),
     };
-    const disk = { latencyTicks: 0, fsyncTicks: 0, maxRecords: 1 };
-    this.simulation = new Kernel({
-      seed,
-      network,
-      disk,
-      program,
-      nodes,
-      nodeOrder: 'arrival',
-      checkMessages: true,
-    });
+    super({ seed, network, program, nodes });
     this.simulation.subscribe({
       kinds: ['ringChanged', 'moveRefused'],
       on: ({ time, node, data }) => {
@@ -171,12 +156,7 @@ export class RingWorld {
         this.recorded.push({ time, node, disk, event: data as RingEvent });
       },
     });
-    this.start(...this.all);
-  }
-
-  run(ticks: number): this {
-    this.simulation.advance(this.simulation.now + ticks);
-    return this;
+    this.startAll();
   }
 
   /** @param replaced the owner that `member` replaces */
@@ -187,9 +167,12 @@ export class RingWorld {
     return this;
   }
 
-  crash(...nodes: Address[]): this {
-    for (const node of nodes) if (this.simulation.isUp(node)) this.simulation.crash(node);
-    return this;
+  override start(...nodes: Address[]): this {
+    return super.start(...nodes.filter((node) => !this.simulation.isUp(node)));
+  }
+
+  override crash(...nodes: Address[]): this {
+    return super.crash(...nodes.filter((node) => this.simulation.isUp(node)));
   }
 
   /** Wipes the disks of those given nodes that are down. */
@@ -207,32 +190,6 @@ export class RingWorld {
   allMayVote(): boolean {
     const { kept, wiped } = this.disks;
     return [...wiped].every((node) => kept.get(node)?.isVoter === true);
-  }
-
-  start(...nodes: Address[]): this {
-    for (const node of nodes) {
-      if (this.simulation.isUp(node)) continue;
-      this.simulation.start(node);
-    }
-    return this;
-  }
-
-  /** Partitions these nodes from the rest. */
-  cut(...group: Address[]): this {
-    this.heal();
-    this.isCut = true;
-    const others = this.all.filter((node) => !group.includes(node));
-    this.simulation.net.addRule('there', { from: group, to: others, cut: true });
-    this.simulation.net.addRule('back', { from: others, to: group, cut: true });
-    return this;
-  }
-
-  heal(): this {
-    if (!this.isCut) return this;
-    this.isCut = false;
-    this.simulation.net.removeRule('there');
-    this.simulation.net.removeRule('back');
-    return this;
   }
 
   version(node: Address): RingVersion {

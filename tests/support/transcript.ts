@@ -10,8 +10,6 @@
  * Versions are named in order of appearance: stamps `s1`, `s2` and so on, and ballots `b1`, `b2`.
  */
 
-import { Application } from '../../src/experiment/application';
-import { cluster } from '../../src/experiment/cluster';
 import { type Address, clientAddress, nodeName, parseAddress } from '../../src/node/base/address';
 import type { Message } from '../../src/node/base/message';
 import type { StoredRecord, Version } from '../../src/node/data/record';
@@ -23,6 +21,7 @@ import type {
 } from '../../src/node/messages/store-messages';
 import { isBallot } from '../../src/node/requests/linearizable/ballot';
 import type { AtomicMessage, Receipts } from '../../src/node/requests/linearizable/messages';
+import { ProductionCluster } from './production-cluster';
 
 const SEPARATOR = '\n----';
 /** The cluster has formed by this tick, which a transcript calls 0 ms. */
@@ -44,10 +43,8 @@ export function runTranscript(script: string): string {
 
 class Session {
   readonly output: string[] = [];
-  private readonly application = new Application(
-    cluster({ nodes: 3, preset: 'production', duration: '1min', network: { latency: '1ms' } }),
-    '1',
-  );
+  private readonly application = new ProductionCluster({ nodes: 3, network: { latency: '1ms' } })
+    .application;
   private readonly format = new MessageFormat();
   private dropped: string[] = [];
   private clients = 0;

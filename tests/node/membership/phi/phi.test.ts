@@ -30,14 +30,18 @@ function nodes(
   return new MembershipCluster({
     messages,
     nodes: count,
-    network,
+    network: {
+      delay: { distribution: 'uniform', minTicks: 1, maxTicks: 5 },
+      maxMessageBytes: 1400,
+      ...network,
+    },
     create: (host, listener) => new Phi(host, options, listener),
   });
 }
 
 /** A cluster whose nodes have all exchanged thirty heartbeats. */
 function settled(count: number, options?: PhiOptions, network?: Partial<NetworkOptions>) {
-  return nodes(count, options, network).start(1, count, 100).run(30_000);
+  return nodes(count, options, network).startInTurn(count, 100).run(30_000);
 }
 
 test('all nodes join and none is suspected', () => {
@@ -67,7 +71,7 @@ test.each([
     cluster.simulation.crash(3);
     const crashed = cluster.simulation.now;
     cluster.run(40_000);
-    const suspected = cluster.recorded('suspected', crashed);
+    const suspected = cluster.recorded('suspected', { since: crashed });
     expect(suspected.map(({ node }) => node).sort()).toEqual([1, 2, 4, 5]);
     for (const { time, member } of suspected) {
       expect(member).toBe(3);
@@ -75,7 +79,7 @@ test.each([
       expect(time - crashed).toBeGreaterThan(limit - 1001);
       expect(time - crashed).toBeLessThanOrEqual(limit + 2);
     }
-    for (const { time } of cluster.recorded('removed', crashed)) {
+    for (const { time } of cluster.recorded('removed', { since: crashed })) {
       expect(time - suspected[0]!.time).toBe(options.removeTicks);
     }
     expect(cluster.disagreeing()).toEqual([]);
@@ -112,7 +116,7 @@ test.each([
 
 test('the timeout for a recently joined node is based on the few samples available', () => {
   const network = { delay: { distribution: 'constant', ticks: 1 } } as const;
-  const cluster = nodes(5, CASSANDRA, network).start(1, 5).run(10_500);
+  const cluster = nodes(5, CASSANDRA, network).startInTurn(5).run(10_500);
   cluster.simulation.crash(3);
   // One sample of 2 s, and ten of 1 s.
   const limit = (12 / 11) * 18_421;
@@ -124,7 +128,7 @@ test('the timeout for a recently joined node is based on the few samples availab
 });
 
 test('a new node does not add a crashed node that is still in other views', () => {
-  const cluster = nodes(5, CASSANDRA).start(1, 4, 100).run(30_000);
+  const cluster = nodes(5, CASSANDRA).startInTurn(4, 100).run(30_000);
   cluster.simulation.crash(3);
   cluster.run(1000);
   cluster.simulation.start(5);
@@ -156,7 +160,7 @@ test.each([
   cluster.simulation.start(4);
   cluster.run(30_000);
   expect(cluster.disagreeing()).toEqual([]);
-  const back = cluster.recorded(kind, restarted).filter(({ member }) => member === 4);
+  const back = cluster.recorded(kind, { since: restarted }).filter(({ member }) => member === 4);
   expect(back.filter(({ node }) => node !== 4)).toHaveLength(4);
 });
 
@@ -200,7 +204,7 @@ test.each([9000, 90_000])('the cluster merges again after a partition of %d ms',
 
 test('groups started by two introducers merge', () => {
   const cluster = nodes(6, { ...AKKA, introducers: [1, 2] })
-    .start(1, 6, 100)
+    .startInTurn(6, 100)
     .run(60_000);
   expect(cluster.recorded('groupStarted')).toHaveLength(2);
   expect(cluster.disagreeing()).toEqual([]);
@@ -208,7 +212,7 @@ test('groups started by two introducers merge', () => {
 
 test('views converge after duplication, reordering and 30% loss', () => {
   const loss = { probability: 0.3, firstTick: 0, lastTick: 200_000 };
-  const cluster = nodes(6, AKKA, { loss, duplicate: 0.3, reorder: 0.3 }).start(1, 6, 100);
+  const cluster = nodes(6, AKKA, { loss, duplicate: 0.3, reorder: 0.3 }).startInTurn(6, 100);
   cluster.run(200_000);
   cluster.run(100_000);
   expect(cluster.disagreeing()).toEqual([]);

@@ -50,8 +50,8 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     group.crash(7).run(16 * SECOND);
     expect(group.disagreeing()).toEqual([]);
     expect(removals(group)).toBe(19);
-    expect(group.recorded('suspected', 7)).toHaveLength(19);
-    const times = group.recorded('removed', 7).map(({ time }) => time - crashed);
+    expect(group.recorded('suspected', { member: 7 })).toHaveLength(19);
+    const times = group.recorded('removed', { member: 7 }).map(({ time }) => time - crashed);
     expect(Math.min(...times)).toBeGreaterThan(3 * SECOND);
   });
 
@@ -68,7 +68,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     group.simulation.leave(7);
     group.run(4 * SECOND);
     expect(group.disagreeing()).toEqual([]);
-    expect(group.recorded('left', 7)).toHaveLength(19);
+    expect(group.recorded('left', { member: 7 })).toHaveLength(19);
     expect(group.recorded('suspected')).toEqual([]);
     // Nodes that miss the gossip learn of the restart through push-pull.
     group.start(7).run(40 * SECOND);
@@ -105,8 +105,10 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     group.run(4 * SECOND);
     group.simulation.resume(7);
     group.run(20 * SECOND);
-    expect(group.recorded('suspected', 7).length).toBeGreaterThan(0);
-    expect(group.recorded('aliveAgain', 7)).toHaveLength(group.recorded('suspected', 7).length);
+    expect(group.recorded('suspected', { member: 7 }).length).toBeGreaterThan(0);
+    expect(group.recorded('aliveAgain', { member: 7 })).toHaveLength(
+      group.recorded('suspected', { member: 7 }).length,
+    );
     expect(removals(group)).toBe(0);
     expect(group.disagreeing()).toEqual([]);
   });
@@ -115,7 +117,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     const group = converged();
     group.simulation.pause(7);
     group.run(40 * SECOND);
-    expect(group.recorded('removed', 7)).toHaveLength(19);
+    expect(group.recorded('removed', { member: 7 })).toHaveLength(19);
     group.simulation.resume(7);
     group.run(40 * SECOND);
     expect(group.disagreeing()).toEqual([]);
@@ -128,7 +130,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
     [false, 100],
   ])('a partition merges only if healing is on (heal: %s, %i s)', (heal, seconds) => {
     const group = converged({ parameters: { ...parameters, heal } });
-    group.cutOff(1, 2, 3, 4, 5, 6, 7, 8).run(seconds * SECOND);
+    group.cut(1, 2, 3, 4, 5, 6, 7, 8).run(seconds * SECOND);
     expect(group.view(1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
     expect(group.view(20)).toHaveLength(12);
     group.heal().run(120 * SECOND);
@@ -138,7 +140,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
 
   test('a node that all others have removed rejoins after the partition heals', () => {
     const group = converged()
-      .cutOff(7)
+      .cut(7)
       .run(400 * SECOND);
     expect(group.view(7)).toEqual([7]);
     group.heal().run(120 * SECOND);
@@ -152,7 +154,7 @@ describe.each(PROTOCOLS)('%s', (_, parameters) => {
       introducers,
       parameters: { ...parameters, healIntervalTicks: 5000 },
     };
-    const group = cluster(options).cutOff(1, 3, 5, 7, 9);
+    const group = cluster(options).cut(1, 3, 5, 7, 9);
     for (let node = 1; node <= 20; node++) group.start(node);
     group.run(20 * SECOND);
     expect(group.view(1)).toEqual([1, 3, 5, 7, 9]);

@@ -34,9 +34,10 @@ export function detect(nodes: number, seed: string): Detection {
   cluster.startAll().run(3 * PERIOD);
   const crashed = cluster.now;
   cluster.crash(2).run(30 * PERIOD);
-  const times = (kind: string) => cluster.recorded(kind, 2).map(({ time }) => time - crashed);
+  const times = (kind: string) =>
+    cluster.recorded(kind, { member: 2 }).map(({ time }) => time - crashed);
   expect(cluster.recorded('removed')).toHaveLength(nodes - 1);
-  expect(cluster.recorded('removed', 2)).toHaveLength(nodes - 1);
+  expect(cluster.recorded('removed', { member: 2 })).toHaveLength(nodes - 1);
   return {
     firstPing: firstPing - crashed,
     firstSuspicion: Math.min(...times('suspected')),

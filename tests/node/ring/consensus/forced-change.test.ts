@@ -194,7 +194,7 @@ test('one node that is down is diagnosed by what it blocks', () => {
 
 test('a full disk that blocks a ring change is reported until it has space', () => {
   const cluster = new RecoveryCluster(4);
-  const { disk } = cluster.kernel.machineOf(2);
+  const { disk } = cluster.simulation.machineOf(2);
   disk.isFull = true;
   cluster.command(1, { kind: 'removeOwner', member: 4 }).run(SETTLE);
   expect(cluster.problems(1)).toEqual(['diskFull 2']);
@@ -279,7 +279,7 @@ test.each(range(1, 6))(
       return ring.preferenceList(key, 3).some(({ address }) => holders.includes(address));
     });
     const deadOwners = () =>
-      votersOf(cluster.facts(pick()).state).filter((node) => !cluster.kernel.isUp(node));
+      votersOf(cluster.facts(pick()).state).filter((node) => !cluster.simulation.isUp(node));
     const dead = deadOwners();
     cluster.force(pick(), ...dead).force(pick(), ...dead);
     for (const seconds of [2 + random.below(2100) / 1000, random.below(100) / 1000]) {
