@@ -122,6 +122,13 @@ export default tseslint.config(
     rules: deterministic,
   },
   {
+    // A dispatch table is easier to read with one line for each message.
+    files: ['src/node/replicated-store.ts', 'src/node/cluster/active-node.ts'],
+    rules: {
+      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
+    },
+  },
+  {
     // A skeleton shows the parameters of the handlers that it leaves empty.
     files: ['templates/**/*.ts'],
     rules: { '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }] },

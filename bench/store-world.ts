@@ -8,7 +8,8 @@ import { createTokenSpace } from '../src/node/ring/placement/token-space';
 import { RingVersion } from '../src/node/ring/ring-version';
 import { TokenRing } from '../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../src/node/data/record';
-import { Store, type StoreOptions } from '../src/node/store/store';
+import { ReplicatedStore } from '../src/node/replicated-store';
+import type { StoreOptions } from '../src/node/store/store-options';
 import { storeMessages } from '../src/node/messages/store-messages';
 import { RandomRoot } from '../src/simulation/random';
 
@@ -37,7 +38,7 @@ interface Due {
 }
 
 export class StoreWorld {
-  readonly stores = new Map<Address, Store>();
+  readonly stores = new Map<Address, ReplicatedStore>();
   bytes = 0;
   messages = 0;
   private now = 0;
@@ -52,7 +53,7 @@ export class StoreWorld {
     const owners = Array.from({ length: nodes }, (_, i) => ({ address: i + 1, incarnation: 0 }));
     for (const { address } of owners) {
       const all = { ...OPTIONS, ...options };
-      const store = new Store(this.hostOf(address), all, { ring: () => this.ring });
+      const store = new ReplicatedStore(this.hostOf(address), all, { ring: () => this.ring });
       this.stores.set(address, store);
       store.start();
     }

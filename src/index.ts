@@ -305,11 +305,12 @@ export type {
   SimulationOptions,
 } from './experiment/simulation';
 export type { Outcome } from './node/messages/store-events';
-export type { QuorumOptions } from './node/requests/quorum';
+export type { QuorumOptions } from './node/store/store-options';
 export type { RubricRow } from './course/grade/rubric-row';
 export type { RunRecord } from './history/run';
 export type { StabilizerOptions } from './node/repair/stabilizer';
-export type { StoreOptions, StoreStatus } from './node/store/store';
+export type { StoreStatus } from './node/store/store';
+export type { StoreOptions } from './node/store/store-options';
 export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';

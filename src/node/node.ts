@@ -1,7 +1,6 @@
 /** A node: a membership protocol and, optionally, the ring and key-value store on top of it. */
 
 import { type Address, type NodeName, nodeName } from './base/address';
-import type { ReaderTable } from './cluster/client-service/reader-table';
 import { ClockGuard, type ClockStatus } from './clock/clock-guard';
 import { clockEvents, clockMessages } from './clock/clock-messages';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host/host';
@@ -24,19 +23,20 @@ import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
-import {
-  type LocalKeyPage,
-  Store,
-  type StoreDependencies,
-  type StoreOptions,
-  type StoreStatus,
-} from './store/store';
+import type { LocalKeyPage, StoreStatus } from './store/store';
+import type { StoreDependencies } from './store/store-dependencies';
+import type { StoreOptions } from './store/store-options';
 import type { StoredRecord, Version } from './data/record';
 import type { ReplicaRuntimeOptions } from './replica/replica';
 import type { AtomicStore } from './requests/linearizable/atomic-store';
 import { atomicEvents, atomicMessages } from './requests/linearizable/messages';
 import { storeEvents } from './messages/store-events';
 import { type Operation, type OperationOptions, storeMessages } from './messages/store-messages';
+import { ReplicatedStore } from './replicated-store';
+import type { Repairs } from './store/repairs';
+import { compareVersions, NO_VERSION } from './data/record';
+import { operationOptions } from './messages/operation-options';
+import { isTooFarAhead } from './clock/hybrid-clock';
 
 /** A node's status, as shown to operators. */
 export interface NodeStatus {
@@ -68,7 +68,8 @@ export interface NodeOptions extends Pick<
    */
   readonly isLegacyPeer?: ((peer: Address) => boolean) | undefined;
   /** The clients that cache this node's keys, which are notified of changes. */
-  readonly readers?: ReaderTable | undefined;
+  readonly readers?:
+    { onChanged(key: string, version: Version | undefined): void; clear(): void } | undefined;
 }
 
 export const nodeMessages = Catalog.union(
@@ -96,7 +97,8 @@ const NO_OP_LISTENER: MembershipListener = {
 export class Node implements Program {
   private readonly membership: Membership;
   private readonly ring: RingPolicy | undefined;
-  private readonly store: Store | undefined;
+  /** Undefined if the node runs only the membership protocol. */
+  readonly store: ReplicatedStore | undefined;
   private readonly clockGuard: ClockGuard | undefined;
   /**
    * Members that are neither suspected nor removed. This set affects request routing, but not token
@@ -130,7 +132,7 @@ export class Node implements Program {
         members: () => this.membership.view.members(),
         isUp,
         store: reportsHealth ? { readQuorum, writeQuorum, status } : undefined,
-        persist: (kept, then) => this.store?.persistRing(kept, then),
+        persist: (kept, then) => this.store?.store.persistRing(kept, then),
       };
       const ring =
         settings.policy === 'auto'
@@ -138,7 +140,7 @@ export class Node implements Program {
           : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
       this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
-      const store = new Store(host, options.store, {
+      const store = new ReplicatedStore(host, options.store, {
         ring: () => ring.current,
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
@@ -162,7 +164,12 @@ export class Node implements Program {
         },
       });
       this.store = store;
-      listener = createMembershipListener(ring, this.believedUp, store, this.clockGuard);
+      listener = createMembershipListener(
+        ring,
+        this.believedUp,
+        store.store.repairs,
+        this.clockGuard,
+      );
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
@@ -185,8 +192,8 @@ export class Node implements Program {
 
   onMessage(from: Address, message: Message): boolean {
     if (this.membership.onMessage(from, message)) return true;
-    if (this.ring?.onMessage(from, message) === true) return true;
     if (this.store?.onMessage(from, message) === true) return true;
+    if (this.ring?.onMessage(from, message) === true) return true;
     return this.clockGuard?.onMessage(from, message) ?? false;
   }
 
@@ -235,7 +242,7 @@ export class Node implements Program {
 
   /** Whether this node may serve a request that carries this ring tag; see `Store.servesRing`. */
   servesRing(tag: number): boolean {
-    return this.store!.servesRing(tag);
+    return this.store!.store.guard.servesRing(tag);
   }
 
   /** Exchanges ring versions with a peer, which updates the node that is behind. */
@@ -245,12 +252,12 @@ export class Node implements Program {
 
   /** Returns a page of about `count` keys stored on this node, starting at a ring position. */
   keysFrom(token: number, count: number): LocalKeyPage {
-    return this.store!.keysFrom(token, count);
+    return this.store!.store.keysFrom(token, count);
   }
 
   /** Returns a key's record on this node, which may be a tombstone or an expired value. */
   recordOf(key: string): StoredRecord | undefined {
-    return this.store!.recordOf(key);
+    return this.store!.store.replica.get(key);
   }
 
   /** Returns the first `count` replicas of a key in the current ring. */
@@ -258,14 +265,42 @@ export class Node implements Program {
     return this.ring!.current.preferenceList(key, count).map(({ address }) => address);
   }
 
-  /** Returns the node that should coordinate writes to a key. */
+  /**
+   * The preferred coordinator for writes to a key: its first replica that is up. With a single
+   * coordinator, all replicas receive concurrent writes in the same order, so a write is not
+   * accepted by some and rejected as stale by others.
+   */
   writerOf(key: string): Address {
-    return this.store!.writerOf(key);
+    const { self } = this.host;
+    const replicas = this.ring!.current.preferenceList(key, this.store!.context.options.replicas);
+    const isUp = (node: Address) => node === self || this.isUp(node);
+    return replicas.find(({ address }) => isUp(address))?.address ?? self;
   }
 
-  /** Returns the version and TTL for a client's write; see `Store.writeOptions`. */
-  writeOptions(key: string, expiresAt: number | undefined, above?: Version): OperationOptions {
-    return this.store!.writeOptions(key, expiresAt, above);
+  /**
+   * Assigns the version and TTL of a client's write. If clock checks are enabled, the version
+   * exceeds the key's locally stored version, even if that one has a timestamp in the future.
+   * @param expiresAt when the value expires, on the wall clock
+   * @param above if an earlier attempt was rejected as stale, the conflicting version
+   */
+  writeOptions(key: string, expiresAt: number | undefined, above = NO_VERSION): OperationOptions {
+    const stored =
+      this.store!.context.options.clockGuard === true
+        ? this.store!.store.replica.get(key)?.version
+        : undefined;
+    const isNewer = stored !== undefined && compareVersions(stored, above) > 0;
+    const version = this.store!.store.clock.stamp(isNewer ? stored : above);
+    if (expiresAt === undefined) return operationOptions({ version })!;
+    const ttlTicks = Math.max(1, expiresAt - version.timestamp);
+    const options = operationOptions({ version, ttlTicks })!;
+    // Older releases cannot decode an absolute expiry time, so send one only when necessary: when
+    // the timestamp is too far in the future to compute the expiry from a TTL.
+    const isAhead = isTooFarAhead(
+      version,
+      this.store!.context.options,
+      this.store!.store.clock.wall.now(),
+    );
+    return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
   }
 
   /**
@@ -304,7 +339,7 @@ export class Node implements Program {
       peers: () => this.otherOwners(),
       isUp: (peer) => this.isUp(peer),
       isLegacy,
-      trusted: () => this.store?.onClockTrusted(),
+      trusted: () => this.store?.store.replica.onClockTrusted(),
     });
   }
 
@@ -339,17 +374,17 @@ export class Node implements Program {
 function createMembershipListener(
   ring: RingPolicy,
   up: Set<Address>,
-  store: Store,
+  repairs: Repairs,
   clockGuard: ClockGuard | undefined,
 ): MembershipListener {
   const onUp = (member: Address) => {
     up.add(member);
-    store.onUp(member);
+    repairs.onUp(member);
     clockGuard?.onPeersChanged();
   };
   const onDown = (member: Address) => {
     up.delete(member);
-    store.onDown(member);
+    repairs.onDown(member);
   };
   const onJoined = (member: Address, incarnation: number) => {
     ring.joined(member, incarnation);

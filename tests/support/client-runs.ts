@@ -8,7 +8,7 @@ import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../src/node/data/record';
-import type { StoreOptions } from '../../src/node/store/store';
+import type { StoreOptions } from '../../src/node/store/store-options';
 import type { Outcome } from '../../src/node/messages/store-events';
 import type {
   OperationResponse as AnswerMessage,

@@ -2,16 +2,18 @@
 
 import type { Host } from '../../src/node/host/host';
 import type { RingVersion } from '../../src/node/ring/ring-version';
-import {
-  Coordinator,
-  type CoordinatorOptions,
-  type CoordinatorRules,
-  type CoordinatorView,
-} from '../../src/node/requests/eventual/coordinator';
+import { conflictResolutionOf } from '../../src/node/conflicts/make-resolution';
+import { Coordinator } from '../../src/node/requests/eventual/coordinator';
+import { type CallRules, type ClusterView, QuorumCalls } from '../../src/node/requests/quorum-call';
+import { type Hint, WriteBack } from '../../src/node/requests/write-back';
+import type { CoordinatorOptions } from '../../src/node/store/store-options';
 import { VersionClock } from '../../src/node/clock/hybrid-clock';
+import { FastPath } from '../../src/node/requests/linearizable/fast-path';
 
 /** A coordinator's rules and dependencies. The defaults are the course's. */
-export interface CoordinatorSetting extends Partial<CoordinatorRules>, Partial<CoordinatorView> {
+export interface CoordinatorSetting extends Partial<CallRules>, Partial<ClusterView> {
+  readonly hint?: Hint | undefined;
+  readonly respond?: ConstructorParameters<typeof Coordinator>[1];
   readonly clock?: 'wall' | 'hybrid';
 }
 
@@ -20,11 +22,22 @@ export function coordinatorOn(
   options: CoordinatorOptions,
   ring: () => RingVersion,
   setting: CoordinatorSetting = {},
-): Coordinator {
+) {
   const { pending = 'none', countHints = false, epochCheck = false, clock = 'wall' } = setting;
   const { isUp = () => true, hint } = setting;
   const { onRingMismatch = () => undefined, respond = () => undefined } = setting;
   const rules = { pending, countHints, epochCheck };
-  const view = { ring, isUp, hint, onRingMismatch, respond };
-  return new Coordinator(host, options, rules, new VersionClock(host, { clock }), view);
+  const versions = new VersionClock(host, { clock });
+  const calls = new QuorumCalls(host, options, rules, versions, { ring, isUp, onRingMismatch });
+  const writeBack = new WriteBack(host, options, conflictResolutionOf(options), hint);
+  const context = { host, options, clock: versions, calls, writeBack };
+  const coordinator = new Coordinator(context, respond);
+  return {
+    fastPath: new FastPath({ ...context, after: jest.fn() }),
+    onOperation: coordinator.onOperation.bind(coordinator),
+    onHeld: coordinator.repairs.onHeld.bind(coordinator.repairs),
+    onReply: calls.onReply.bind(calls),
+    onTimer: calls.onTimer.bind(calls),
+    inspect: calls.inspect.bind(calls),
+  };
 }

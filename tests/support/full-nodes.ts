@@ -8,7 +8,7 @@ import { Node, nodeMessages, type NodeOptions } from '../../src/node/node';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { Version } from '../../src/node/data/record';
-import type { StoreOptions } from '../../src/node/store/store';
+import type { StoreOptions } from '../../src/node/store/store-options';
 import type { OperationResponse, Operation } from '../../src/node/messages/store-messages';
 import { cluster } from '../../src/scenario/builder/cluster';
 import { FakeWorld } from './fake-world';

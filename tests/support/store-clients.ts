@@ -6,7 +6,8 @@ import { COURSE_RING, type RingSettings } from '../../src/node/ring/placement/ri
 import type { RingVersion } from '../../src/node/ring/ring-version';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../src/node/data/record';
-import { Store, type StoreOptions } from '../../src/node/store/store';
+import { ReplicatedStore } from '../../src/node/replicated-store';
+import type { StoreOptions } from '../../src/node/store/store-options';
 import type { StoreCompletedEvent } from '../../src/node/messages/store-events';
 import type {
   Operation,
@@ -35,7 +36,7 @@ const COURSE: StoreOptions = {
 
 /** A store whose ring and view of live nodes the test controls. */
 class ClientStore extends StoreNode {
-  readonly store: Store;
+  readonly store: ReplicatedStore;
 
   constructor(
     host: Host,
@@ -43,7 +44,7 @@ class ClientStore extends StoreNode {
     private readonly world: StoreClients,
   ) {
     super();
-    this.store = new Store(
+    this.store = new ReplicatedStore(
       host,
       { ...COURSE, ...store },
       {
@@ -178,7 +179,7 @@ export class StoreClients {
       this.down.delete(node);
       this.world.program(node).store.onRing(this.ring);
       for (const [other, program] of this.world.programs) {
-        if (other !== node) program.store.onUp(node);
+        if (other !== node) program.store.store.repairs.onUp(node);
       }
     }
     return this;

@@ -2,10 +2,10 @@
 
 import type { Program } from '../../src/node/host/host';
 import type { Message } from '../../src/node/base/message';
-import type { Store } from '../../src/node/store/store';
+import type { ReplicatedStore } from '../../src/node/replicated-store';
 
 export abstract class StoreNode implements Program {
-  abstract readonly store: Store;
+  abstract readonly store: ReplicatedStore;
 
   abstract onCommand(command: Message): void;
 

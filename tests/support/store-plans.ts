@@ -9,7 +9,7 @@ import { createEvaluator } from '../../src/analysis/checks/expectations';
 import { SinkRegistry } from '../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../src/history/verdict';
 import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';
-import type { StoreOptions } from '../../src/node/store/store';
+import type { StoreOptions } from '../../src/node/store/store-options';
 import { DISK_ERRORS, type DiskError } from '../../src/simulation/disk';
 import { cluster } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';

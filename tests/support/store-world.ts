@@ -7,7 +7,8 @@ import type { TokenSpace } from '../../src/node/ring/placement/token-space';
 import { type Owner, RingVersion } from '../../src/node/ring/ring-version';
 import { TokenRing } from '../../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../../src/node/data/record';
-import { Store, type StoreOptions } from '../../src/node/store/store';
+import { ReplicatedStore } from '../../src/node/replicated-store';
+import type { StoreOptions } from '../../src/node/store/store-options';
 import { type StabilizationMessage, storeMessages } from '../../src/node/messages/store-messages';
 import { completeDisk } from './fake-host';
 import { FakeWorld } from './fake-world';
@@ -35,12 +36,12 @@ export const SIXTEENTHS: TokenSpace = {
 /** A store whose ring the test sets. */
 export class StoreProgram extends StoreNode {
   ring: RingVersion;
-  readonly store: Store;
+  readonly store: ReplicatedStore;
 
   constructor(host: Host, options: StoreOptions, space: TokenSpace) {
     super();
     this.ring = new RingVersion(0, TokenRing.empty(space));
-    this.store = new Store(host, options, { ring: () => this.ring });
+    this.store = new ReplicatedStore(host, options, { ring: () => this.ring });
   }
 
   onCommand(): void {

@@ -11,9 +11,12 @@ import type { Message } from '../base/message';
 import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
 import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
 import { Coordinator } from '../requests/eventual/coordinator';
-import type { StoreOptions } from '../store/store';
+import type { StoreOptions } from '../store/store-options';
 import type { OperationResponse, Operation, StoreMessage } from '../messages/store-messages';
 import { VersionClock } from '../clock/hybrid-clock';
+import { conflictResolutionOf } from '../conflicts/make-resolution';
+import { QuorumCalls } from '../requests/quorum-call';
+import { WriteBack } from '../requests/write-back';
 
 export interface StandaloneCoordinatorOptions {
   readonly store: StoreOptions;
@@ -22,6 +25,7 @@ export interface StandaloneCoordinatorOptions {
 
 export class StandaloneCoordinator implements Program {
   private readonly ring: OperatorRing;
+  private readonly calls: QuorumCalls;
   private readonly coordinator: Coordinator;
 
   /**
@@ -46,18 +50,19 @@ export class StandaloneCoordinator implements Program {
     this.ring.recovered(undefined, false);
     const clock = new VersionClock(host, store);
     const rules = { pending, epochCheck, countHints: false };
-    this.coordinator = new Coordinator(host, store, rules, clock, {
+    this.calls = new QuorumCalls(host, store, rules, clock, {
       ring: () => this.ring.current,
       isUp,
-      // Hints are disabled because there is no disk to store them on.
-      hint: undefined,
       onRingMismatch: (node) => {
         this.ring.syncWith(node);
       },
-      respond: (to, answer) => {
-        if (to === host.self) onLocalResponse?.(answer);
-        else host.send(to, answer);
-      },
+    });
+    // Hints are disabled because there is no disk to store them on.
+    const writeBack = new WriteBack(host, store, conflictResolutionOf(store), undefined);
+    const context = { host, options: store, clock, calls: this.calls, writeBack };
+    this.coordinator = new Coordinator(context, (to, answer) => {
+      if (to === host.self) onLocalResponse?.(answer);
+      else host.send(to, answer);
     });
   }
 
@@ -71,11 +76,11 @@ export class StandaloneCoordinator implements Program {
 
   onMessage(from: Address, received: Message): boolean {
     const message = received as StoreMessage;
-    if (message.kind === 'replicaReply') this.coordinator.onReply(from, message);
+    if (message.kind === 'replicaReply') this.calls.onReply(from, message);
     else if (message.kind === 'siblingsReply' || message.kind === 'dotReply')
       this.coordinator.onPreparationReply(from, message);
     else if (message.kind === 'operation') this.onOperation(message, from);
-    else if (message.kind === 'held') this.coordinator.onHeld(from, message.entries);
+    else if (message.kind === 'held') this.coordinator.repairs.onHeld(from, message.entries);
     else return this.ring.onMessage(from, received);
     return true;
   }
@@ -90,7 +95,7 @@ export class StandaloneCoordinator implements Program {
 
   onTimer(kind: TimerKind, data: number): void {
     if (kind === RING_CHANGE) this.ring.onRingChange();
-    else if (!this.coordinator.onTimer(kind, data)) this.ring.onTimer(kind);
+    else if (!this.calls.onTimer(kind, data)) this.ring.onTimer(kind);
   }
 
   onDisk(): void {
@@ -102,6 +107,6 @@ export class StandaloneCoordinator implements Program {
   }
 
   inspect(): unknown {
-    return { ring: this.ring.current.inspect(), operations: this.coordinator.inspect() };
+    return { ring: this.ring.current.inspect(), operations: this.calls.inspect() };
   }
 }

@@ -12,7 +12,7 @@ import { AutoRing } from '../ring/auto-ring';
 import { RING_CHANGE } from '../ring/ring-policy';
 import type { Operation, OperationResponse } from '../messages/store-messages';
 import { NO_VERSION } from '../data/record';
-import type { StoreOptions } from '../store/store';
+import type { StoreOptions } from '../store/store-options';
 import type { AdaptedStore } from './attached-store';
 import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
 import type { StoreHost, StoreNode } from './store-api';

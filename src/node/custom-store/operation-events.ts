@@ -1,7 +1,7 @@
 /** Converts between a custom store's operations and results, and the events that checks read. */
 
 import type { Operation, OperationResponse } from '../messages/store-messages';
-import type { StoreOptions } from '../store/store';
+import type { StoreOptions } from '../store/store-options';
 import type { StoreOperation, StoreResult } from './store-api';
 
 type Ending = Pick<OperationResponse, 'outcome' | 'reason'>;

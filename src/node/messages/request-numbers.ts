@@ -4,6 +4,9 @@
  * block of numbers.
  */
 
+/** Plus a node's number, the client ID of the quorum calls that its fast path makes. */
+export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
+
 const REQUESTS_PER_BOOT = 0x1_0000_0000;
 
 /** Returns the first number of the requests that a simulated client's cache makes on its own. */

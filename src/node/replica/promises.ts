@@ -5,7 +5,7 @@
  */
 
 import type { Host } from '../host/host';
-import type { KeyVersion } from '../messages/store-messages';
+import type { KeyVersion, ReplicaRequest } from '../messages/store-messages';
 import {
   laterVersion,
   covers,
@@ -37,16 +37,16 @@ interface HeldPromise {
 }
 
 export class Promises {
+  /** Called when there is a new promise for `sweep` to examine. */
+  onAdded: (() => void) | undefined;
   private readonly byKey = new Map<string, HeldPromise>();
   /** The number of promises that had outlasted a round's timeout at the latest sweep. */
   private overdue = 0;
 
-  /** @param onAdded called when there is a new promise for `sweep` to examine */
   constructor(
     private readonly host: Host,
-    private readonly replica: Pick<Replica, 'get'>,
+    private readonly replica: Pick<Replica, 'get' | 'stateOf'>,
     private readonly systemRecords: SystemRecords,
-    private readonly onAdded: () => void,
   ) {}
 
   get size(): number {
@@ -62,6 +62,26 @@ export class Promises {
   openOf(key: string): Version | undefined {
     const ballot = this.byKey.get(key)?.ballot;
     return ballot === undefined || covers(this.versionOf(key), ballot) ? undefined : ballot;
+  }
+
+  /** The highest version of the key that this replica has promised or is storing. */
+  floorOf(key: string): Version {
+    const version = this.replica.stateOf(key)?.version ?? NO_VERSION;
+    return laterVersion(version, this.openOf(key) ?? NO_VERSION);
+  }
+
+  /**
+   * Returns the version that forbids a plain write, if there is one.
+   * @param isEnabled see `Store.isAtomic`
+   */
+  conflictOf({ key, version, options }: ReplicaRequest, isEnabled: boolean): Version | undefined {
+    // A write with a timestamp from outside the cluster is merged like a repair.
+    if (version.storageId === NO_VERSION.storageId) return undefined;
+    // A blind write may not count as overwritten, because the newer record may be the result of a
+    // read-modify-write that did not see it.
+    const isBlind = options?.isBlind === true && isEnabled;
+    const floor = isBlind ? this.floorOf(key) : this.openOf(key);
+    return floor === undefined || covers(version, floor) ? undefined : floor;
   }
 
   /** The open promises, under the names of their system records. */
@@ -130,7 +150,7 @@ export class Promises {
     };
     promise.touchedAt = this.host.monotonicNow();
     this.byKey.set(key, promise);
-    this.onAdded();
+    this.onAdded?.();
     return promise;
   }
 

@@ -11,29 +11,7 @@
 import type { Address } from '../base/address';
 import type { PendingRule } from '../ring/placement/ring-settings';
 import type { Owner, Replacement, RingVersion } from '../ring/ring-version';
-
-/** The replication factor and quorum sizes. */
-export interface QuorumOptions {
-  /** The replication factor, N. */
-  readonly replicas: number;
-  /** The number of replies that a read needs, R. */
-  readonly readQuorum: number;
-  /** The number of acknowledgments that a write needs, W. */
-  readonly writeQuorum: number;
-  /** Ticks after which an operation without a quorum times out. */
-  readonly operationTimeoutTicks: number;
-  /**
-   * `strict` uses only the key's replicas and requires R + W > N. `sloppy` replaces a replica that
-   * is down with the next node on the ring that is up (Dynamo, 2007, section 4.6). By default, only
-   * the key's replicas are used, and any R and W are allowed.
-   */
-  readonly quorum?: 'strict' | 'sloppy';
-  /**
-   * Whether R and W are capped at the number of ring owners, so that a cluster can grow from one
-   * node. Otherwise, operations fail while the ring is too small.
-   */
-  readonly startsSmall?: boolean;
-}
+import type { QuorumOptions } from '../store/store-options';
 
 /** A recipient of a request: a replica or, if `home` is set, a fallback node for that replica. */
 export interface QuorumTarget extends Owner {

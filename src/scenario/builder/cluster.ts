@@ -6,7 +6,7 @@
 import type { FaultStep } from '../model/fault-plan';
 import type { Address } from '../../node/base/address';
 import { type MembershipInput, protocolOf } from '../../node/membership/protocols';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';

@@ -4,7 +4,7 @@ import type { MembershipOptions } from '../../node/membership/core/parameters';
 import type { RingPlan } from '../../node/ring/observed-ring';
 import { createTokenSpace } from '../../node/ring/placement/token-space';
 import type { StorageOptions } from '../../node/storage/storage-options';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import type { CoordinatorRole } from '../parts/clients';

@@ -4,7 +4,7 @@ import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import type { RingSettings } from '../../node/ring/placement/ring-settings';
 import { missingForAtomic } from '../../node/requests/linearizable/requirements';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import { assumesPlainWrites } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
 

@@ -3,7 +3,7 @@
 import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/data/record';
 import { parseInteger } from '../../node/data/numbers';
 import { isAtomicOperation } from '../../node/messages/store-messages';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import { byteLength } from '../../node/base/value-encoding';
 import { utf8Length } from '../../node/base/utf8';
 import type { OperationStep } from '../parts/workload';

@@ -1,6 +1,6 @@
 import type { Address } from '../../node/base/address';
 import type { RingSettings } from '../../node/ring/placement/ring-settings';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireFields } from './assertions';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 
 import { LOG_DEFAULTS, MEMORY } from '../../../src/node/storage/storage-options';
-import type { StoreOptions } from '../../../src/node/store/store';
+import type { StoreOptions } from '../../../src/node/store/store-options';
 import type { StoreCompletedEvent } from '../../../src/node/messages/store-events';
 import {
   type OperationName,

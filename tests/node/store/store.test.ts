@@ -1,7 +1,8 @@
 import { NO_VOTE } from '../../../src/node/ring/consensus/paxos';
 import { firstState } from '../../../src/node/ring/consensus/ring-state';
 import { RingVersion } from '../../../src/node/ring/ring-version';
-import { Store, type StoreDependencies } from '../../../src/node/store/store';
+import { ReplicatedStore } from '../../../src/node/replicated-store';
+import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
 import type { Operation } from '../../../src/node/messages/store-messages';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/fake-host';
@@ -19,7 +20,7 @@ const OPTIONS = {
 function alone(ground: Partial<StoreDependencies> = {}) {
   const host = new FakeHost(1);
   const ring = placedVersion(1, [{ address: 1, incarnation: 0, position: 0 }]);
-  const store = new Store(host, OPTIONS, { ...ground, ring: () => ring });
+  const store = new ReplicatedStore(host, OPTIONS, { ...ground, ring: () => ring });
   const settle = () => {
     do {
       completeDisk(host, store);
@@ -126,7 +127,7 @@ describe('requests for a different ring version', () => {
     operate('create', 1, 'a');
     settle();
     const state = { ...firstState(other), epoch: 4, since: 4, moving: [1] };
-    store.persistRing({ state, vote: NO_VOTE, isVoter: true }, jest.fn());
+    store.store.persistRing({ state, vote: NO_VOTE, isVoter: true }, jest.fn());
     operate('read', 2);
     settle();
     expect(host.recorded('completed')).toMatchObject([

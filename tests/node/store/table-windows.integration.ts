@@ -8,7 +8,9 @@ import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import type { KeyVersion, StoreMessage } from '../../../src/node/messages/store-messages';
 import { operationOptions } from '../../../src/node/messages/operation-options';
 import { type StoredRecord, tombstone } from '../../../src/node/data/record';
-import { Store, type StoreDependencies, type StoreOptions } from '../../../src/node/store/store';
+import { ReplicatedStore } from '../../../src/node/replicated-store';
+import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
+import type { StoreOptions } from '../../../src/node/store/store-options';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { placedRing } from '../../support/placed-ring';
 
@@ -26,7 +28,7 @@ function ringOf(...addresses: number[]) {
 /** The store of node 1. The test plays its peers. */
 class TestNode {
   readonly host = new FakeHost(1);
-  store!: Store;
+  store!: ReplicatedStore;
   /** The keys that each kind of message has listed. */
   private readonly listed = new Map<string, Set<string>>();
 
@@ -44,7 +46,7 @@ class TestNode {
     const all = { operationTimeoutTicks: 100, offerRetryTicks: 500, ...options };
     const storage = { ...LOG_DEFAULTS, kind: 'lsm' } as const;
     const runtime = { ...all, reportsRecovered: false };
-    this.store = new Store(this.host, runtime, {
+    this.store = new ReplicatedStore(this.host, runtime, {
       ...this.dependencies,
       storage,
       ring: () => this.ring,
@@ -220,7 +222,7 @@ test('old keys of a gained range are deleted in batches before the ring change i
   node.fill(3_500, VALUE);
   const state = { ...firstState(ringOf(2)), since: 2, moving: [1] };
   const keysWhenStored: number[] = [];
-  node.store.persistRing({ state, vote: NO_VOTE, isVoter: true }, () =>
+  node.store.store.persistRing({ state, vote: NO_VOTE, isVoter: true }, () =>
     keysWhenStored.push(node.store.status().keys),
   );
   expect(node.host.recorded('removing').length).toBeLessThan(1_500);

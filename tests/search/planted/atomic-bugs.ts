@@ -14,7 +14,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     effect: 'A plain write lands between the read and the write of an atomic operation.',
     scenario: scenarioOf('contention'),
     file: 'store/store.ts',
-    right: 'conflictOf: (write) => this.atomic?.acceptor.conflictOf(write),',
+    right: 'conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),',
     wrong: '',
   },
   {
@@ -22,7 +22,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     effect: 'A read returns a record that a round of consensus in progress has not seen.',
     scenario: scenarioOf('fast-path'),
     file: 'store/store.ts',
-    right: 'isPromised: (key) => this.atomic?.acceptor.promises.openOf(key) !== undefined,',
+    right: 'isPromised: (key) => this.promises?.openOf(key) !== undefined,',
     wrong: '',
   },
   {
@@ -46,8 +46,8 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'expiry not stored',
     effect: 'A key that one node has reported as expired reappears on a node with a slower clock.',
     scenario: scenarioOf('expiry'),
-    file: 'requests/eventual/coordinator.ts',
-    right: "hasExpired && typeof progress.requester === 'function'",
+    file: 'requests/linearizable/fast-path.ts',
+    right: 'isExpired(found, wall.now())',
     wrong: 'false',
   },
   {
@@ -62,9 +62,9 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'read of a minority',
     effect: 'A read returns a record that only one replica has, and a later round discards it.',
     scenario: scenarioOf('fast-path'),
-    file: 'requests/eventual/coordinator.ts',
-    right: "return isChosen ? undefined : 'contended';",
-    wrong: 'return undefined;',
+    file: 'requests/linearizable/fast-path.ts',
+    right: '!isOnQuorum(conflicts, call, found)',
+    wrong: 'false',
   },
   {
     name: 'prepare skipped',
@@ -87,7 +87,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     effect: 'A replica that has lost its disk takes part in rounds before it has its data again.',
     scenario: scenarioOf('lost-disk'),
     file: 'requests/linearizable/acceptor.ts',
-    right: 'if (!context.isIntact(key)) return false;',
+    right: 'if (!context.store.recovery.isIntact(key)) return false;',
     wrong: 'if (replica.recovering) return false;',
   },
   {

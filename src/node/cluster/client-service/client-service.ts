@@ -13,7 +13,7 @@ import type { RequestId } from '../../messages/store-messages';
 import { blindWriteOptions, operationOptions } from '../../messages/operation-options';
 import { laterVersion } from '../../data/record';
 import { RequestMap } from '../../messages/request-map';
-import type { StoreOptions } from '../../store/store';
+import type { StoreOptions } from '../../store/store-options';
 import { CacheableReads } from './cacheable-reads';
 import type { ReaderTable } from './reader-table';
 import {

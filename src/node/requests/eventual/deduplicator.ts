@@ -19,7 +19,7 @@ import {
   type Vote,
 } from '../../ring/consensus/paxos';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
-import type { StoreOptions } from '../../store/store';
+import type { StoreOptions } from '../../store/store-options';
 import type { DedupeMessage, WritePlan } from './dedupe-messages';
 
 interface Attempt {

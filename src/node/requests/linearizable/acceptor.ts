@@ -4,9 +4,8 @@
  */
 
 import type { Address } from '../../base/address';
-import type { Reason, ReplicaRequest } from '../../messages/store-messages';
+import type { Reason } from '../../messages/store-messages';
 import {
-  laterVersion,
   compareTimes,
   compareVersions,
   covers,
@@ -20,7 +19,7 @@ import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
 import type { Accept, AtomicEvent, AtomicMessage, KnownRequest } from './messages';
 import type { Prepare, Receipt, Receipts } from './messages';
-import { Promises } from '../../replica/promises';
+import type { Promises } from '../../replica/promises';
 import { appendReceipts, bytesOfReceipts, bytesOfResult, type HeldReceipts } from './receipts';
 
 /** How long receipts are kept, in operation timeouts. It covers the retries of the client library. */
@@ -35,10 +34,11 @@ export class Acceptor {
   private readonly receipts: ExpiringTable<HeldReceipts>;
 
   constructor(private readonly context: AtomicContext) {
-    const { host, options, replica, systemRecords } = context;
-    this.promises = new Promises(host, replica, systemRecords, () => {
+    const { host, options, store } = context;
+    this.promises = store.promises!;
+    this.promises.onAdded = () => {
       context.scheduleSweep();
-    });
+    };
     this.requests = new ExpiringTable(host, options, REQUEST_WINDOW_TICKS);
     const receiptTicks = RECEIPT_TIMEOUTS * options.operationTimeoutTicks;
     this.receipts = new ExpiringTable(host, options, receiptTicks);
@@ -48,33 +48,16 @@ export class Acceptor {
     return this.promises.size + this.requests.size + this.receipts.size === 0;
   }
 
-  /** The highest version of the key that this replica has promised or is storing. */
-  floorOf(key: string): Version {
-    const version = this.context.replica.stateOf(key)?.version ?? NO_VERSION;
-    return laterVersion(version, this.promises.openOf(key) ?? NO_VERSION);
-  }
-
   /** The receipts of the key's most recently accepted record, if they are still in memory. */
   heldReceiptsOf(key: string): HeldReceipts | undefined {
     return this.receipts.get(key);
   }
 
-  /** Returns the version that forbids a plain write, if there is one. */
-  conflictOf({ key, version, options }: ReplicaRequest): Version | undefined {
-    // A write with a timestamp from outside the cluster is merged like a repair.
-    if (version.storageId === NO_VERSION.storageId) return undefined;
-    // A blind write may not count as overwritten, because the newer record may be the result of a
-    // read-modify-write that did not see it.
-    const isBlind = options?.isBlind === true && this.context.isEnabled();
-    const floor = isBlind ? this.floorOf(key) : this.promises.openOf(key);
-    return floor === undefined || covers(version, floor) ? undefined : floor;
-  }
-
   onPrepare(from: Address, prepare: Prepare): void {
     const { key, ballot } = prepare;
     const { replica } = this.context;
-    if (!this.admits(from, prepare, ballot)) return;
-    const floor = this.floorOf(key);
+    if (!this.context.store.isAtomic || !this.admits(from, prepare, ballot)) return;
+    const floor = this.promises.floorOf(key);
     const isNew = replica.get(key) === undefined;
     // Ballots with equal times would have equal fencing tokens.
     if (compareTimes(ballot, floor) === 0 && !isSameVersion(ballot, floor))
@@ -123,7 +106,7 @@ export class Acceptor {
     this.requests.expire();
     this.receipts.expire();
     if (replica.recovering) return;
-    const isOwned = (key: string) => this.context.replicasOf(key).includes(host.self);
+    const isOwned = (key: string) => this.context.store.guard.replicasOf(key).includes(host.self);
     this.promises.sweep(isOwned, options.operationTimeoutTicks, settle);
   }
 
@@ -133,15 +116,18 @@ export class Acceptor {
     const { clock, options, replica } = context;
     const { key, ring } = proposal;
     clock.observe(ballot);
-    if (!context.servesRing(ring)) return this.refuse(from, proposal, ballot, 'wrong epoch');
-    if (!context.isIntact(key)) return false;
+    if (!context.store.guard.servesRing(ring))
+      return this.refuse(from, proposal, ballot, 'wrong epoch');
+    if (!context.store.recovery.isIntact(key)) return false;
     const record = replica.stateOf(key);
     if (replica.isTooFarAhead(ballot, record))
       return this.refuse(from, proposal, ballot, 'clock ahead');
     // A tombstone above an old ballot may have been purged.
     if (record === undefined && isPastGrace(ballot, options, clock.wall.now()))
       return this.refuse(from, proposal, ballot, 'stale', clock.stamp());
-    return covers(ballot, this.floorOf(key)) || this.refuse(from, proposal, ballot, 'stale');
+    return (
+      covers(ballot, this.promises.floorOf(key)) || this.refuse(from, proposal, ballot, 'stale')
+    );
   }
 
   private keepReceipts({ key, record, receipts, isIncremental }: Accept): void {
@@ -202,7 +188,7 @@ export class Acceptor {
     { kind, key }: Prepare | Accept,
     ballot: Version,
     reason: Reason,
-    conflict = this.floorOf(key),
+    conflict = this.promises.floorOf(key),
   ): false {
     this.send(to, { kind: 'keyRefusal', ballot, refused: kind, reason, conflict });
     return false;

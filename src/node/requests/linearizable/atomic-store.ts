@@ -7,15 +7,14 @@
 import type { Address } from '../../base/address';
 import { DelayedActions } from '../../host/delayed-actions';
 import type { TimerKind } from '../../host/host';
-import type { Message } from '../../base/message';
 import { isSameVersion } from '../../data/record';
 import { Acceptor } from './acceptor';
 import { Attempts, requestIdOf } from '../attempts';
 import { CommandRouter } from './command-router';
-import type { AtomicDependencies } from './context';
+import type { RequestContext } from '../request-context';
 import { FastPath } from './fast-path';
 import { KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, AtomicMessage, ChangeResponse, KeyCommand } from './messages';
+import type { AcceptorReply, ChangeResponse, KeyCommand } from './messages';
 import { Operations } from './operations';
 
 const SWEEP: TimerKind = { name: 'consensusSweep', layer: 'store' };
@@ -32,7 +31,7 @@ export class AtomicStore {
   private readonly delayed: DelayedActions;
   private isSweepScheduled = false;
 
-  constructor(dependencies: AtomicDependencies) {
+  constructor(dependencies: RequestContext) {
     const { host, options } = dependencies;
     this.delayed = new DelayedActions(host, DELAY);
     const context = {
@@ -50,39 +49,10 @@ export class AtomicStore {
       ...context,
       fastPath,
       rounds: new Map(),
-      floorOf: (key) => this.acceptor.floorOf(key),
+      floorOf: (key) => this.acceptor.promises.floorOf(key),
       heldReceiptsOf: (key) => this.acceptor.heldReceiptsOf(key),
       onIdle: (key) => this.queues.delete(key),
     };
-  }
-
-  /** Returns false if the message belongs to another component. */
-  onMessage(from: Address, received: Message): boolean {
-    const message = received as AtomicMessage;
-    switch (message.kind) {
-      case 'keyCommand':
-        this.onCommand(from, message);
-        return true;
-      case 'keyResponse':
-        this.router.onResponse(from, message);
-        return true;
-      case 'keyPrepare':
-        if (this.context.isEnabled()) this.acceptor.onPrepare(from, message);
-        return true;
-      case 'keyAccept':
-        this.acceptor.onAccept(from, message);
-        return true;
-      case 'keyLearn':
-        this.acceptor.onLearn(message.receipts);
-        return true;
-      case 'keyPromise':
-      case 'keyAccepted':
-      case 'keyRefusal':
-        this.onReply(from, message);
-        return true;
-      default:
-        return false;
-    }
   }
 
   /** Restarts the rounds that use the previous ring version. */
@@ -104,7 +74,7 @@ export class AtomicStore {
     return true;
   }
 
-  private onCommand(from: Address, command: KeyCommand): void {
+  onCommand(from: Address, command: KeyCommand): void {
     const { host, clock } = this.context;
     const { stamp, key, type, isRetry } = command;
     const respond = ({ outcome, reason, version, expiresAt, result }: ChangeResponse) => {
@@ -118,7 +88,7 @@ export class AtomicStore {
     else this.attempts.run(requestIdOf(stamp), isRetry, respond, enqueue);
   }
 
-  private onReply(from: Address, reply: AcceptorReply): void {
+  onReply(from: Address, reply: AcceptorReply): void {
     const round = this.context.rounds.get(reply.ballot.counter);
     if (round !== undefined && isSameVersion(round.prepare.ballot, reply.ballot))
       round.onReply(from, reply);

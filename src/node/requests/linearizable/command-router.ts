@@ -11,7 +11,7 @@ import { applyChange, type Entry } from '../../data/apply-change';
 import { requestIdOf } from '../attempts';
 import { type Change, changeOf } from '../../data/change';
 import type { AtomicContext } from './context';
-import { FastPath } from './fast-path';
+import { type FastPath, needsRound } from './fast-path';
 import { type ChangeResponse, failure, type KeyCommand, type KeyResponse } from './messages';
 
 export interface CommandRequest extends Pick<KeyCommand, 'type' | 'key' | 'change'> {
@@ -58,7 +58,7 @@ export class CommandRouter {
   /** Reads a key. The result's `previous` is the value. */
   read(key: string, done: Done): void {
     this.fastPath.read(key, (response) => {
-      if (FastPath.needsRound(response)) this.begin({ type: 'read', key, change: READ }, done);
+      if (needsRound(response.reason)) this.begin({ type: 'read', key, change: READ }, done);
       else done(response);
     });
   }
@@ -85,7 +85,7 @@ export class CommandRouter {
         ? { value: result.previous, expiresAt: expiresAt || undefined }
         : undefined;
       const readAt = clock.wall.now();
-      if (result === undefined && !FastPath.needsRound(found)) done({ ...found, outcome: 'fail' });
+      if (result === undefined && !needsRound(found.reason)) done({ ...found, outcome: 'fail' });
       else if (result === undefined || !isNoOp(change, entry, readAt)) this.begin(request, done);
       else done({ ...found, result: applyChange(change, entry, readAt).result });
     });

@@ -1,67 +1,111 @@
 /** Reads and puts that need one round trip to a quorum, as long as no other write interferes. */
 
-import { firstRequestOf } from '../../messages/request-numbers';
-import type {
-  OperationName,
-  OperationOptions,
-  OperationResponse,
-} from '../../messages/store-messages';
-import { stampedWriteOptions } from '../../messages/operation-options';
+import { isExpired, NO_VERSION } from '../../data/record';
+import { FIRST_INTERNAL_CLIENT, firstRequestOf } from '../../messages/request-numbers';
+import type { Outcome, Reason } from '../../messages/store-messages';
+import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
+import {
+  isOnQuorum,
+  mergeFound,
+  oldestWritten,
+  outcomeWithoutQuorum,
+  reasonOf,
+} from '../quorum-replies';
 import { PUT_RESULT } from './batch';
 import type { AtomicContext } from './context';
 import { type ChangeResponse, failure, type KeyCommand, success } from './messages';
 
-/** The client id of these requests is the node number plus this offset, which no router uses. */
-export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
-
 type Done = (response: ChangeResponse) => void;
+type Contents = Omit<RequestContents, 'client' | 'request' | 'version'>;
 
+/** Whether a round of consensus can complete an attempt that failed for this reason. */
+export function needsRound(reason: Reason): boolean {
+  return reason === 'contended' || reason === 'stale' || reason === 'wrong epoch';
+}
+
+/** Each method calls `done` exactly once, and never synchronously. */
 export class FastPath {
   private nextRequest: number;
 
-  constructor(private readonly context: AtomicContext) {
+  constructor(
+    private readonly context: Pick<
+      AtomicContext,
+      'host' | 'clock' | 'calls' | 'writeBack' | 'after'
+    >,
+  ) {
     this.nextRequest = firstRequestOf(context.host.boot);
   }
 
-  /** Whether a failed attempt can be completed by a round of consensus. */
-  static needsRound({ reason }: ChangeResponse): boolean {
-    return reason === 'contended' || reason === 'stale' || reason === 'wrong epoch';
-  }
-
   read(key: string, done: Done): void {
-    this.run('read', key, '', undefined, ({ outcome, reason, value, version, expiresAt }) => {
-      const existed = outcome === 'ok';
-      if (!existed && reason !== 'no such key') done(failure('unknown', reason, version));
-      else done(success({ ...PUT_RESULT, existed, previous: value }, version, expiresAt));
-    });
+    const read = { operation: 'read', key, value: '', expiresAt: 0 } as const;
+    this.call(read, undefined, (call) => this.resultOfRead(call), done);
   }
 
   /** Stores a put with its stamp as the version: an accept that needs no prepare. */
   put({ key, stamp, change }: KeyCommand, done: Done): void {
-    const options = stampedWriteOptions(stamp, change.expiry === 'at' ? change.time : 0);
-    this.run('put', key, change.operand, options, ({ outcome, reason, version }) => {
-      done(outcome === 'ok' ? success(PUT_RESULT, stamp) : failure(outcome, reason, version));
-    });
+    const expiresAt = change.expiry === 'at' ? change.time : 0;
+    const put = { operation: 'put', key, value: change.operand, expiresAt } as const;
+    this.call(put, stamp, () => success(PUT_RESULT, stamp), done);
   }
 
-  private run(
-    operation: OperationName,
-    key: string,
-    value: string,
-    options: OperationOptions | undefined,
-    done: (response: OperationResponse) => void,
+  private resultOfRead(call: QuorumCall): ChangeResponse {
+    const {
+      clock: { wall },
+      writeBack: { conflicts },
+    } = this.context;
+    const found = mergeFound(conflicts, call.replies);
+    if (found === undefined) return success(PUT_RESULT, NO_VERSION);
+    const { version, deleted, value, expiresAt } = found;
+    // Read repair is not sufficient, because the stale replica may have promised to reject the record.
+    if (!isOnQuorum(conflicts, call, found)) return failure('unknown', 'contended', version);
+    // A round must store the expiry, or a node with a slower clock would return the value again.
+    if (isExpired(found, wall.now())) return failure('unknown', 'contended', version);
+    if (expiresAt !== undefined && !wall.isKnown())
+      return failure('unknown', 'clock skew', version);
+    return success({ ...PUT_RESULT, existed: !deleted, previous: value }, version, expiresAt);
+  }
+
+  private call(
+    { operation, key, value, expiresAt }: Contents,
+    stamp: KeyCommand['stamp'] | undefined,
+    onQuorum: (call: QuorumCall) => ChangeResponse,
+    done: Done,
   ): void {
     const { context } = this;
-    const client = FIRST_INTERNAL_CLIENT + context.host.self;
+    const { calls, writeBack } = context;
     const request = this.nextRequest++;
-    let isStarted = false;
-    context.coordinator.onOperation(
-      { kind: 'operation', client, request, operation, key, value, options },
-      (response) => {
-        if (isStarted) done(response);
-        else context.after(0, done.bind(undefined, response));
+    const quorum = calls.quorumFor(key, stamp === undefined);
+    if (quorum.targets.length < quorum.required) {
+      const outcome = stamp === undefined ? 'unknown' : 'fail';
+      context.after(0, done.bind(undefined, failure(outcome, 'no quorum', NO_VERSION)));
+      return;
+    }
+    const end = (response: ChangeResponse) => {
+      done(response);
+      calls.settle(call, response.outcome);
+    };
+    const client = FIRST_INTERNAL_CLIENT + context.host.self;
+    const version = stamp ?? context.clock.stamp();
+    const contents = { client, request, operation, key, value, version, expiresAt };
+    const call = calls.open(contents, quorum, {
+      onReply: () => {
+        const { reason } = call.replies.at(-1)!.reply;
+        if (quorum.isMetBy(call.acknowledged)) end(onQuorum(call));
+        else if (needsRound(reason)) end(this.failureOf(call, 'unknown', reason));
+        else if (calls.isExhausted(call)) end(this.failureOf(call, outcomeWithoutQuorum(call)));
       },
-    );
-    isStarted = true;
+      onTimeout: () => {
+        end(this.failureOf(call, 'unknown'));
+      },
+      onClosed: stamp === undefined ? writeBack.afterRead : writeBack.afterWrite,
+    });
+    calls.send(call);
+  }
+
+  private failureOf(call: QuorumCall, outcome: Outcome, reason = reasonOf(call, outcome)) {
+    const found = isRead(call)
+      ? mergeFound(this.context.writeBack.conflicts, call.replies)
+      : oldestWritten(call.replies);
+    return failure(outcome, reason, found?.version ?? NO_VERSION);
   }
 }

@@ -16,7 +16,7 @@ import { recordBytes } from '../../data/record-size';
 import { nextBallot } from './ballot';
 import { applyBatch, type BatchOutput } from './batch';
 import type { AtomicContext } from './context';
-import { FastPath } from './fast-path';
+import { type FastPath, needsRound } from './fast-path';
 import { type AtomicEvent, type AtomicMessage, type ChangeResponse, failure } from './messages';
 import type { KeyCommand, KeyPromise, Prepare } from './messages';
 import type { HeldReceipts } from './receipts';
@@ -130,7 +130,7 @@ export class KeyQueue {
     this.waiting = [];
     return (response) => {
       if (this.step !== step) return;
-      if (FastPath.needsRound(response)) {
+      if (needsRound(response.reason)) {
         this.fallBack(step.batch, response.outcome !== 'fail');
         return;
       }

@@ -76,7 +76,7 @@ export class Operations {
   handles({ operation, stamped }: Pick<OperationRequest, 'operation' | 'stamped'>): boolean {
     // A write with a timestamp from outside the cluster must keep that timestamp.
     const isExternal = stamped?.isBlind === true && stamped.version.storageId === 0;
-    return this.context.isEnabled() ? !isExternal : isAtomicOperation(operation);
+    return this.context.store.isAtomic ? !isExternal : isAtomicOperation(operation);
   }
 
   /**
@@ -112,7 +112,7 @@ export class Operations {
   submit(request: CommandRequest, done: (response: ChangeResponse) => void): void {
     const { context, router } = this;
     const { type, key, stamp, isRetry = false } = request;
-    if (!context.isEnabled())
+    if (!context.store.isAtomic)
       context.after(0, done.bind(undefined, failure('fail', 'upgrade pending', NO_VERSION)));
     else if (type === 'read') router.read(key, done);
     else if (stamp === undefined) router.write(request, done);

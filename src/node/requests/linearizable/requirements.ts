@@ -1,7 +1,7 @@
 /** The settings on which the guarantees of atomic operations depend. */
 
 import type { RingSettings } from '../../ring/placement/ring-settings';
-import type { StoreOptions } from '../../store/store';
+import type { StoreOptions } from '../../store/store-options';
 
 /** Lists the settings that atomic operations still need. Returns undefined if there are none. */
 export function missingForAtomic(store: StoreOptions, ring: RingSettings): string | undefined {

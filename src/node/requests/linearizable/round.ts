@@ -38,7 +38,7 @@ export class Round {
     readonly prepare: Prepare,
     private readonly listener: RoundListener,
   ) {
-    this.quorum = context.coordinator.writeQuorumOf(prepare.key);
+    this.quorum = context.calls.quorumFor(prepare.key, false);
     this.request = prepare;
     this.endsAt = context.host.monotonicNow() + context.options.operationTimeoutTicks;
     this.resendTicks = context.sweepTicks;

@@ -4,7 +4,7 @@
  */
 
 import { type MembershipInput, PROTOCOLS } from '../../../node/membership/protocols';
-import type { StoreOptions } from '../../../node/store/store';
+import type { StoreOptions } from '../../../node/store/store-options';
 import type { ClusterOptions } from '../../builder/cluster';
 import { InputError } from '../../../common/input-error';
 import { word } from '../../schema/core/scalar-kinds';

@@ -266,7 +266,7 @@ describe('a delayed message', () => {
       isIncremental: false,
     };
     sim.await<boolean>((done) => {
-      done(node.atomic!.onMessage(2, accept));
+      done(node.onMessage(2, accept));
     });
     sim.wait(0.1);
     return node.recordOf('k')?.value === 'late';
@@ -291,7 +291,7 @@ describe('a delayed message', () => {
       isIncremental: false,
     };
     sim.await<boolean>((done) => {
-      done(node.atomic!.onMessage(2, accept));
+      done(node.onMessage(2, accept));
     });
     sim.wait(5);
     expect(node.recordOf('k')).toBeUndefined();

@@ -1,5 +1,5 @@
 import type { RingVersion } from '../../../../src/node/ring/ring-version';
-import type { CoordinatorOptions } from '../../../../src/node/requests/eventual/coordinator';
+import type { CoordinatorOptions } from '../../../../src/node/store/store-options';
 import { NO_VERSION, type StoredRecord, type Version } from '../../../../src/node/data/record';
 import type {
   StoreCompletedEvent,
@@ -668,9 +668,10 @@ test('replies after the deadline are ignored even if the timer has not fired yet
 test('the fast path never reports an expiry, even if the clock advances during the read', () => {
   const reasons = [0, 1, 2, 3].map((readings) => {
     const { host, coordinator } = coordinate();
-    const reply = replyOf(true, { ...recordOf(1), expiresAt: 100 });
     let reason: Reason | undefined;
-    coordinator.onOperation(operationOf('read'), (response) => (reason = response.reason));
+    coordinator.fastPath.read(operationOf('read').key, (response) => (reason = response.reason));
+    const { client, request } = host.sent[0]!.message as ReplicaRequest;
+    const reply = { ...replyOf(true, { ...recordOf(1), expiresAt: 100 }), client, request };
     coordinator.onReply(11, reply);
     // Unlike a simulated clock, a real one advances while an event is being handled.
     let now = 100 - readings;

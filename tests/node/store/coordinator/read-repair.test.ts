@@ -1,4 +1,4 @@
-import type { CoordinatorOptions } from '../../../../src/node/requests/eventual/coordinator';
+import type { CoordinatorOptions } from '../../../../src/node/store/store-options';
 import { NO_VERSION, type StoredRecord } from '../../../../src/node/data/record';
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import type { Operation, Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';

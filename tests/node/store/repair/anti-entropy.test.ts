@@ -5,7 +5,7 @@ import { type TokenSpace, createTokenSpace } from '../../../../src/node/ring/pla
 import type { AntiEntropyOptions } from '../../../../src/node/repair/anti-entropy';
 import { RecordExchange } from '../../../../src/node/repair/record-exchange';
 import { compareVersions, type StoredRecord } from '../../../../src/node/data/record';
-import type { StoreOptions } from '../../../../src/node/store/store';
+import type { StoreOptions } from '../../../../src/node/store/store-options';
 import { type StoreMessage, storeMessages } from '../../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { recordOf, SIXTEENTHS, Stores } from '../../../support/store-world';

@@ -1,7 +1,7 @@
 /** Tombstone GC: all replicas purge a tombstone, but only after each has acknowledged it. */
 
 import fc from 'fast-check';
-import type { StoreOptions } from '../../../../src/node/store/store';
+import type { StoreOptions } from '../../../../src/node/store/store-options';
 import type { TombstoneMessage } from '../../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { recordOf, Stores } from '../../../support/store-world';

@@ -1,0 +1,157 @@
+/**
+ * Connects the mechanisms that move records between replicas: stabilization, hinted handoff,
+ * anti-entropy, tombstone GC and streaming.
+ */
+
+import type { Address } from '../base/address';
+import type { Host, TimerKind } from '../host/host';
+import { RangeDigests } from '../index/range-digests';
+import type { KeyList } from '../messages/store-messages';
+import { AntiEntropy } from '../repair/anti-entropy';
+import { HintedHandoff } from '../repair/hinted-handoff';
+import { Offers } from '../repair/offers';
+import { RecordExchange } from '../repair/record-exchange';
+import { Stabilizer } from '../repair/stabilizer';
+import { TombstoneGc } from '../repair/tombstone-gc';
+import { RangeStreamer } from '../streaming/range-streamer';
+import { StreamSessions } from '../streaming/sessions';
+import type { VersionClock } from '../clock/hybrid-clock';
+import type { TokenIndex } from '../index/token-index';
+import type { Promises } from '../replica/promises';
+import type { Replica } from '../replica/replica';
+import type { SystemRecords } from '../storage/system-records';
+import type { Recovery } from './recovery';
+import type { RingGuard } from './ring-guard';
+import type { StoreDependencies } from './store-dependencies';
+import type { StoreOptions } from './store-options';
+
+/** The parts of the store that repair works on. */
+interface RepairedStore {
+  readonly replica: Replica;
+  readonly index: TokenIndex;
+  readonly systemRecords: SystemRecords;
+  readonly promises: Promises | undefined;
+  readonly clock: VersionClock;
+  readonly guard: RingGuard;
+  /** It is created after the repairs, so only callbacks may use it. */
+  readonly recovery: Recovery;
+  readonly isAtomic: boolean;
+}
+
+export class Repairs {
+  readonly offers: Offers;
+  readonly stabilizer: Stabilizer;
+  readonly tombstones: TombstoneGc;
+  readonly digests: RangeDigests | undefined;
+  readonly antiEntropy: AntiEntropy | undefined;
+  readonly hints: HintedHandoff | undefined;
+  readonly streams: StreamSessions;
+  readonly streaming: RangeStreamer;
+  /**
+   * Whether a restarted node catches up through anti-entropy, so that peers need not re-replicate
+   * all of its keys to it. This requires an operator-managed ring, where a node that has lost its
+   * storage rebuilds it on its own.
+   */
+  private readonly syncsOnReturn: boolean;
+
+  constructor(
+    host: Host,
+    options: StoreOptions,
+    dependencies: StoreDependencies,
+    private readonly store: RepairedStore,
+  ) {
+    const { replica, index, guard } = store;
+    const { antiEntropy, hints, replicas, offerRetryTicks } = options;
+    const { policy, streamFrom = 'any' } = dependencies.rules ?? {};
+    const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
+    const ring = () => dependencies.ring();
+    const exchange = new RecordExchange(host, options, replica, () => store.isAtomic);
+    const listed = { replica, index, exchange };
+    const isMerkle = antiEntropy?.kind === 'merkle';
+    this.syncsOnReturn = isMerkle && policy === 'operator';
+    this.offers = new Offers(host, offerRetryTicks, replica, exchange, isUp);
+    this.stabilizer = new Stabilizer(
+      host,
+      options,
+      { ...listed, offers: this.offers },
+      {
+        syncsOnReturn: this.syncsOnReturn,
+        isStreamed: guard.isStreamed,
+      },
+    );
+    this.tombstones = new TombstoneGc(host, offerRetryTicks, replica, exchange, {
+      replicasOf: (key) => guard.replicasOf(key),
+      isUp,
+    });
+    this.digests = isMerkle ? new RangeDigests(index) : undefined;
+    const isWhole = () => !replica.recovering && !store.recovery.isRebuilding;
+    const synced = { ...listed, digests: this.digests, ring, isUp, isWhole };
+    this.antiEntropy =
+      antiEntropy && new AntiEntropy(host, { ...antiEntropy, replicas, offerRetryTicks }, synced);
+    // Keep the hints for a removed node unless the ring is operator-managed. On a ring that follows
+    // the membership list, the node may return at any time.
+    const isOwner = (node: Address) => policy !== 'operator' || ring().hasOwner(node);
+    this.hints =
+      hints &&
+      new HintedHandoff(
+        host,
+        { ...options, ...hints },
+        offerRetryTicks,
+        store.systemRecords,
+        { isUp, isOwner },
+        store.clock.wall,
+      );
+    this.streams = new StreamSessions(host, offerRetryTicks, listed, {
+      epoch: () => ring().epoch,
+      compareWith: (node) => dependencies.onRingMismatch?.(node),
+      promises: () => store.promises,
+      marksTombstones: () => store.isAtomic,
+      isIntact: (ranges) => store.recovery.areRangesIntact(ranges),
+    });
+    this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {
+      self: host.self,
+      isUp,
+      streamed: (version) => dependencies.streamed?.(version),
+    });
+  }
+
+  onRecovered(): void {
+    this.stabilizer.onRecovered();
+    if (this.syncsOnReturn) this.antiEntropy?.onRecovered();
+  }
+
+  /** Called when the failure detector marks a node up. */
+  onUp(node: Address): void {
+    this.offers.onUp();
+    if (this.syncsOnReturn) this.antiEntropy?.onUp(node);
+    this.hints?.onUp(node);
+  }
+
+  /** Called when the failure detector marks a node down. */
+  onDown(node: Address): void {
+    this.streaming.onDown(node);
+    this.hints?.onDown(node);
+  }
+
+  onSyncKeys(from: Address, lists: readonly KeyList[]): void {
+    const { guard } = this.store;
+    if (!guard.acceptsSyncFrom(from)) return;
+    const owned = (list: KeyList) => ({
+      ...list,
+      entries: guard.filterOwnedBy(list.entries, from),
+    });
+    this.antiEntropy?.onKeys(from, lists.map(owned));
+  }
+
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
+  onTimer(kind: TimerKind): boolean {
+    return (
+      this.hints?.onTimer(kind) === true ||
+      this.streams.onTimer(kind) ||
+      this.tombstones.onTimer(kind) ||
+      this.antiEntropy?.onTimer(kind) === true ||
+      this.offers.onTimer(kind) ||
+      this.stabilizer.onTimer(kind)
+    );
+  }
+}
