@@ -1,6 +1,7 @@
 /** Tracks which nodes are up and what each node's membership view contains. */
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
+import { isClient } from '../../../node/base/address';
 import type { EventSink, EventView } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
@@ -76,7 +77,7 @@ export class ViewTracker implements EventSink {
     const { kind, node, time, id } = event;
     if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
       this.lastChange = time;
-      if (kind !== 'changed') this.onPauseOrResume(event);
+      if (kind !== 'changed' && !isClient(node)) this.onPauseOrResume(event);
       return;
     }
     if (kind === 'started') {
