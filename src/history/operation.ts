@@ -5,7 +5,7 @@ import { isFinalResult } from './operation-span';
 import { requestKey, type RequestKey } from './request-key';
 import { type Address, nodeName, type NodeName } from '../node/base/address';
 import type { StoreCompletedEvent, Outcome } from '../node/messages/store-events';
-import type { OperationName } from '../node/messages/store-messages';
+import type { OperationName, Reason } from '../node/messages/store-messages';
 import type { EventSink, EventView } from '../node/base/events';
 import type { History } from './history';
 
@@ -45,6 +45,11 @@ export interface ClientOperation {
    * have taken effect or still may. An unfinished operation is always `unknown`.
    */
   readonly outcome: Outcome;
+  /**
+   * Why the operation did not succeed, such as `no such key`, `exists`, `mismatch` or `no quorum`.
+   * Absent on success, and if no response gave a reason.
+   */
+  readonly reason?: Exclude<Reason, ''> | 'coordinator down';
 }
 
 /** The operations of a run so far, in the order in which they were issued. */
@@ -74,7 +79,7 @@ export function operationsOf({ plan }: RunRecord, events: History): ClientOperat
 
 type IssuedOperation = Omit<
   ClientOperation,
-  'coordinator' | 'completedAt' | 'outcome' | 'replaced'
+  'coordinator' | 'completedAt' | 'outcome' | 'replaced' | 'reason'
 >;
 
 /** The payload of an operation event, with its tick. */
@@ -88,12 +93,15 @@ function withEnd(
   end: Partial<TimedPayload> | undefined,
   replaced: StoreCompletedEvent['replaced'],
 ): ClientOperation {
+  const isUnsent = end === undefined && coordinator === undefined;
+  const reason = isUnsent ? 'coordinator down' : (end?.reason ?? '');
   return {
     ...asked,
     value: end?.value ?? asked.value,
     coordinator: coordinator === undefined ? undefined : nodeName(coordinator),
     completedAt: end?.time,
-    outcome: end?.outcome ?? (coordinator === undefined ? 'fail' : 'unknown'),
+    outcome: end?.outcome ?? (isUnsent ? 'fail' : 'unknown'),
+    ...(reason === '' ? {} : { reason }),
     ...(replaced === undefined ? {} : { replaced: replaced[0] }),
   };
 }

@@ -22,12 +22,13 @@ test('operations are listed in invocation order with their outcomes', () => {
     invokedAt: at,
     completedAt: at + 2,
   });
+  const missing = { outcome: 'fail', reason: 'no such key' };
   expect(sim.finish().operations).toEqual([
     { ...of(1, 30, 'create', 'k'), value: 'v', coordinator: 'n3', outcome: 'ok' },
     { ...of(2, 40, 'read', 'k'), value: 'v', coordinator: 'n2', outcome: 'ok' },
-    { ...of(3, 40, 'read', 'none'), value: '', coordinator: 'n5', outcome: 'fail' },
+    { ...of(3, 40, 'read', 'none'), value: '', coordinator: 'n5', ...missing },
     { ...of(4, 50, 'update', 'k'), value: 'w', coordinator: 'n2', outcome: 'ok' },
-    { ...of(5, 50, 'update', 'none'), value: 'w', coordinator: 'n2', outcome: 'fail' },
+    { ...of(5, 50, 'update', 'none'), value: 'w', coordinator: 'n2', ...missing },
     { ...of(6, 60, 'delete', 'k'), value: '', coordinator: 'n2', outcome: 'ok' },
     { ...of(7, 70, 'create', 'k'), value: 'x', coordinator: 'n4', outcome: 'ok' },
     { ...of(8, 80, 'put', 'k'), value: 'y', replaced: 'x', coordinator: 'n4', outcome: 'ok' },

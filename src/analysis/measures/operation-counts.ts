@@ -23,16 +23,16 @@ export interface OutcomeCounts {
 }
 
 /**
- * Why an operation failed. `notFound` and `alreadyExists` are normal responses of a healthy
- * cluster; `other` is an error.
+ * Why an operation failed. `notFound`, `alreadyExists` and `mismatch` (a failed comparison) are
+ * normal responses of a healthy cluster; `other` is an error.
  */
-type FailureKind = 'notFound' | 'alreadyExists' | 'other';
+type FailureKind = 'notFound' | 'alreadyExists' | 'mismatch' | 'other';
 
 export interface OperationCounts {
   readonly ok: OutcomeCounts;
   /**
    * Statistics for all failed operations. `byReason` breaks them down into "key not found", "key
-   * exists" and other failures.
+   * exists", failed comparisons and other failures.
    */
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
   /** Operations with an unknown outcome, including those that never completed. */
@@ -80,6 +80,7 @@ export class OperationCounter implements EventSink {
     const byReason = {
       notFound: this.summarize('notFound'),
       alreadyExists: this.summarize('alreadyExists'),
+      mismatch: this.summarize('mismatch'),
       other: this.summarize('other'),
     };
     const unknown = this.summarize('unknown');
@@ -122,7 +123,8 @@ export class OperationCounter implements EventSink {
 
 function classifyFailure(reason: Reason): FailureKind {
   if (reason === 'no such key') return 'notFound';
-  return reason === 'exists' || reason === 'mismatch' ? 'alreadyExists' : 'other';
+  if (reason === 'exists') return 'alreadyExists';
+  return reason === 'mismatch' ? reason : 'other';
 }
 
 /**

@@ -88,6 +88,7 @@ function operationRows(
     'ops ok': ok,
     'key not found': fail.byReason.notFound,
     'key exists': fail.byReason.alreadyExists,
+    'cas mismatch': fail.byReason.mismatch,
     'ops fail': fail.byReason.other,
     'ops unknown': unknown,
   };

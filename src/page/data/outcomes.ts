@@ -3,10 +3,10 @@
 import type { Outcome, Reason } from '../../node/messages/store-messages';
 
 /**
- * The outcome classes of an operation. The store reports `notFound` and `exists` as `fail`, but the
- * viewer separates them because they are normal responses of a healthy cluster.
+ * The outcome classes of an operation. The store reports `notFound`, `exists` and `mismatch` as
+ * `fail`, but the viewer separates them because they are normal responses of a healthy cluster.
  */
-export const OUTCOMES = ['ok', 'notFound', 'exists', 'fail', 'unknown'] as const;
+export const OUTCOMES = ['ok', 'notFound', 'exists', 'mismatch', 'fail', 'unknown'] as const;
 
 export type OutcomeClass = (typeof OUTCOMES)[number];
 
@@ -15,6 +15,7 @@ export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
   ok: 'good',
   notFound: 'message',
   exists: 'exists',
+  mismatch: 'mismatch',
   fail: 'bad',
   unknown: 'open',
 };
@@ -22,5 +23,5 @@ export const OUTCOME_COLORS: Readonly<Record<OutcomeClass, string>> = {
 export function classifyOutcome(outcome: Outcome, reason: Reason): OutcomeClass {
   if (outcome !== 'fail') return outcome;
   if (reason === 'no such key') return 'notFound';
-  return reason === 'exists' || reason === 'mismatch' ? 'exists' : 'fail';
+  return reason === 'exists' || reason === 'mismatch' ? reason : 'fail';
 }

@@ -28,6 +28,7 @@ export function formatCount(name: CountedKind, count: number): string {
     ok: 'ok',
     notFound: 'key not found',
     exists: 'already exists',
+    mismatch: 'cas mismatch',
     fail: 'failed',
     unknown: 'unknown',
     suspected: count === 1 ? 'suspicion' : 'suspicions',
@@ -46,7 +47,7 @@ export function operationsLane(counts: TimelineCounts): Lane {
   const most = max(bars, (bar) => sum(OUTCOMES, (name) => counts[name][bar]!))!;
   const height = scaleLinear([0, most], [0, BAR_HEIGHT]);
   const stacked = stack<number, CountedKind>()
-    .keys(['fail', 'unknown', 'exists', 'notFound', 'ok'])
+    .keys(['fail', 'unknown', 'mismatch', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
       const count = counts[name][bar]!;
       // Draw at least 3 pixels, so that one operation stays visible in a bar of hundreds.
@@ -55,7 +56,7 @@ export function operationsLane(counts: TimelineCounts): Lane {
   // Always list `ok`, `fail` and `unknown` in the legend; list other outcomes only if they
   // occurred.
   const listed = OUTCOMES.filter(
-    (name) => (name !== 'notFound' && name !== 'exists') || sum(counts[name]) > 0,
+    (name) => ['ok', 'fail', 'unknown'].includes(name) || sum(counts[name]) > 0,
   );
   return {
     names: [['operations'], ...listed.map((name) => legendItem(counts, name))],

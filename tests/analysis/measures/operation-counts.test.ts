@@ -7,7 +7,7 @@ const NONE = { count: 0, latencyTicks: undefined };
 
 /** Returns the expected `fail` entry if no failure is due to a missing or existing key. */
 function failures(other: object): object {
-  return { ...other, byReason: { notFound: NONE, alreadyExists: NONE, other } };
+  return { ...other, byReason: { notFound: NONE, alreadyExists: NONE, mismatch: NONE, other } };
 }
 
 function emitterFor(outcomes: OperationCounter) {

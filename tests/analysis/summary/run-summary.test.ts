@@ -88,7 +88,7 @@ function countFailures(...failures: [Reason, number][]) {
 
 function operationRows(...failures: [Reason, number][]): string[] {
   const lines = summaryLines(runScenario(quiet(1, 2), '1', []), countFailures(...failures), 0);
-  return lines.filter((line) => /^(ops|key) /.test(line));
+  return lines.filter((line) => /^(ops|key|cas) /.test(line));
 }
 
 test('the summary lists missing and existing keys apart from real failures', () => {
@@ -99,6 +99,10 @@ test('the summary lists missing and existing keys apart from real failures', () 
       'ops fail      1, p50 9, p95 9, p99 9 ticks',
     ],
   );
+});
+
+test('failed comparisons have their own row', () => {
+  expect(operationRows(['mismatch', 2])).toEqual(['cas mismatch  1, p50 2, p95 2, p99 2 ticks']);
 });
 
 test('a healthy cluster has no row of failures', () => {

@@ -43,6 +43,17 @@ test('does not count "key not found" and "already exists" as failures', () => {
   expect([ok, notFound, exists, fail].map(sum)).toEqual([1, 2, 1, 0]);
 });
 
+test('counts failed comparisons apart from existing keys', () => {
+  const scenario = cluster({ nodes: 3, store: { atomic: true }, ring: 'operator' });
+  const simulation = new Simulation(scenario, { events: 'messages' }).runUntil(100);
+  simulation.node('n1').put('key', 'first');
+  simulation.runUntil(150).node('n1').compareAndSet('key', 'other', 'second');
+  const { events, operations } = simulation.runUntil(200);
+  const { exists, mismatch, fail } = countByBucket(buildColumns(events), 200, 1);
+  expect([exists, mismatch, fail].map(sum)).toEqual([0, 1, 0]);
+  expect(operations.map(({ reason }) => reason)).toEqual([undefined, 'mismatch']);
+});
+
 test('counts operations that never completed as unknown, as the run summary does', () => {
   const { events, operations } = runScenario(
     scenarioOf(`
