@@ -1,6 +1,7 @@
 /** Builds a scenario that replays a run, with every time, target node and coordinator fixed. */
 
 import type { RunRecord } from './run';
+import { isClient } from '../node/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
@@ -16,8 +17,9 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
   const operations = plan.operations.map((operation): OperationStep => {
     const { request: _request, coordinator: found, asked, ...step } = operation;
     // The operation has no actual coordinator if no suitable node was up. In that case, keep the
-    // coordinator that the original step asked for, if any.
-    const coordinator = found ?? asked;
+    // coordinator that the original step asked for, if any. A step cannot name the standalone
+    // coordinator, which is the default wherever it exists.
+    const coordinator = found === undefined || isClient(found) ? asked : found;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });
   const faults = plan.faults.map(({ rule: _rule, ...step }): FaultStep => step);

@@ -55,6 +55,8 @@ interface KeyHistory {
   readonly forgotten: Origin;
   /** For each client, its acknowledged write that began last. */
   readonly ownWrites: Map<number, AcknowledgedWrite>;
+  /** The number of increments that are in flight or have an unknown outcome, and so an unknown sum. */
+  pendingIncrements: number;
 }
 
 interface Begun {
@@ -91,12 +93,13 @@ export class StalenessTracker implements EventSink {
 
   private begin(at: number, payload: StoreAnsweredEvent): void {
     const { client, operation, key, options } = payload;
-    const { origins, ownWrites } = this.historyOf(key);
+    const history = this.historyOf(key);
+    const { ownWrites } = history;
     const ttlTicks = (options?.ttlTicks ?? 0) || Infinity;
     this.inFlight.set(requestKey(payload), { at, ttlTicks, ownWrite: ownWrites.get(client) });
-    if (operation === 'read') return;
-    const origin = origins.get(writtenBy(payload)) ?? newOrigin();
-    origins.set(writtenBy(payload), origin);
+    if (operation === 'increment') history.pendingIncrements++;
+    if (operation === 'read' || operation === 'increment') return;
+    const origin = originOf(history, payload);
     origin.pending++;
     origin.expiresFrom = Math.min(origin.expiresFrom, at + ttlTicks);
   }
@@ -110,9 +113,15 @@ export class StalenessTracker implements EventSink {
       this.endRead(event, payload, begun, history);
       return;
     }
-    const origin = history.origins.get(writtenBy(payload))!;
-    origin.pending--;
+    const isIncrement = payload.operation === 'increment';
+    if (isIncrement) history.pendingIncrements--;
+    else originOf(history, payload).pending--;
     if (payload.outcome === 'fail') return;
+    const origin = originOf(history, payload);
+    // An increment keeps the expiry of the value that it finds, which may be any earlier one.
+    if (isIncrement)
+      for (const { expiresFrom } of [history.forgotten, ...history.origins.values()])
+        origin.expiresFrom = Math.min(origin.expiresFrom, expiresFrom);
     origin.endedAt = event.time;
     origin.supersededAt = Infinity;
     origin.expiresBy = Math.max(origin.expiresBy, event.time + begun.ttlTicks);
@@ -125,7 +134,7 @@ export class StalenessTracker implements EventSink {
     { id, time }: EventView,
     { client, key, value: found, outcome }: StoreAnsweredEvent,
     { at, ownWrite }: Begun,
-    { origins, forgotten }: KeyHistory,
+    { origins, forgotten, pendingIncrements }: KeyHistory,
   ): void {
     const value = outcome === 'ok' ? found : undefined;
     const candidates = [origins.get(value) ?? forgotten];
@@ -134,7 +143,8 @@ export class StalenessTracker implements EventSink {
         expiresFrom !== Infinity && expiresFrom <= time + this.expiryErrorTicks;
       candidates.push(...[forgotten, ...origins.values()].filter(mayHaveExpired));
     }
-    const isPending = candidates.some(({ pending }) => pending > 0);
+    const mayBeSum = pendingIncrements > 0 && value !== undefined;
+    const isPending = mayBeSum || candidates.some(({ pending }) => pending > 0);
     const newest = candidates.reduce((a, b) => (b.supersededAt > a.supersededAt ? b : a));
     const missesOwn = candidates.every(({ endedAt }) => endedAt < (ownWrite?.begunAt ?? -Infinity));
     this.onRead({
@@ -155,6 +165,7 @@ export class StalenessTracker implements EventSink {
       origins: new Map([[undefined, { ...newOrigin(), supersededAt: Infinity }]]),
       forgotten: { ...newOrigin(), expiresBy: Infinity },
       ownWrites: new Map(),
+      pendingIncrements: 0,
     };
     this.keys.set(key, history);
     return history;
@@ -191,6 +202,9 @@ function newOrigin(): Origin {
   };
 }
 
-function writtenBy({ operation, value }: StoreAnsweredEvent): string | undefined {
-  return operation === 'delete' ? undefined : value;
+function originOf({ origins }: KeyHistory, { operation, value }: StoreAnsweredEvent): Origin {
+  const written = operation === 'delete' ? undefined : value;
+  const origin = origins.get(written) ?? newOrigin();
+  origins.set(written, origin);
+  return origin;
 }
