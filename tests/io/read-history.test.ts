@@ -153,3 +153,97 @@ test('a damaged file is either read or rejected with an input error', () => {
     { seed: 1, numRuns: scaledTrials(4000) },
   );
 });
+
+/** Builds JSON Lines from entries such as `0 invoke write 1`, each with more fields. */
+function jsonLines(...entries: readonly (readonly [words: string, more?: object])[]): string {
+  const lines = entries.map(([words, more]) => {
+    const [process, type, f, value = 'null'] = words.split(' ');
+    return JSON.stringify({ process, type, f, value: JSON.parse(value) as unknown, ...more });
+  });
+  return lines.join('\n');
+}
+
+function verdictOf(text: string, options?: HistoryOptions): string {
+  const { model, operations } = readHistory('h', text, options);
+  return checkLinearizability(model, operations).verdict;
+}
+
+describe('the order of entries', () => {
+  const ENTRY_WORDS = ['1 invoke read', '1 ok read', '0 invoke write 1', '0 ok write 1'];
+  /** A read of nil, and then in the file a write. */
+  const withField = (name: string, values: readonly unknown[]) =>
+    jsonLines(...ENTRY_WORDS.map((words, i) => [words, { [name]: values[i] }] as const));
+  const stamp = (micros: number) => `2024-01-01T00:00:00.000${micros}Z`;
+
+  test.each([
+    ['pass', [100, 200, 300, 400]],
+    ['fail', [300, 400, 100, 200]],
+    ['fail', ['1000', '1100', '900', '950']],
+    ['fail', [300, 400, 100, 200].map(stamp)],
+    ['pass', [200, 400, 100, 200]],
+    ['pass', [100, undefined, 300, null]],
+  ])('the verdict is %s for the times %j', (verdict, times) => {
+    expect(verdictOf(withField('time', times))).toBe(verdict);
+  });
+
+  test('operations that meet at the same time are concurrent in a file that was sorted', () => {
+    const late = ['2 invoke write 2', { time: 900 }] as const;
+    const times = [100, 200, 200, 300];
+    const meeting = ['0 invoke write 1', '0 ok write 1', '1 invoke read', '1 ok read'].map(
+      (words, i) => [words, { time: times[i] }] as const,
+    );
+    expect(verdictOf(jsonLines(...meeting, late))).toBe('fail');
+    expect(verdictOf(jsonLines(late, ...meeting))).toBe('pass');
+  });
+
+  test('a sorted history says so, and keeps its line numbers', () => {
+    const { notes, operations, locate } = readHistory('h', withField('time', [3, 4, 1, 2]));
+    expect(notes).toEqual(['Sorted the entries by their "time" fields.']);
+    expect(operations.map(({ invokedAt }) => locate(invokedAt))).toEqual(['line 3', 'line 1']);
+  });
+
+  test.each([
+    ['time', [300, undefined, 100, 200], 'h:2: the "time" field is missing, but'],
+    ['time', [300, 'noon', 100, 200], 'h:2: the "time" field must be a number or'],
+    ['time', [2, 1, 3, 4], 'h:2: in the order of the "time" fields, process 1 completes'],
+    ['index', [2, 3, 0, 1], 'h:3: the "index" is lower than that of an earlier entry'],
+    ['key', ['a', 'b', 'a', 'a'], 'h:2: the key is "b", but "a" in the invocation at h:1'],
+  ])('rejects the %s fields %j', (name, values, message) => {
+    expect(() => readHistory('h', withField(name, values))).toThrow(message);
+  });
+});
+
+test.each([
+  ['[1 2]', 'fail', 1],
+  ['[3 4]', 'pass', 1],
+  ['[1 2]\tconnection refused', 'pass', 0],
+  ['[1 2] :unavailable', 'pass', 0],
+  [':timed-out', 'pass', 0],
+])('a cas that fails with %j is a %s under the mismatch rule', (end, verdict, ignored) => {
+  const pair = end.startsWith('[3') ? '[3 4]' : '[1 2]';
+  const text = `0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas ${pair}\n0 :fail :cas ${end}`;
+  expect([verdictOf(text), readHistory('h', text).ignoredMismatches]).toEqual(['pass', ignored]);
+  expect(verdictOf(text, { failedCas: 'mismatch' })).toBe(verdict);
+});
+
+test('names the fields and results that it does not use', () => {
+  const text = jsonLines(['0 invoke cas [1,2]', { kye: 'a', index: 0 }], ['0 ok cas false']);
+  expect(readHistory('h', text).notes).toEqual([
+    'Ignored unknown fields: "kye".',
+    expect.stringContaining('differ from their invocations, first at h:2'),
+  ]);
+  for (const plain of Object.values(FORMATS)) expect(readHistory('h', plain).notes).toEqual([]);
+});
+
+describe('rejects 8,000 nested lists', () => {
+  const deep = `${'['.repeat(8000)}${']'.repeat(8000)}`;
+  test.each([
+    ['a JSON value', `{"process": 0, "type": "invoke", "f": "write", "value": ${deep}}`],
+    ['a JSON type', `{"process": 0, "type": ${deep}, "f": "write", "value": 1}`],
+    ['an EDN key', `{:process 0 :type :invoke :f :write :value 1 :key ${deep}}`],
+    ['an EDN entry', `${MAPS[0]}\n${deep}`],
+    ['a log line', `0 :invoke :write ${deep}`],
+  ])('in %s', (_, text) => {
+    expect(() => readHistory('h', text)).toThrow('nested more than 100 levels deep');
+  });
+});

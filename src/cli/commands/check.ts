@@ -11,7 +11,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
 import { parseEdnValue } from '../../io/history-file/edn';
 import { MODEL_NAMES } from '../../io/history-file/file-models';
-import { type HistoryOptions, readHistory } from '../../io/history-file/read-history';
+import { FAILED_CAS_RULES, type HistoryOptions, readHistory } from '../../io/history-file/read-history';
 import { readLimited } from '../../io/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
 import { PROGRAM } from '../process/program-name';
@@ -66,6 +66,12 @@ export const check = command({
         describe:
           'Initial value of the object, in EDN (default: nil for registers, 0 for counters, an empty string for the kv model)',
       } as const)
+      .option('failed-cas', {
+        choices: FAILED_CAS_RULES,
+        requiresArg: true,
+        describe:
+          'Meaning of a failed cas: none, as in Jepsen (ignore, the default), or that the register held another value, as in Porcupine (mismatch)',
+      } as const)
       .option('budget', {
         type: 'string',
         requiresArg: true,
@@ -83,17 +89,18 @@ export const check = command({
         '$0 check --model cas-register --initial 0 *.edn',
         'Check histories of a register whose initial value is 0',
       ),
-  run: ({ files, _: rest, model, initial, budget, json }) => {
+  run: ({ files, _: rest, model, initial, 'failed-cas': failedCas, budget, json }) => {
     const example = `${PROGRAM} check history.edn`;
     const given = requirePositionals(collectPositionals(files, rest, 'check'), 'history', example);
     const options = {
       model,
+      failedCas,
       initial: initial === undefined ? undefined : parseEdnValue(initial, '--initial'),
       budget:
         budget === undefined ? undefined : parseIntegerFlag('--budget', budget, 1, BUDGET_MAX),
     };
     if (!areRecordings(given)) return checkFiles(given, options, json);
-    rejectFlags({ model, initial });
+    rejectFlags({ model, initial, 'failed-cas': failedCas });
     return checkRecordings(given, options.budget, json);
   },
 });
@@ -141,20 +148,26 @@ async function checkFiles(
 }
 
 function checkFile(file: string, options: HistoryOptions & LinearizabilityOptions): FileReport {
-  const { modelName, model, operations, locate } = readHistory(file, readText(file), options);
-  const result = checkLinearizability(model, operations, options);
+  const history = readHistory(file, readText(file), options);
+  const { modelName, model, operations, locate, ignoredMismatches } = history;
+  const result = checkLinearizability(model, operations, { budget: options.budget });
   const { verdict, steps } = result;
-  const data = { file, verdict, model: modelName, operations: operations.length, steps };
+  const notes = [...history.notes];
+  // Checking more operations cannot remove a violation, so the rule matters only without one.
+  if (verdict !== 'fail' && ignoredMismatches > 0 && options.failedCas === undefined)
+    notes.push(
+      `Ignored ${ignoredMismatches} failed cas, as Jepsen does. Porcupine's rule is --failed-cas mismatch.`,
+    );
+  const data = { file, verdict, model: modelName, operations: operations.length, steps, ...(notes.length === 0 ? {} : { notes }) };
   const size = `${operations.length} operation${operations.length === 1 ? '' : 's'}`;
-  const title = escapeControlCharacters(
-    `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`,
-  );
-  if (result.verdict === 'pass') return { data, lines: [title] };
+  const title = `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`;
+  const head = [title, ...notes].map(escapeControlCharacters);
+  if (result.verdict === 'pass') return { data, lines: head };
   if (result.verdict === 'unknown')
     return {
       data,
       lines: [
-        title,
+        ...head,
         `The search stopped after ${steps} steps. Increase --budget to search longer.`,
       ],
     };
@@ -174,7 +187,7 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
         context: conflict.context.map(toData),
       },
     },
-    lines: [title, ...formatConflict(model, conflict, locate), ''],
+    lines: [...head, ...formatConflict(model, conflict, locate), ''],
   };
 }
 

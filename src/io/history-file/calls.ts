@@ -2,101 +2,57 @@
 
 import { InputError } from '../../common/input-error';
 import { formatValue } from '../../analysis/linearizability/models/values';
-import type { Located } from './edn';
+import { isSameValue } from '../../analysis/linearizability/value-key';
+import type { Entry } from './client-entries';
+import type { OrderedEntries } from './time-order';
 
-/** An operation of a history file. Its times are positions in the list of entries. */
+/** An operation of a history file. */
 export interface Call {
-  /** The location of the invocation, for error messages. */
-  readonly place: string;
-  readonly process: string | number;
-  readonly f: string;
+  readonly invocation: Entry;
+  /** Undefined if the operation never completed. */
+  completion?: Entry;
   readonly key: unknown;
   /** The value in the invocation. */
   readonly argument: unknown;
-  readonly invokedAt: number;
-  /** `info` also stands for an operation that never completed. */
-  outcome: 'ok' | 'fail' | 'info';
-  /** The value in the completion, if the outcome is `ok`. */
+  /** The value in the completion, if its type is `ok`. */
   result?: unknown;
-  completedAt?: number;
 }
 
 /**
  * Returns the client operations of a history, in order of invocation.
- * @throws InputError if an entry is malformed or cannot be paired
+ * @throws InputError if an entry cannot be paired
  */
-export function pairEntries(file: string, entries: readonly Located[]): Call[] {
+export function pairEntries({ entries, wasSorted }: OrderedEntries): Call[] {
   const calls: Call[] = [];
   const open = new Map<unknown, Call>();
-  for (const [time, { value: entry, line }] of entries.entries()) {
-    const place = line === undefined ? `${file}: entry ${time + 1}` : `${file}:${line}`;
-    const { process, type, f, key, value } = (entry ?? {}) as Readonly<Record<string, unknown>>;
-    if (nameOf(process) === 'nemesis') continue;
-    if ((typeof process !== 'number' && typeof process !== 'string') || typeof f !== 'string')
-      throw new InputError(
-        place,
-        `expected a map with the fields "process", "type", "f" and "value", but found ${formatValue(entry)}`,
-      );
-    const [kind, call] = [nameOf(type), open.get(process)];
-    if (kind !== 'invoke' && kind !== 'ok' && kind !== 'fail' && kind !== 'info')
-      throw new InputError(
-        place,
-        `the "type" field must be invoke, ok, fail or info, but found ${formatValue(type)}`,
-      );
-    if (
-      value === undefined &&
-      (kind === 'invoke' ? !isRead(nameOf(f)) : kind === 'ok' && isRead(nameOf(f)))
-    )
-      throw new InputError(
-        place,
-        'the "value" field is missing; set it to nil or null if the operation has no value',
-      );
-    if (hasInexactNumber([key, value]))
-      throw new InputError(
-        place,
-        'an integer is too large to compare exactly; write it as a string',
-      );
-    if (kind === 'invoke') {
+  const order = wasSorted ? 'in the order of the "time" fields, ' : '';
+  for (const entry of entries) {
+    const { place, process, type, f } = entry;
+    const { key, value } = entry.fields;
+    const call = open.get(process);
+    if (type === 'invoke') {
       if (call !== undefined)
         throw new InputError(
           place,
-          `process ${process} already has an operation in progress (invoked at ${call.place}); add an entry of type "info" to complete it`,
+          `${order}process ${process} already has an operation in progress (invoked at ${call.invocation.place}); add an entry of type "info" to complete it`,
         );
-      calls.push({
-        place,
-        process,
-        f: nameOf(f)!,
-        key,
-        argument: value,
-        invokedAt: time,
-        outcome: 'info',
-      });
+      calls.push({ invocation: entry, key, argument: value });
       open.set(process, calls.at(-1)!);
       continue;
     }
-    if (call === undefined || call.f !== nameOf(f))
+    if (call?.invocation.f !== f)
       throw new InputError(
         place,
-        `process ${process} completes ${formatValue(f)} without having invoked it`,
+        `${order}process ${process} completes ${formatValue(f)} without having invoked it`,
+      );
+    if (key !== undefined && key !== null && !isSameValue(key, call.key))
+      throw new InputError(
+        place,
+        `the key is ${formatValue(key)}, but ${formatValue(call.key)} in the invocation at ${call.invocation.place}`,
       );
     open.delete(process);
-    call.outcome = kind;
-    if (kind === 'ok') [call.result, call.completedAt] = [value, time];
+    call.completion = entry;
+    if (type === 'ok') call.result = value;
   }
   return calls;
-}
-
-export function isRead(f: string | undefined): boolean {
-  return f === 'read' || f === 'get';
-}
-
-/** Normalizes a keyword, which JSON histories may write in uppercase or with its colon. */
-function nameOf(keyword: unknown): string | undefined {
-  return typeof keyword === 'string' ? keyword.replace(/^:/, '').toLowerCase() : undefined;
-}
-
-function hasInexactNumber(value: unknown): boolean {
-  if (typeof value === 'object' && value !== null)
-    return Object.values(value).some(hasInexactNumber);
-  return Number.isInteger(value) && !Number.isSafeInteger(value);
 }

@@ -9,6 +9,9 @@ export interface Located {
   readonly line: number | undefined;
 }
 
+/** The limit on nesting. Comparing and printing values is recursive. */
+const DEPTH_MAX = 100;
+
 /**
  * Parses a sequence of EDN values.
  * @param placeOf formats the location of a line, starting at 1, for an error message
@@ -20,6 +23,8 @@ export function parseEdn(lines: readonly string[], placeOf: (line: number) => st
     keywordAs: 'string',
     listAs: 'array',
     objectKeysAs: 'string',
+    // Dates cannot be compared by content.
+    tagHandlers: { inst: (text) => text },
   });
   // The parser reads the elements of one list, so enclose the text in a list.
   parser.next('(');
@@ -40,9 +45,25 @@ export function parseEdn(lines: readonly string[], placeOf: (line: number) => st
   throw new InputError(placeOf(lastComplete + 1), 'invalid EDN: a bracket or string is not closed');
 }
 
-/** Parses text that holds one EDN value, and ignores anything after that value. */
+/** Parses a line that holds at least one EDN value. */
+export function parseEdnLine(text: string, place: string): unknown[] {
+  const values = parseEdn([text], () => place).map(({ value }) => value);
+  if (values.length === 0) throw new InputError(place, 'expected a value, such as nil, 0 or "a"');
+  return values;
+}
+
+/** Parses text that holds exactly one EDN value. */
 export function parseEdnValue(text: string, place: string): unknown {
-  const [first] = parseEdn([text], () => place);
-  if (first === undefined) throw new InputError(place, 'expected a value, such as nil, 0 or "a"');
-  return first.value;
+  const [value, ...more] = parseEdnLine(text, place);
+  if (more.length > 0) throw new InputError(place, 'expected one value; put a string in quotes');
+  requireShallow(value, place);
+  return value;
+}
+
+/** @throws InputError if lists and maps are nested too deeply */
+export function requireShallow(value: unknown, place: string, depth = 0): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (depth > DEPTH_MAX)
+    throw new InputError(place, `lists and maps are nested more than ${DEPTH_MAX} levels deep`);
+  for (const part of Object.values(value)) requireShallow(part, place, depth + 1);
 }

@@ -1,7 +1,7 @@
 /** Detects the format of a history file and splits the file into entries. */
 
 import { InputError, quoteInput } from '../../common/input-error';
-import { type Located, parseEdn, parseEdnValue } from './edn';
+import { type Located, parseEdn, parseEdnLine } from './edn';
 
 /** A line such as `3 :ok :read 5`, alone or after the prefix of Jepsen's logger. */
 const LOG_LINE = /^(.*jepsen\.\S+\s+(?:-\s+)?|\s*)(\d+|:nemesis)\s+:(\w+)\s+:?(\S+)\s*(.*)$/;
@@ -70,7 +70,8 @@ function parseLog(file: string, lines: readonly string[]): Located[] {
       throw new InputError(place, 'expected an operation such as "3 :invoke :write 5"');
     if (prefix?.includes('jepsen') !== isConsoleLog || process === ':nemesis') return [];
     // A tab separates the value from an error message, which need not be EDN.
-    const value = parseEdnValue(rest!.split('\t')[0]!, place);
-    return { value: { process: Number(process), type, f, value }, line: i + 1 };
+    const [values, message] = rest!.trimEnd().split('\t');
+    const [value, error = message] = parseEdnLine(values!, place);
+    return { value: { process: Number(process), type, f, value, error }, line: i + 1 };
   });
 }

@@ -4,17 +4,27 @@ import type { HistoryOperation, Model } from '../../analysis/linearizability/mod
 import { formatValue } from '../../analysis/linearizability/models/values';
 import { valueKey } from '../../analysis/linearizability/value-key';
 import { formatChoices, InputError, quoteInput } from '../../common/input-error';
-import { type Call, isRead, pairEntries } from './calls';
+import { type Call, pairEntries } from './calls';
+import { clientEntries, isRead } from './client-entries';
 import { parseEntries } from './entries';
 import { FILE_MODELS, type FileModel, isPair, MODEL_NAMES, type ModelName } from './file-models';
+import { orderEntries } from './time-order';
+import { describeUnknownFields, describeUnusedResults } from './unused-input';
+
+/** What a failed cas means: nothing, as in Jepsen, or a value other than `old`, as in Porcupine. */
+export const FAILED_CAS_RULES = ['ignore', 'mismatch'] as const;
 
 export interface HistoryFile {
   readonly modelName: ModelName;
   readonly model: Model<unknown, unknown>;
-  /** The operations that succeeded or may have. Failed operations had no effect. */
+  /** The operations that succeeded or may have, and the failed comparisons that are checked. */
   readonly operations: readonly HistoryOperation[];
   /** Describes where the call or response with this time is in the file. */
   readonly locate: (time: number) => string;
+  /** A sentence for each way in which the file was reordered or partly ignored. */
+  readonly notes: readonly string[];
+  /** The number of failed cas operations that only the `mismatch` rule would check. */
+  readonly ignoredMismatches: number;
 }
 
 export interface HistoryOptions {
@@ -22,50 +32,72 @@ export interface HistoryOptions {
   readonly model?: ModelName | undefined;
   /** The initial value of every key, if it differs from the model's default. */
   readonly initial?: unknown;
+  /** Default: `ignore`. */
+  readonly failedCas?: (typeof FAILED_CAS_RULES)[number] | undefined;
 }
 
 /**
- * Parses a history. The order of its entries is their order in time.
+ * Parses a history.
  * @throws InputError if the text is not a history that a built-in model can check
  */
 export function readHistory(file: string, text: string, options: HistoryOptions = {}): HistoryFile {
-  const entries = parseEntries(file, text);
-  const paired = pairEntries(file, entries);
+  const parsed = parseEntries(file, text);
+  const ordered = orderEntries(clientEntries(file, parsed));
+  const { timeline, wasSorted } = ordered;
+  const paired = pairEntries(ordered);
   if (paired.length === 0) throw new InputError(file, 'the history has no client operations');
   const calls = hasKeyedValues(paired) ? paired.map(splitKeyedValue) : paired;
   const modelName = chooseModel(calls, options.model);
   const { create, operations: translations }: FileModel = FILE_MODELS[modelName];
+  const checksMismatches = options.failedCas === 'mismatch';
+  const times = new Map(timeline.map((entry, time) => [entry, time]));
   const operations = calls
-    .filter(({ outcome }) => outcome !== 'fail')
-    .map(({ place, process, f, key, argument, result, invokedAt, completedAt }) => ({
+    .filter((call) => call.completion?.type !== 'fail' || (checksMismatches && isMismatch(call)))
+    .map(({ invocation, completion, key, argument, result }) => ({
       key: key === undefined || typeof key === 'string' ? key : valueKey(key),
-      client: `process ${process}`,
-      ...translations[f]!(argument, result, place),
-      invokedAt,
-      completedAt,
+      client: `process ${invocation.process}`,
+      ...translations[invocation.f]!(argument, result, invocation.place),
+      ...(completion?.type === 'fail' ? { output: false } : {}),
+      invokedAt: times.get(invocation)!,
+      completedAt:
+        completion === undefined || completion.type === 'info' ? undefined : times.get(completion),
     }));
-  const hasLines = entries[0]!.line !== entries.at(-1)!.line;
+  const hasLines = parsed[0]!.line !== parsed.at(-1)!.line;
   const locate = (time: number) =>
-    hasLines ? `line ${entries[time]!.line!}` : `entry ${time + 1}`;
-  return { modelName, model: create(options.initial), operations, locate };
+    hasLines ? `line ${timeline[time]!.line!}` : `entry ${timeline[time]!.number}`;
+  const notes = [
+    ...(wasSorted ? ['Sorted the entries by their "time" fields.'] : []),
+    ...describeUnknownFields(timeline),
+    ...describeUnusedResults(paired),
+  ];
+  const ignoredMismatches = checksMismatches ? 0 : calls.filter(isMismatch).length;
+  const model = create(options.initial);
+  return { modelName, model, operations, locate, notes, ignoredMismatches };
+}
+
+/** Whether the call is a failed cas that names no other cause, such as an error or `:timed-out`. */
+function isMismatch({ completion }: Call): boolean {
+  if (completion?.type !== 'fail' || completion.f !== 'cas') return false;
+  const { error = null, value } = completion.fields;
+  return error === null && typeof value !== 'string';
 }
 
 /** Whether every value has the form `[key value]`, as in Jepsen's tests of independent keys. */
 function hasKeyedValues(calls: readonly Call[]): boolean {
   return calls.every(
-    ({ f, key, argument }) =>
+    ({ invocation: { f }, key, argument }) =>
       key === undefined && isPair(argument) && (f !== 'cas' || isPair(argument[1])),
   );
 }
 
 function splitKeyedValue(call: Call): Call {
-  const { place, f, outcome, result } = call;
+  const { invocation, completion, result } = call;
   const [key, argument] = call.argument as readonly unknown[];
-  if (outcome !== 'ok' || !isRead(f)) return { ...call, key, argument };
+  if (completion?.type !== 'ok' || !isRead(invocation.f)) return { ...call, key, argument };
   if (isPair(result) && valueKey(result[0]) === valueKey(key))
     return { ...call, key, argument, result: result[1] };
   throw new InputError(
-    place,
+    invocation.place,
     `a read of key ${formatValue(key)} must return [key value], but returned ${formatValue(result)}`,
   );
 }
@@ -73,7 +105,8 @@ function splitKeyedValue(call: Call): Call {
 /** Returns the requested model, or else the first that has every operation of the history. */
 function chooseModel(calls: readonly Call[], requested: ModelName | undefined): ModelName {
   let candidates = requested === undefined ? MODEL_NAMES : [requested];
-  for (const { f, place } of calls) {
+  for (const { invocation } of calls) {
+    const { f, place } = invocation;
     const matching = candidates.filter((name) => Object.hasOwn(FILE_MODELS[name].operations, f));
     if (matching.length === 0) {
       const known = new Set(

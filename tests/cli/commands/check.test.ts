@@ -18,6 +18,7 @@ test.each([
   [['--model', 'counter'], 0],
   [['--model', 'kv'], 2],
   [['--model', 'counter', '--initial', '"a"'], 2],
+  [['--initial', '0 1'], 2],
   [['--budget', '0'], 2],
 ])('with the flags %j, the exit code is %i', async (flags, code) => {
   const file = a.here.write('h.txt', READS_ZERO);
@@ -43,4 +44,16 @@ test('an unreadable file does not stop the others from being checked', async () 
       { file: good, verdict: 'pass', model: 'register', operations: 1 },
     ],
   });
+});
+
+test('a failed cas is ignored with a notice, unless --failed-cas selects a rule', async () => {
+  const log = '0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]\n';
+  const check = (...flags: string[]) => runCli(a.here, 'check', a.here.write('h', log), ...flags);
+  const [unsaid, ignored] = [await check(), await check('--failed-cas', 'ignore')];
+  expect([unsaid.code, ignored.code]).toEqual([0, 0]);
+  expect(unsaid.stdout).toContain('Ignored 1 failed cas, as Jepsen does.');
+  expect(ignored.stdout).not.toContain('Ignored');
+  const { code, stdout } = await check('--failed-cas', 'mismatch');
+  expect(code).toBe(1);
+  expect(stdout).toContain('process 0: cas 1 to 2 failed (line 3 to line 4)');
 });
