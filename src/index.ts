@@ -156,6 +156,7 @@ export type {
   DiskFailedEvent,
   DroppedEvent,
   EventBase,
+  EventField,
   EventKind,
   EventOnMember,
   EventOf,

@@ -10,7 +10,16 @@ import {
   type ScenarioWords,
   type TimedOptions,
 } from '../scenario/fluent/input-types';
-import { createPlugins, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
+import {
+  createPlugins,
+  PLUGIN_OPTIONS,
+  type PluginOptions,
+  type Plugins,
+} from '../scenario/builder/plugins';
+import { omitUndefined } from '../common/omit-undefined';
+import { requireKnownOptions } from '../common/options';
+import { requireExpectation } from '../scenario/validate/expectation';
+import { scenarioValidatorWith } from '../scenario/validate/saved-scenario';
 
 /** Options for building a scenario. */
 export interface BuildOptions extends PluginOptions {
@@ -26,6 +35,31 @@ export type Without<K extends string> = Readonly<Partial<Record<K, never>>>;
 
 /** The options of `cluster` that are valid whether times are given in ticks or as durations. */
 const COMMON = ['name', 'nodes', 'ring'] as const;
+
+const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
+  name: true,
+  nodes: true,
+  durationTicks: true,
+  start: true,
+  starts: true,
+  nodeOrder: true,
+  membership: true,
+  store: true,
+  network: true,
+  storage: true,
+  disk: true,
+  workload: true,
+  faults: true,
+  tickMicros: true,
+  ring: true,
+  coordinator: true,
+  later: true,
+  expect: true,
+  expectFailure: true,
+};
+
+/** The extra fields of the steps in a run's `plan`, which may be passed back as options. */
+const PLAN_FIELDS = ['asked', 'request', 'rule'];
 
 type Common = (typeof COMMON)[number];
 type FileKeys = Exclude<keyof ScenarioWords, Common>;
@@ -68,13 +102,15 @@ export function cluster(
 ): Scenario;
 export function cluster(
   options: ClusterOptions | TimedOptions,
-  { seed = '1', ...given }: BuildOptions = {},
+  building: BuildOptions = {},
 ): FluentScenario {
+  requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
+  const { seed = '1', ...given } = building;
   // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   const plugins = createPlugins(given);
   if (isTimed(options)) return timedScenario(options, seed, plugins);
-  const scenario = clusterInTicks(options, plugins);
+  const scenario = tickScenario(options, plugins);
   const common = commonOf(options);
   const inTime = (): FluentScenario => timedScenario(common(), seed, plugins);
   const steps: Steps = {
@@ -83,6 +119,20 @@ export function cluster(
     when: (...step) => inTime().when(...step),
   };
   return withHiddenMethods(scenario, steps);
+}
+
+/** Builds a scenario from options in ticks, and rejects those that the builder would not use. */
+function tickScenario(options: ClusterOptions, plugins: Plugins): Scenario {
+  requireKnownOptions('cluster', omitUndefined(options), Object.keys(TICK_OPTIONS));
+  const scenario = clusterInTicks(options, plugins);
+  // Nested options are copied into the scenario as given. JSON drops the undefined ones.
+  const json = JSON.stringify(scenario, (key, value: unknown) =>
+    PLAN_FIELDS.includes(key) ? undefined : value,
+  );
+  scenarioValidatorWith(plugins.protocols)(JSON.parse(json), 'scenario');
+  for (const list of ['expect', 'expectFailure'] as const)
+    for (const each of scenario[list]) requireExpectation(list, each, scenario);
+  return scenario;
 }
 
 /** Builds a scenario from options in scenario-file syntax. Loads the parser on first use. */

@@ -34,6 +34,11 @@ export function explainRun(
   return runPasses(run.seed, withCheck(replayed, what), explanationOf(replayed, what));
 }
 
+/** Replays a run up to tick `now`, once for each pass of an analysis. */
+export function replayPasses<T>(run: RunRecord, now: number, passes: Passes<T>): T {
+  return runPasses(run.seed, { ...replayScenario(run), durationTicks: now }, passes);
+}
+
 /** The passes that produce the explanation of one event or of the verdict of one check. */
 export function* explanationOf(
   scenario: RunRecord['scenario'],

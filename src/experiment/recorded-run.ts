@@ -40,7 +40,7 @@ export class RecordedRun implements Observation {
     /** The first difference in each recording that the current code does not reproduce. */
     readonly differences: readonly string[],
   ) {
-    this.events = new History(level);
+    this.events = new History(level, undefined, history.scenario);
     const playback = new Playback(history, [this.events]);
     playback.advance(Infinity);
     this.plain = playback.record();

@@ -12,7 +12,8 @@ import {
   requireQuorumIntersection,
   requireOperation,
 } from '../scenario/validate/operations';
-import { InputError, truncateInput } from '../common/input-error';
+import { InputError } from '../common/input-error';
+import { rejectExtraArgument, requireKnownOptions } from '../common/options';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import type { EventSink } from '../node/base/events';
 import type { NodeStatus } from '../node/node';
@@ -60,13 +61,15 @@ export class Simulation implements Observation {
   private steps = 0;
 
   /** @internal Use `simulation`. */
-  constructor(scenario: Scenario, { seed = '1', events = 'outcomes' }: SimulationOptions) {
+  constructor(scenario: Scenario, options: SimulationOptions) {
+    requireKnownOptions('simulation', options, ['seed', 'events']);
+    const { seed = '1', events = 'outcomes' } = options;
     // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different
     // runs.
     if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
     this.scenario = scenario;
     this.seed = seed;
-    this.events = new History(events);
+    this.events = new History(events, undefined, scenario);
     this.checks = new RunChecks(scenario);
     this.measuring = new MeasureCollector(scenario);
     const sinks: EventSink[] = [this.events, ...this.measuring.sinks, ...this.checks.sinks];
@@ -134,7 +137,9 @@ export class Simulation implements Observation {
    * not its client operations.
    * @throws InputError if the node does not exist or is down, or the run has ended
    */
-  crash(name: string): void {
+  crash(name: string): void;
+  crash(name: string, extra?: unknown): void {
+    rejectExtraArgument('crash', extra, 'it takes one node; use a fault step for other options');
     const node = this.addressOf(name);
     this.requireNotEnded('crash');
     const isCrashing = this.crashedNow.has(node);
@@ -277,7 +282,9 @@ export class SimulatedNode {
    * Atomically adds an integer to a key through this node in the current tick. A missing key counts
    * as 0, and the operation's `value` becomes the sum. Needs `replication.atomic`.
    */
-  increment(key: string, by: number | bigint = 1): OperationHandle {
+  increment(key: string, by?: number | bigint): OperationHandle;
+  increment(key: string, by: number | bigint = 1, extra?: unknown): OperationHandle {
+    rejectExtraArgument('increment', extra, 'it takes a key and an amount, and keeps the TTL');
     return this.operate('increment', key, String(by));
   }
 
@@ -299,7 +306,7 @@ export class SimulatedNode {
     operation: OperationName,
     key: string,
     value: string,
-    { quorum, ttlTicks, ...others }: OperationSettings = {},
+    settings: OperationSettings = {},
     expected?: string,
   ): OperationHandle {
     const { cluster } = this.scenario;
@@ -307,14 +314,8 @@ export class SimulatedNode {
       throw new InputError(operation, 'the scenario has no store; set store: true');
     }
     if (!this.isUp) throw new InputError(operation, `${this.name} is down`);
-    // Reject unknown options, which JavaScript callers can pass despite the types.
-    const [other] = Object.keys(others);
-    if (other !== undefined) {
-      throw new InputError(
-        operation,
-        `unknown option ${truncateInput(other)}; use quorum or ttlTicks`,
-      );
-    }
+    requireKnownOptions(operation, settings, ['quorum', 'ttlTicks']);
+    const { quorum, ttlTicks } = settings;
     const own = {
       ...(quorum === undefined ? {} : { quorum }),
       ...(ttlTicks === undefined ? {} : { ttlTicks }),

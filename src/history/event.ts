@@ -602,6 +602,9 @@ export type SimulationEvent =
 /** The name of a kind of event. */
 export type EventKind = SimulationEvent['kind'];
 
+/** The name of a field that some kind of event has. */
+export type EventField<E = SimulationEvent> = E extends unknown ? keyof E : never;
+
 /** The event types with the given kinds. */
 export type EventOf<K extends EventKind> = Narrowed<SimulationEvent, K>;
 
@@ -658,7 +661,8 @@ function commandOf(command: { readonly kind: string }): object {
   return { move: command.kind, member: fields.members?.[0], ...fields };
 }
 
-const ADDRESSES = [
+/** The fields of protocol events that refer to nodes. */
+export const NODE_FIELDS = [
   'member',
   'from',
   'introducer',
@@ -678,7 +682,7 @@ function withNodeNames(recorded: Readonly<Record<string, unknown>>): object {
   return Object.fromEntries(
     fields.map(([field, value]) => [
       field,
-      ADDRESSES.includes(field)
+      NODE_FIELDS.includes(field)
         ? namesOf(value as NodeReference | readonly NodeReference[])
         : value,
     ]),

@@ -3,7 +3,16 @@
 import type { NodeName } from '../node/base/address';
 import { InputError } from '../common/input-error';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
-import { type EventKind, type EventOf, toSimulationEvent, type SimulationEvent } from './event';
+import {
+  type EventField,
+  type EventKind,
+  type EventOf,
+  toSimulationEvent,
+  type SimulationEvent,
+} from './event';
+import { containsPattern, type Pattern, resolvePattern } from './event-pattern';
+import { omitUndefined } from '../common/omit-undefined';
+import type { Scenario } from '../scenario/model/scenario';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -11,14 +20,18 @@ import { type EventKind, type EventOf, toSimulationEvent, type SimulationEvent }
  */
 export type EventLevel = 'outcomes' | 'protocol' | 'messages';
 
-/** A filter for {@link History.where}. An event must match every field that is set. */
-export interface EventFilter<K extends EventKind = EventKind> {
+/** A filter for {@link History.where}. An event must match every field that is set, and objects match if they have the given fields. */
+export interface EventFilter<K extends EventKind = EventKind> extends Readonly<
+  Partial<Record<EventField, unknown>>
+> {
   /** The event kind or kinds to match. */
   readonly kind?: K | readonly K[];
   /** The node on which the event happened. */
   readonly node?: NodeName;
   /** The key that the event refers to. */
   readonly key?: string;
+  /** The node that the event is about, such as the one that was removed. */
+  readonly member?: NodeName;
 }
 
 const OUTCOMES = [
@@ -117,6 +130,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   constructor(
     level: EventLevel,
     private readonly keptMax = HISTORY_EVENTS_MAX,
+    private readonly scenario?: Scenario,
   ) {
     if (!Object.hasOwn(EVENT_LEVELS, level)) {
       const allowed = Object.keys(EVENT_LEVELS).join(', ');
@@ -177,32 +191,43 @@ export class History implements EventSink, Iterable<SimulationEvent> {
 
   /**
    * Returns the events that match a filter, in order. `{}` matches all events.
-   * @throws InputError if the filter names a kind that this history does not keep
+   * @throws InputError if the filter names a kind that this history does not keep, a field that no
+   * such event has, or a node that the run does not have
    */
   where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[] {
-    const { kind, node, key } = filter;
-    const named = kind === undefined ? undefined : ([] as string[]).concat(kind);
-    const wanted = named?.map((each) => RENAMED_EVENTS[each] ?? each);
-    if (wanted !== undefined) this.requireKept(wanted);
+    // A JavaScript caller may pass a kind or a predicate instead.
+    if (typeof filter !== 'object' || Array.isArray(filter))
+      throw new InputError('events', "the filter must be an object, such as { kind: 'crashed' }");
+    const { kind, ...fields } = omitUndefined(filter) as Pattern;
+    const kinds = kind === undefined ? this.kinds : this.resolveKinds([kind].flat());
+    const pattern = kinds.length === 0 ? {} : this.resolvePattern(fields, kinds);
+    const wanted = this.kinds.map((each) => kinds.includes(each));
     const found: SimulationEvent[] = [];
     for (let i = 0; i < this.length; i++) {
-      if (wanted?.includes(this.kindAt(i)) === false) continue;
+      if (!wanted[this.kindIndexAt(i)]!) continue;
       const event = toSimulationEvent(this.view(i));
-      if (node !== undefined && event.node !== node) continue;
-      if (key !== undefined && !('key' in event && event.key === key)) continue;
-      found.push(event);
+      if (containsPattern(event, pattern)) found.push(event);
     }
     return found as EventOf<K>[];
   }
 
   /**
-   * Checks that this history records all the given event kinds.
+   * Validates the fields of a pattern for events of the given kinds, and normalizes its node names.
+   * @internal
+   */
+  resolvePattern(pattern: Pattern, kinds = this.kinds): Pattern {
+    return resolvePattern(pattern, { kinds, scenario: this.scenario, messages: this.messages });
+  }
+
+  /**
+   * Returns the current names of event kinds.
    * @throws InputError if a kind is unknown or is not recorded
    * @internal
    */
-  requireKept(kinds: readonly string[]): void {
+  resolveKinds(named: readonly unknown[]): string[] {
+    const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? kind);
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
-    if (missing === undefined) return;
+    if (missing === undefined) return kinds;
     const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }
@@ -221,7 +246,11 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   }
 
   private kindAt(i: number): string {
-    return this.kinds[this.chunkOf(i)[(i % CHUNK_EVENTS) * NUMBERS_PER_EVENT]!]!;
+    return this.kinds[this.kindIndexAt(i)]!;
+  }
+
+  private kindIndexAt(i: number): number {
+    return this.chunkOf(i)[(i % CHUNK_EVENTS) * NUMBERS_PER_EVENT]!;
   }
 
   private chunkOf(i: number): Float64Array {

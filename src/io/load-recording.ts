@@ -1,6 +1,7 @@
 /** Loads the recordings of a real cluster as a run. */
 
 import { InputError } from '../common/input-error';
+import { requireKnownOptions } from '../common/options';
 import { RecordedRun } from '../experiment/recorded-run';
 import { describeDifference } from '../recording/describe-difference';
 import { ClusterHistory } from '../recording/merge/cluster-history';
@@ -36,8 +37,10 @@ export interface RecordingOptions {
  */
 export function loadRecording(
   paths: string | readonly string[],
-  { events = 'outcomes', allowDifferences = false }: RecordingOptions = {},
+  options: RecordingOptions = {},
 ): RecordedRun {
+  requireKnownOptions('loadRecording', options, ['events', 'allowDifferences']);
+  const { events = 'outcomes', allowDifferences = false } = options;
   const given = [paths].flat();
   const { recordings, unreadable } = openRecordings(given);
   const differences: string[] = [];

@@ -17,6 +17,7 @@ import {
   type ReadScenario,
 } from '../scenario/formats/conf/read';
 import { InputError } from '../common/input-error';
+import { requireKnownOptions } from '../common/options';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import { describeSystemError } from './system-error';
@@ -25,6 +26,7 @@ import { resolveScenarioPath } from './bundled-scenarios';
 import {
   createPlugins,
   NO_PLUGINS,
+  PLUGIN_OPTIONS,
   type PluginOptions,
   type Plugins,
 } from '../scenario/builder/plugins';
@@ -67,14 +69,16 @@ export interface ParsedScenarioFile {
 export function loadScenario(file: `${string}.conf`, options?: LoadOptions): CourseScenario;
 export function loadScenario(file: string, options?: LoadOptions): Scenario;
 export function loadScenario(file: string, options: LoadOptions = {}): Scenario {
-  const { part, seed, protocols = [] } = options;
+  requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
+  const { part, seed = DEFAULT_SEED, protocols = [] } = options;
+  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   const { scenarioFor, warnings } = readScenarioFile(file, part, createPlugins(options));
   if (protocols.length > 0 && !isYaml(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';
     process.emitWarning(`${file}: ${problem}`, 'RingsimWarning');
   }
   for (const line of warnings) process.emitWarning(line, 'RingsimWarning');
-  return scenarioFor(seed ?? DEFAULT_SEED);
+  return scenarioFor(seed);
 }
 
 /**

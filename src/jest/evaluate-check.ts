@@ -2,16 +2,44 @@
 
 import { Expectations } from '../analysis/checks/expectations';
 import { isExplainable, type Verdict } from '../history/verdict';
-import type { CheckToExplain } from '../experiment/explain-run';
+import { type CheckToExplain, replayPasses } from '../experiment/explain-run';
 import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
-import type { ObservedRun } from './observation';
+import type { Passes } from '../analysis/explain/explain-event';
+import { object } from '../common/validators';
+import type { EventSink } from '../node/base/events';
+import { checks } from '../scenario/generated/validators';
+import { requireExpectation } from '../scenario/validate/expectation';
+import { asRecorded, type ObservedRun, requireOptions } from './observation';
+
+/** Returns the check with a matcher's parameters. Throws if they are invalid for the run. */
+export function expectationOf(
+  check: Expectation['check'],
+  parameters: object,
+  { scenario }: ObservedRun,
+): Expectation {
+  requireOptions(parameters, Object.keys(checks[check]));
+  object(checks[check])(parameters, check);
+  const expectation = { check, ...parameters } as Expectation;
+  requireExpectation(check, expectation, scenario);
+  return expectation;
+}
 
 export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict {
   const scenario = { ...run.scenario, expect: [expectation], expectFailure: [] };
   const expectations = new Expectations(scenario);
-  for (const sink of expectations.sinks) run.events.replayInto(sink);
+  const { sinks } = expectations;
+  const recorded = asRecorded(run);
+  if (sinks.every(({ kinds }) => kinds.every((kind) => run.events.kinds.includes(kind))))
+    for (const sink of sinks) run.events.replayInto(sink);
+  // The check needs events that the history does not keep, so produce them again.
+  else if (recorded === undefined) replayPasses(run.record(), run.now, onePass(sinks));
+  else recorded.runPasses(onePass(sinks));
   return expectations.finish(run.record(), run.now)[0]!.verdict;
+}
+
+function* onePass(sinks: readonly EventSink[]): Passes<void> {
+  yield { sinks, isEnough: () => false };
 }
 
 /**

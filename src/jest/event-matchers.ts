@@ -2,7 +2,8 @@
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import type { SimulationEvent } from '../history/event';
-import { type ObservedRun, requireRun } from './observation';
+import { isAsymmetric, type Pattern } from '../history/event-pattern';
+import { containedFields, type ObservedRun, requireRun } from './observation';
 import { buildResult } from './result';
 
 /** An event, a subset of its fields, or an asymmetric matcher for an event. */
@@ -19,12 +20,12 @@ export function toHaveEventsInOrder(
       'toHaveEventsInOrder requires a non-empty array of events, such as [{ kind: "crashed" }]',
     );
   }
-  for (const event of expected) requireRecorded(event, run);
+  const patterns = expected.map((event) => resolveEvent(event, run));
   const found: SimulationEvent[] = [];
   const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
   for (const event of run.events) {
     if (found.length === expected.length) break;
-    if (this.equals(event, expected[found.length], testers)) found.push(event);
+    if (this.equals(event, patterns[found.length], testers)) found.push(event);
   }
   const pass = found.length === expected.length;
   const printed = (event: unknown) => this.utils.stringify(event, 3);
@@ -44,12 +45,18 @@ export function toHaveEventsInOrder(
 }
 
 /**
- * Throws if the run did not record events of the expected kind. Otherwise a `.not` assertion would
- * pass even if such an event had occurred.
+ * Returns the expected event with the names that events use. Throws if no recorded event could
+ * match it, because a `.not` assertion would then always pass.
  */
-function requireRecorded(expected: ExpectedEvent, { events }: ObservedRun): void {
-  const { kind } = expected as { readonly kind?: unknown };
-  if (typeof kind === 'string') events.requireKept([kind]);
+function resolveEvent(expected: ExpectedEvent, run: ObservedRun): ExpectedEvent {
+  if (isAsymmetric(expected)) {
+    resolveEvent(containedFields(expected), run);
+    return expected;
+  }
+  const { kind } = expected as Pattern;
+  if (typeof kind !== 'string') return run.events.resolvePattern(expected);
+  const kinds = run.events.resolveKinds([kind]);
+  return run.events.resolvePattern({ ...expected, kind: kinds[0] }, kinds);
 }
 
 /**

@@ -9,7 +9,7 @@ import type { HistoryOperation, Model } from '../analysis/linearizability/model'
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { finalizeVerdict } from '../history/verdict';
 import type { CheckOptions } from '../scenario/generated/validators';
-import { findCheckToExplain } from './evaluate-check';
+import { expectationOf, findCheckToExplain } from './evaluate-check';
 import type { MatcherContext, MatcherResult } from './matcher';
 import { requireOptions, requireRun } from './observation';
 import { buildResult, isEmpty } from './result';
@@ -20,14 +20,16 @@ export function toBeLinearizable(
   this: MatcherContext,
   received: unknown,
   first: object = {},
-  second: LinearizabilityOptions = {},
+  second?: LinearizabilityOptions,
 ): MatcherResult {
+  if (!Array.isArray(received) && second !== undefined)
+    throw new TypeError(`${NAME} takes one argument for a run, which has its own model`);
   return Array.isArray(received)
     ? matchOperations(
         this,
         received as HistoryOperation[],
         first as Model<unknown, unknown>,
-        second,
+        second ?? {},
       )
     : matchRun(this, received, first);
 }
@@ -38,7 +40,7 @@ function matchRun(
   options: CheckOptions['linearizable'],
 ): MatcherResult {
   const run = requireRun(received, NAME);
-  requireOptions(options, ['conditions', 'budget']);
+  const expectation = expectationOf('linearizable', options, run);
   const check = new LinearizableCheck(run.scenario, options);
   run.events.replayInto(check.recorder);
   const { verdict, reason } = finalizeVerdict(check.verdict(), run.scenario.tickMicros);
@@ -49,7 +51,7 @@ function matchRun(
       verdict === 'fail'
         ? formatTimeline(check.timeline()!)
         : [verdict === 'unknown' ? `undecided: ${reason}` : reason],
-    toExplain: () => findCheckToExplain({ check: 'linearizable', ...options }, run),
+    toExplain: () => findCheckToExplain(expectation, run),
   });
 }
 

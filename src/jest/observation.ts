@@ -63,6 +63,14 @@ export function requireOptions(given: unknown, names: readonly string[]): void {
   throw new TypeError(`invalid option ${JSON.stringify(invalid)}; ${valid}`);
 }
 
+/** Returns the fields that `expect.objectContaining` compares, or none for another matcher. */
+export function containedFields(matcher: object): Readonly<Record<string, unknown>> {
+  const { sample } = matcher as { readonly sample?: Readonly<Record<string, unknown>> };
+  return /^Object(Not)?Containing$/.test((matcher as { toString(): string }).toString())
+    ? sample!
+    : {};
+}
+
 /** Throws a TypeError unless `value` is undefined or an integer of at least `min`. */
 export function requireNumber(value: number | undefined, name: string, min: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && value >= min)) return;

@@ -6,6 +6,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { FailureSignature } from '../search/failure-signature';
 import { ResultAccumulator, seedResultOf } from '../search/results';
 import { runAndCheck } from '../search/shrink/trials';
+import { requireOptions } from './observation';
 import { type AddTest, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
 
@@ -35,8 +36,9 @@ export interface SearchingTest {
  * @param running returns the currently running test
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
-  return (given, { seeds }) => {
-    const list = seedsOf(seeds);
+  return (given, options) => {
+    requireOptions(options, ['seeds']);
+    const list = seedsOf(options.seeds);
     const scenarioFor = typeof given === 'function' ? given : () => given;
     const { name, expect, expectFailure } = scenarioFor({ seed: list[0]! });
     if (expect.length + expectFailure.length === 0) {

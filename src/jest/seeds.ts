@@ -61,11 +61,12 @@ export function seedsOf(seeds: number | readonly string[]): readonly string[] {
 }
 
 function listOf(seeds: number | readonly string[]): readonly string[] {
-  if (typeof seeds !== 'number' && seeds.length > 0) return seeds;
+  // A string would run one test per character.
+  if (typeof seeds === 'object' && seeds.length > 0) return seeds;
   if (typeof seeds === 'number' && Number.isInteger(seeds) && seeds >= 1 && seeds <= SEEDS_MAX) {
     return Array.from({ length: seeds }, (_, i) => String(i + 1));
   }
-  const given = typeof seeds === 'number' ? String(seeds) : 'an empty list';
+  const given = typeof seeds === 'object' ? 'an empty list' : inspect(seeds);
   throw new RangeError(
     `seeds must be a count from 1 to ${SEEDS_MAX} or a non-empty list, but got ${given}`,
   );

@@ -6,7 +6,11 @@ import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
 import type { Outcome } from '../node/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
+import { count, oneOf, text, type Validator } from '../common/validators';
+import { isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
+import { ALL_OPERATIONS, REASONS } from '../node/messages/store-messages';
 import {
+  containedFields,
   formatRunDuration,
   formatRunTime,
   names,
@@ -84,17 +88,21 @@ export function toReplicate(
 
 const OUTCOMES: readonly string[] = ['ok', 'fail', 'unknown'] satisfies Outcome[];
 
-const PROPERTIES = [
-  'id',
-  'request',
-  'operation',
-  'key',
-  'value',
-  'coordinator',
-  'invokedAt',
-  'completedAt',
-  'outcome',
-];
+/** The values that each property of an operation can have. */
+const PROPERTIES: Readonly<Record<keyof ClientOperation, Validator>> = {
+  id: text,
+  client: count,
+  request: count,
+  operation: oneOf(...ALL_OPERATIONS),
+  key: text,
+  value: text,
+  replaced: text,
+  coordinator: text,
+  invokedAt: count,
+  completedAt: count,
+  outcome: oneOf(...OUTCOMES),
+  reason: oneOf(...REASONS.filter((reason) => reason !== ''), 'coordinator down'),
+};
 
 /** An outcome, or a subset of an operation's properties. Values may be asymmetric matchers. */
 export type ExpectedOutcome = Outcome | { readonly [K in keyof ClientOperation]?: unknown };
@@ -118,8 +126,7 @@ export function toHaveOutcome(
       `unknown outcome ${JSON.stringify(outcome)}; expected one of: ${OUTCOMES.join(', ')}`,
     );
   }
-  if (typeof outcome !== 'string' && !isAsymmetric(outcome)) requireOptions(outcome, PROPERTIES);
-  const expected = typeof outcome === 'string' ? { outcome } : outcome;
+  const expected = typeof outcome === 'string' ? { outcome } : resolveProperties(outcome, run);
   const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
   const pass = found !== undefined && this.equals(found, expected, testers);
   return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
@@ -131,6 +138,22 @@ export function toHaveOutcome(
     ],
     toExplain: () => (found === undefined ? undefined : endOf(found, run)),
   });
+}
+
+/** Returns the properties with the coordinator's usual name. Throws if no operation can have them. */
+function resolveProperties(expected: Pattern, run: ObservedRun): Pattern {
+  if (isAsymmetric(expected)) {
+    resolveProperties(containedFields(expected), run);
+    return expected;
+  }
+  requireOptions(expected, Object.keys(PROPERTIES));
+  for (const [name, validate] of Object.entries(PROPERTIES)) {
+    const value = expected[name];
+    if (value !== undefined && !isAsymmetric(value)) validate(value, name);
+  }
+  const { coordinator } = expected;
+  if (typeof coordinator !== 'string') return expected;
+  return { ...expected, coordinator: resolveNode('coordinator', coordinator, run.scenario) };
 }
 
 /** Returns the ID of an operation. Throws a TypeError if given neither a handle nor a step name. */
@@ -153,22 +176,17 @@ function endOf(
 }
 
 function describeOperation(found: ClientOperation, run: ObservedRun): string {
-  const { operation, key, value, coordinator, outcome, invokedAt, completedAt } = found;
+  const { operation, key, value, coordinator, outcome, reason, invokedAt, completedAt } = found;
   const what = `${operation} of ${JSON.stringify(key)} via ${coordinator ?? 'a node that was down'}`;
   const end =
     completedAt === undefined
       ? 'never completed'
       : `completed at ${formatRunTime(completedAt, run)}`;
-  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}`;
+  return `${outcome}: ${what}, started at ${formatRunTime(invokedAt, run)}, ${end}, value ${JSON.stringify(value)}${reason === undefined ? '' : `, reason: ${reason}`}`;
 }
 
 function unknownOperation(id: string, { operations }: ObservedRun): string {
   const ids = operations.slice(0, 5).map(({ id }) => JSON.stringify(id));
   const more = operations.length > 5 ? ` and ${operations.length - 5} more` : '';
   return `unknown operation ${JSON.stringify(id)}; the run has ${ids.length === 0 ? 'no operations' : ids.join(', ')}${more}`;
-}
-
-/** Whether `expected` is an asymmetric matcher, such as `expect.objectContaining(...)`. */
-function isAsymmetric(expected: unknown): boolean {
-  return typeof (expected as { asymmetricMatch?: unknown } | null)?.asymmetricMatch === 'function';
 }

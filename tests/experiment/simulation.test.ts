@@ -222,7 +222,7 @@ describe('per-operation options', () => {
     ],
     [
       (node) => node.read('k', { ttl: 5 } as never),
-      'read: unknown option ttl; use quorum or ttlTicks',
+      'read: unknown option "ttl", expected one of quorum, ttlTicks',
     ],
   ])('rejects %s', (ask, problem) => {
     expect(() => ask(at(50).node('n3'))).toThrow(problem);

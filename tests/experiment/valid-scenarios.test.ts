@@ -6,12 +6,7 @@ import { FAULT_NAMES } from '../../src/scenario/schema/actions';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import { TempDirectory } from '../support/cli-program';
-import {
-  BASES,
-  isValid,
-  randomFault,
-  randomScenario,
-} from '../support/random-scenarios';
+import { BASES, isValid, randomFault, randomScenario } from '../support/random-scenarios';
 import { runCli } from '../support/run-cli';
 import { trialSeeds } from '../support/trials';
 import { scenarioOf, unmetOf } from '../support/yaml-files';
@@ -36,8 +31,8 @@ describe('each fault runs on each target that accepts it, with every check', () 
 
   // c1 runs the client library, and c2 is a plain client.
   test.each(['n2', 'c1', 'c2'])('%s', (host) => {
-    const steps = FAULT_NAMES.flatMap(
-      (name, i) => randomFault(name, host, 600 + 60 * i, base) ?? [],
+    const steps = FAULT_NAMES.map((name, i) => randomFault(name, host, 600 + 60 * i, base)).filter(
+      (step) => step !== undefined,
     );
     const names = steps.flatMap((step) => Object.keys(step));
     expect(names).toEqual(expect.arrayContaining(['crash', 'start', 'pause', 'link', 'clock']));
@@ -45,7 +40,9 @@ describe('each fault runs on each target that accepts it, with every check', () 
     const stops = steps.filter((step) => ['crash', 'leave', 'stop'].some((name) => name in step));
     const others = steps.filter((step) => !stops.includes(step));
     for (const plan of [others, ...stops.map((stop) => [stop, ...others])]) {
-      const run = runScenario(scenarioOf(JSON.stringify({ ...base, faults: plan, expect: checks })));
+      const run = runScenario(
+        scenarioOf(JSON.stringify({ ...base, faults: plan, expect: checks })),
+      );
       expect(run.expected).toHaveLength(checks.length);
     }
   });

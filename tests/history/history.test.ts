@@ -113,7 +113,7 @@ describe('where', () => {
     const found = all.events.where({ node: 'n3' });
     expect(found).toEqual(everything.filter(({ node }) => node === 'n3'));
     expect(found.length).toBeGreaterThan(100);
-    expect(all.events.where({ node: 'n7' })).toEqual([]);
+    expect(() => all.events.where({ node: 'n7' })).toThrow('there is no n7: nodes are n1 to n6');
     const said = all.events.where({ kind: 'note' }).filter(({ node }) => node === undefined);
     expect(said).toMatchObject([{ text: 'said', time: 30 }]);
   });

@@ -22,7 +22,7 @@ test('operations are listed in invocation order with their outcomes', () => {
     invokedAt: at,
     completedAt: at + 2,
   });
-  const missing = { outcome: 'fail', reason: 'no such key' };
+  const missing = { outcome: 'fail', reason: 'no such key' } as const;
   expect(sim.finish().operations).toEqual([
     { ...of(1, 30, 'create', 'k'), value: 'v', coordinator: 'n3', outcome: 'ok' },
     { ...of(2, 40, 'read', 'k'), value: 'v', coordinator: 'n2', outcome: 'ok' },

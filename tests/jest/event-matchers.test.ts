@@ -32,8 +32,8 @@ describe('toHaveEventsInOrder', () => {
   });
 
   test('requires every given field to be present', () => {
-    expect(run).not.toHaveEventsInOrder([{ kind: 'crashed', key: undefined }]);
-    expect(run).not.toHaveEventsInOrder([{ nothing: 1 }]);
+    expect(run).not.toHaveEventsInOrder([{ kind: 'crashed', ending: undefined }]);
+    expect(run).not.toHaveEventsInOrder([{ time: 20, key: 'k' }]);
   });
 
   test('reports which events matched and which did not', () => {

@@ -4,7 +4,8 @@
  * valid ones.
  */
 
-import { type JsonSchema, jsonSchema } from '../../src/scenario/schema/schema';
+import type { JsonSchema } from '../../src/scenario/schema/json-schema';
+import { jsonSchema } from '../../src/scenario/schema/schema';
 import { RandomRoot, type Stream } from '../../src/simulation/random';
 import { problemsIn } from './yaml-files';
 
@@ -64,7 +65,16 @@ const BY_UNIT: Readonly<Record<string, readonly string[]>> = {
 };
 const NAMES = ['k1', 'k2', '1'];
 const TEXTS: Readonly<Record<string, readonly string[]>> = {
-  event: ['crashed', 'paused', 'started', 'suspected', 'invoked', 'answered', 'ringChanged', 'note'],
+  event: [
+    'crashed',
+    'paused',
+    'started',
+    'suspected',
+    'invoked',
+    'answered',
+    'ringChanged',
+    'note',
+  ],
   messages: ['heartbeat', 'ping', 'request', 'reply'],
   step: ['-1h', ...ticks(-700, 700), '1h'],
 };
@@ -116,7 +126,10 @@ export function randomFault(
   const units = { ...BY_UNIT, node: [host, host, 'n1'], time: ticks(40) };
   const values = new RandomValues(new RandomRoot(name).stream(host), units);
   const schema = SCHEMA['faults']!.items!.properties![name]!;
-  return Array.from({ length: 40 }, () => ({ at: `${tick} ticks`, [name]: values.of(schema, name) }))
+  return Array.from({ length: 40 }, () => ({
+    at: `${tick} ticks`,
+    [name]: values.of(schema, name),
+  }))
     .filter((step) => JSON.stringify(step).includes(`"${host}"`))
     .slice(0, 6)
     .find((step) => isValid({ ...document, faults: [step] }));
@@ -165,7 +178,9 @@ class RandomValues {
     const keys = [
       ...required,
       ...groups.filter((group) => group.length > 0).map((group) => this.pick(group)),
-      ...optional.filter(() => this.stream.below(groups.length > 1 ? 12 : optional.length + 1) === 0),
+      ...optional.filter(
+        () => this.stream.below(groups.length > 1 ? 12 : optional.length + 1) === 0,
+      ),
     ];
     return Object.fromEntries(keys.map((key) => [key, this.of(properties[key]!, key)]));
   }

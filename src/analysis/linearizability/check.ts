@@ -1,6 +1,8 @@
 /** Checks a history for linearizability (Herlihy and Wing, 1990). */
 
 import { InputError } from '../../common/input-error';
+import { nearestWord } from '../../common/nearest-word';
+import { requireKnownOptions } from '../../common/options';
 import { type Conflict, minimizeConflict, refuteLocally } from './conflict';
 import type { HistoryOperation, Model } from './model';
 import { Partition } from './partition';
@@ -31,11 +33,13 @@ const BUDGET = { base: 20_000_000, perOperation: 200 };
 /** The step limits for each key in the first round: per operation, and without progress. */
 const FIRST_ROUND = { perOperation: 256, stalled: 50_000 };
 const ROUND_GROWTH = 4;
+/** The optional fields of an operation that affect the verdict. */
+const OPTIONAL_FIELDS = ['key', 'output', 'completedAt'];
 
 /**
  * Checks whether the operations can be ordered so that the model accepts every output, and no
  * operation comes before one that completed before it was invoked.
- * @throws InputError if the model, the budget or the times of an operation are invalid
+ * @throws InputError if the model, an option or a field of an operation is invalid
  */
 export function checkLinearizability<
   State,
@@ -45,9 +49,12 @@ export function checkLinearizability<
 >(
   model: Model<State, Input, Output>,
   operations: readonly Operation[],
-  { budget = BUDGET.base + BUDGET.perOperation * operations.length }: LinearizabilityOptions = {},
+  options: LinearizabilityOptions = {},
 ): LinearizabilityResult<Operation> {
+  requireKnownOptions('checkLinearizability', options, ['budget']);
+  const { budget = BUDGET.base + BUDGET.perOperation * operations.length } = options;
   validate(model, operations, budget);
+  rejectMisnamedFields(operations);
   const meter: Meter = { steps: 0 };
   const undecided = new Map<string | undefined, Operation[]>();
   for (const operation of operations) append(undecided, operation.key, operation);
@@ -101,4 +108,24 @@ function validate(
       );
     }
   }
+}
+
+/**
+ * Operations may have fields of their own, but an optional field under another name would change
+ * the verdict. In particular, any history without `completedAt` is linearizable.
+ */
+function rejectMisnamedFields(operations: readonly HistoryOperation[]): void {
+  const names = new Set<string>();
+  for (const operation of operations) for (const name in operation) names.add(name);
+  const unused = OPTIONAL_FIELDS.filter((name) => !names.has(name));
+  for (const name of names) {
+    const meant = name === 'input' ? undefined : nearestWord(name, unused);
+    if (meant !== undefined)
+      throw new InputError('operations', `unknown field "${name}", did you mean ${meant}?`);
+  }
+  if (unused.includes('completedAt') && operations.some(({ output }) => output !== undefined))
+    throw new InputError(
+      'operations',
+      'none has `completedAt`, so no output would be checked; set it to the time of the response',
+    );
 }

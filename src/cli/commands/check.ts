@@ -11,7 +11,11 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
 import { parseEdnValue } from '../../io/history-file/edn';
 import { MODEL_NAMES } from '../../io/history-file/file-models';
-import { FAILED_CAS_RULES, type HistoryOptions, readHistory } from '../../io/history-file/read-history';
+import {
+  FAILED_CAS_RULES,
+  type HistoryOptions,
+  readHistory,
+} from '../../io/history-file/read-history';
 import { readLimited } from '../../io/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
 import { PROGRAM } from '../process/program-name';
@@ -158,7 +162,14 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
     notes.push(
       `Ignored ${ignoredMismatches} failed cas, as Jepsen does. Porcupine's rule is --failed-cas mismatch.`,
     );
-  const data = { file, verdict, model: modelName, operations: operations.length, steps, ...(notes.length === 0 ? {} : { notes }) };
+  const data = {
+    file,
+    verdict,
+    model: modelName,
+    operations: operations.length,
+    steps,
+    ...(notes.length === 0 ? {} : { notes }),
+  };
   const size = `${operations.length} operation${operations.length === 1 ? '' : 's'}`;
   const title = `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`;
   const head = [title, ...notes].map(escapeControlCharacters);

@@ -391,7 +391,7 @@ export const SUBRANGES_MAX = 16;
 export const LIST_MAX = 4096;
 
 export const operationField = oneOf<OperationName>(...ALL_OPERATIONS);
-export const reasonField = oneOf<Reason>(
+export const REASONS: readonly Reason[] = [
   '',
   'no such key',
   'exists',
@@ -410,7 +410,8 @@ export const reasonField = oneOf<Reason>(
   'not atomic',
   'mismatch',
   'not an integer',
-);
+];
+export const reasonField = oneOf(...REASONS);
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');
 export const clientField = unsigned(0xffff_ffff);
 

@@ -48,6 +48,9 @@ export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
 export const PLUGIN_KINDS = ['protocol', 'store'] as const;
 export type PluginKind = (typeof PLUGIN_KINDS)[number];
 
+/** The keys of `PluginOptions`. */
+export const PLUGIN_OPTIONS = [...PLUGIN_KINDS, 'protocols'];
+
 /** An optional value for each kind of plug-in. */
 export type ByPlugin<T> = Readonly<Partial<Record<PluginKind, T | undefined>>>;
 

@@ -7,6 +7,7 @@ import {
   type Step,
   withHiddenMethods,
 } from './fluent';
+import { rejectExtraArgument } from '../../common/options';
 import type { Scenario } from '../model/scenario';
 import { CLUSTER_KEYS } from '../schema/keys/cluster';
 import { duration } from '../schema/core/scalar-kinds';
@@ -82,7 +83,13 @@ function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentS
 
 /** Returns an object with one method per fault action. */
 function methodsOf(act: (name: string, what: unknown) => FluentScenario): unknown {
-  const entries = FAULT_NAMES.map((name) => [name, (what?: unknown) => act(name, what)]);
+  const entries = FAULT_NAMES.map((name) => [
+    name,
+    (what?: unknown, extra?: unknown) => {
+      rejectExtraArgument(name, extra, 'put the nodes and options in one object, as in a file');
+      return act(name, what);
+    },
+  ]);
   return Object.fromEntries(entries);
 }
 

@@ -79,7 +79,10 @@ export class LinearizableCheck {
 
   private check() {
     const operations = this.recorder.operations(earlyExpiryTicks(this.scenario));
-    return { operations, result: checkLinearizability(storeModel, operations, this.options) };
+    return {
+      operations,
+      result: checkLinearizability(storeModel, operations, { budget: this.options.budget }),
+    };
   }
 }
 

@@ -1,5 +1,6 @@
 /** Reads the course's `.conf` files, which consist of `KEY: value` lines in any order. */
 
+import { oneOf, optional } from '../../../common/validators';
 import { closest, distance } from 'fastest-levenshtein';
 import type { FaultStep } from '../../model/fault-plan';
 import { COURSE_TESTS, type CourseTest } from '../../parts/workload';
@@ -61,6 +62,7 @@ export function readConfWith(
   bytes: Uint8Array,
   part?: Part,
 ): ReadScenario {
+  optional(oneOf(...PARTS))(part, 'part');
   if (bytes.length > CONF_BYTES_MAX) {
     throw new InputError(
       `${file}:1:1`,

@@ -1,0 +1,63 @@
+/** The fields of each kind of public event, at run time. */
+
+import { DROP_REASONS } from '../node/base/events';
+import { address, counter, type Field, listOf, maybe, oneOf, text } from '../node/base/fields';
+import { clusterNodeEvents } from '../node/cluster/catalogs';
+
+/** Fields by name. Nodes have the type of their address, not of their name. */
+export type EventFields = Readonly<Record<string, Field<unknown>>>;
+
+const string = text(0xffff);
+/** An object whose fields vary. */
+const details = maybe(string);
+
+const COMMON: EventFields = {
+  kind: string,
+  id: counter,
+  time: counter,
+  cause: counter,
+  node: address,
+};
+const LIFECYCLE: EventFields = { boot: counter, ending: oneOf('exited', 'unrecorded') };
+/** `served` and `completed` share a public type, which extends that of `invoked`. */
+const OUTCOME: EventFields = { ...declaredFields('invoked'), ...declaredFields('completed') };
+
+/** The fields that no catalog declares: those of the kernel's events, and those of recordings. */
+const UNDECLARED: Readonly<Record<string, EventFields>> = {
+  started: LIFECYCLE,
+  crashed: LIFECYCLE,
+  stopped: LIFECYCLE,
+  paused: LIFECYCLE,
+  resumed: LIFECYCLE,
+  clientStarted: LIFECYCLE,
+  clientCrashed: LIFECYCLE,
+  note: { text: string },
+  changed: { step: string, text: string },
+  timer: { timer: string, number: counter },
+  stored: { token: counter },
+  sent: { to: address, type: string, bytes: counter, message: details },
+  delivered: { from: address, type: string },
+  lost: { to: address, type: string },
+  dropped: { to: address, type: string, reason: oneOf(...DROP_REASONS) },
+  command: {
+    ...declaredFields('invoked'),
+    move: string,
+    member: address,
+    replaced: address,
+    members: listOf(address, 0xffff),
+  },
+  served: OUTCOME,
+  completed: OUTCOME,
+  asked: { change: details },
+  answered: { change: details },
+};
+
+export function eventFieldsOf(kind: string): EventFields {
+  return { ...COMMON, ...declaredFields(kind), ...UNDECLARED[kind] };
+}
+
+function declaredFields(kind: string): EventFields {
+  if (!clusterNodeEvents.has(kind)) return {};
+  const { fieldNames, fieldTypes } = clusterNodeEvents.kindOf({ kind });
+  return Object.fromEntries(fieldNames.map((name, i) => [name, fieldTypes[i]!]));
+}

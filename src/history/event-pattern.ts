@@ -1,0 +1,139 @@
+/**
+ * Validates and applies event patterns. A pattern that no event could ever match is an error,
+ * because an assertion that nothing matches it would always pass.
+ */
+
+import { InputError, quoteInput } from '../common/input-error';
+import { nearestWord, suggestName } from '../common/nearest-word';
+import { nodeName, parseAddress } from '../node/base/address';
+import { ByteReader, ByteWriter, type Field } from '../node/base/fields';
+import type { Catalog } from '../node/base/message';
+import type { Scenario } from '../scenario/model/scenario';
+import { describeMissingHost } from '../scenario/validate/hosts';
+import { NODE_FIELDS } from './event';
+import { eventFieldsOf } from './event-fields';
+
+/** Some fields of an event. Values may be asymmetric matchers. */
+export type Pattern = Readonly<Record<string, unknown>>;
+
+export interface PatternContext {
+  /** The kinds of event that the pattern may match. */
+  readonly kinds: readonly string[];
+  /** Undefined accepts every node name. */
+  readonly scenario: Scenario | undefined;
+  /** Undefined accepts every message type. */
+  readonly messages: Catalog | undefined;
+}
+
+const PLACE = 'events';
+/** Decoding zeros gives a value of a field's type. */
+const ZEROS = new Uint8Array(256);
+
+/**
+ * Returns the pattern with each node in the form that events use, such as `n3`.
+ * @throws InputError for an unknown field, node or message type, or a value of the wrong type
+ */
+export function resolvePattern(pattern: Pattern, context: PatternContext): Pattern {
+  const tables = context.kinds.map(eventFieldsOf);
+  const entries = Object.entries(pattern).map(([name, value]) => {
+    const types = tables.flatMap((table) => (Object.hasOwn(table, name) ? table[name]! : []));
+    if (types.length === 0) {
+      const known = [...new Set(tables.flatMap((table) => Object.keys(table)))];
+      const which = context.kinds.length === 1 ? `${context.kinds[0]!} events` : 'the events';
+      const problem = `${which} have no field ${quoteInput(name)}, ${suggestName(name, known)}`;
+      throw new InputError(PLACE, problem);
+    }
+    if (value === undefined || isAsymmetric(value)) return [name, value];
+    const isNode = isNodeField(name, value);
+    const problems = types.map((type) => problemOf(value, type, isNode));
+    if (!problems.includes(undefined)) throw new InputError(PLACE, `${name}: ${problems[0]!}`);
+    return [name, isNode ? resolveNodes(name, value, context.scenario) : value];
+  });
+  if (context.messages !== undefined) requireMessage(pattern, context.messages);
+  return Object.fromEntries(entries) as Pattern;
+}
+
+/** Whether `actual` equals `expected`, ignoring fields that `expected` lacks, at any depth. */
+export function containsPattern(actual: unknown, expected: unknown): boolean {
+  if (isAsymmetric(expected)) return expected.asymmetricMatch(actual);
+  if (!isObject(expected) || !isObject(actual)) return actual === expected;
+  if (Array.isArray(expected) && expected.length !== actual['length']) return false;
+  return Object.entries(expected).every(([name, value]) => containsPattern(actual[name], value));
+}
+
+/** Whether the value is a matcher of a test framework, such as `expect.any(Number)`. */
+export function isAsymmetric(
+  value: unknown,
+): value is { readonly asymmetricMatch: (actual: unknown) => boolean } {
+  return isObject(value) && typeof value['asymmetricMatch'] === 'function';
+}
+
+/**
+ * Returns a node's or client's name in the form that events use.
+ * @throws InputError if the run has no such node or client
+ */
+export function resolveNode(place: string, name: string, scenario: Scenario | undefined): string {
+  const address = parseAddress(name);
+  if (address === undefined)
+    throw new InputError(place, `${quoteInput(name)} is not a node name such as n1 or c1`);
+  const problem = scenario && describeMissingHost(address, scenario);
+  if (problem !== undefined) throw new InputError(place, problem);
+  return nodeName(address);
+}
+
+function isNodeField(name: string, value: unknown): boolean {
+  // `replaced` is a node in a ring command, and a list of values in the result of a put.
+  if (name === 'replaced') return !Array.isArray(value);
+  return name === 'node' || name === 'members' || NODE_FIELDS.includes(name);
+}
+
+function resolveNodes(field: string, value: unknown, scenario: Scenario | undefined): unknown {
+  if (Array.isArray(value)) return value.map((each) => resolveNodes(field, each, scenario));
+  return isObject(value) ? value : resolveNode(`${PLACE}: ${field}`, String(value), scenario);
+}
+
+/** Says why a field of this type can never have the value. */
+function problemOf(value: unknown, type: Field<unknown>, isNode: boolean): string | undefined {
+  const sample = type.read(new ByteReader(ZEROS));
+  if (sample === undefined) return undefined;
+  const expected = isNode && typeof sample === 'number' ? 'a string' : typeNameOf(sample);
+  if (typeNameOf(value) !== expected) return `expected ${expected}, but got ${typeNameOf(value)}`;
+  if (isObject(value) && isObject(sample) && !Array.isArray(value)) {
+    // The sample may lack optional fields, so only a likely misspelling is an error.
+    const known = Object.keys(sample);
+    const typo = Object.keys(value).find((name) => (nearestWord(name, known) ?? name) !== name);
+    return typo && `no field ${quoteInput(typo)}, ${suggestName(typo, known)}`;
+  }
+  if (typeof value !== 'string' || isNode) return undefined;
+  try {
+    type.write(value, new ByteWriter(type.size(value)));
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+function requireMessage({ type, message }: Pattern, messages: Catalog): void {
+  const all = messages.kinds().map(({ name }) => name);
+  if (typeof type === 'string' && !all.includes(type))
+    throw new InputError(
+      PLACE,
+      `unknown message type ${quoteInput(type)}, ${suggestName(type, all)}`,
+    );
+  if (!isObject(message) || isAsymmetric(message)) return;
+  const types = typeof type === 'string' ? [type] : all;
+  const known = types.flatMap((kind) => messages.kindOf({ kind }).fieldNames);
+  const unknown = Object.keys(message).find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  const hint = suggestName(unknown, [...new Set(known)]);
+  throw new InputError(PLACE, `message: no field ${quoteInput(unknown)}, ${hint}`);
+}
+
+function typeNameOf(value: unknown): string {
+  if (Array.isArray(value)) return 'a list';
+  return value === null ? 'null' : isObject(value) ? 'an object' : `a ${typeof value}`;
+}
+
+function isObject(value: unknown): value is Pattern {
+  return typeof value === 'object' && value !== null;
+}

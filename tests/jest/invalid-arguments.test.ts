@@ -1,0 +1,187 @@
+/** A mistake in a filter, matcher or option must throw, because it could make a test pass. */
+
+import '../../src/jest';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventFieldsOf } from '../../src/history/event-fields';
+import {
+  checkLinearizability,
+  cluster,
+  loadRecording,
+  loadScenario,
+  readConf,
+  registerModel,
+  runScenario,
+  simulation,
+} from '../../src/index';
+import { ROOT } from '../support/cli-program';
+import { BASES } from '../support/random-scenarios';
+import { scenarioOf } from '../support/yaml-files';
+
+const STORE = cluster({ nodes: 4, store: true, durationTicks: 150 });
+const sim = simulation(STORE, { events: 'messages' }).runUntil(30);
+const put = sim.node('n1').put('k', 'v');
+const miss = sim.node('n1').read('none');
+sim.runUntil(40).crash('n2');
+const run = sim.finish();
+
+describe('event filters', () => {
+  test('filter by every field', () => {
+    const count = (filter: object) => run.events.where(filter).length;
+    expect(['n2', '2:0', 'n4'].map((member) => count({ kind: 'removed', member }))).toEqual([
+      3, 3, 0,
+    ]);
+    expect(count({ kind: 'completed', outcome: 'fail', reason: 'no such key' })).toBe(1);
+    expect(count({ kind: 'served', key: 'k', version: { counter: 99 } })).toBe(0);
+    expect(count({ kind: 'crashed', time: expect.any(Number) as number, key: undefined })).toBe(1);
+    expect(run).toHaveEventsInOrder([{ kind: 'removed', member: '2.0.0.0:0' }]);
+  });
+
+  test.each<[Record<string, unknown>, string]>([
+    [
+      { kind: 'removed', memebr: 'n2' },
+      'removed events have no field "memebr", did you mean member?',
+    ],
+    [{ kind: 'crashed', key: 'k' }, 'crashed events have no field "key"'],
+    [{ nothing: 1 }, 'the events have no field "nothing"'],
+    [{ kind: 'removed', member: 'n9' }, 'there is no n9: nodes are n1 to n4'],
+    [{ node: 'c1' }, 'c1 is not a node'],
+    [{ node: 'N2' }, '"N2" is not a node name'],
+    [{ node: 2 }, 'node: expected a string, but got a number'],
+    [{ node: ['n1', 'n2'] }, 'node: expected a string, but got a list'],
+    [{ kind: 'ringChanged', added: ['n9'] }, 'there is no n9'],
+    [{ kind: 'crashed', time: '10s' }, 'time: expected a number, but got a string'],
+    [{ kind: 'completed', outcome: 'okay' }, 'okay is not one of ok, fail, unknown'],
+    [{ kind: 'served', version: { countr: 1 } }, 'did you mean counter?'],
+    [{ kind: 'sent', type: 'gosip' }, 'unknown message type "gosip", did you mean gossip?'],
+    [{ kind: 'sent', type: 'gossip', message: { key: 'k' } }, 'message: no field "key"'],
+  ])('reject %j', (pattern, message) => {
+    expect(() => run.events.where(pattern)).toThrow(message);
+    for (const event of [pattern, expect.objectContaining(pattern)])
+      expect(() => {
+        expect(run).not.toHaveEventsInOrder([event]);
+      }).toThrow(message);
+  });
+
+  test('accept every documented field', () => {
+    const page = readFileSync(join(ROOT, 'docs/reference/results.md'), 'utf8');
+    const rows = /<!-- events -->([^]*?)<!-- end -->/.exec(page)![1]!.trim().split('\n').slice(2);
+    const namesIn = (cell = '') => [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name!);
+    const missing = rows.flatMap((row) => {
+      const cells = row.split('|');
+      return namesIn(cells[1]).flatMap((kind) =>
+        namesIn(cells.at(-2))
+          .filter((field) => !(field in eventFieldsOf(kind)))
+          .map((field) => `${kind}.${field}`),
+      );
+    });
+    expect([rows.length > 40, missing]).toEqual([true, []]);
+  });
+
+  test.each(['production', 'lsm', 'vectors', 'coordinator'] as const)(
+    'accept the events of a %s run as their own filters',
+    (base) => {
+      const faults = [{ at: '1s', crash: { nodes: 'n2', restartAfter: '100ms' } }];
+      const scenario = scenarioOf(JSON.stringify({ duration: '1500ms', ...BASES[base], faults }));
+      const { events } = runScenario(scenario, { events: 'messages' });
+      const samples = new Map(
+        [...events].map((event) => [`${event.kind} ${'type' in event ? event.type : ''}`, event]),
+      );
+      for (const event of samples.values()) expect(events.where(event as object)).toEqual([event]);
+    },
+  );
+});
+
+describe('matchers', () => {
+  type Call = (...args: unknown[]) => void;
+  test.each<[string, unknown[], string]>([
+    ['toHaveFalseRemovals', ['n2'], 'takes no arguments'],
+    ['toHaveEventsInOrder', [[{ kind: 'crashed' }], [{ kind: 'removed' }]], 'takes one argument'],
+    ['toHaveEventsInOrder', [[{ kind: ['crashed'] }]], 'kind: expected a string, but got a list'],
+    ['toHaveOutcome', [put, { outcome: 'okay' }], 'expected ok, fail or unknown'],
+    ['toHaveOutcome', [put, { reason: 'missing' }], 'reason: cannot be "missing"'],
+    ['toHaveOutcome', [put, { value: 1 }], 'value: cannot be 1: expected a string'],
+    ['toHaveOutcome', [put, { coordinator: 'n9' }], 'there is no n9'],
+    ['toHaveOutcome', [put, expect.objectContaining({ vaule: 'v' })], 'invalid option "vaule"'],
+    ['toBeLinearizable', [{ conditions: 'yes' }], 'expected true or false'],
+    ['toBeLinearizable', [{}, { budget: 1 }], 'takes one argument for a run'],
+    ['viewsAgree', [{ withinTicks: '5s' }], 'viewsAgree.withinTicks: cannot be "5s"'],
+    ['availability', [], 'availability.atLeast: is missing'],
+    ['noFalseRemovals', [{ except: [9] }], 'there is no n9'],
+    ['detectionTime', [{ of: 'suspicion' }], 'needs `firstTicks` or `allTicks`'],
+    ['sometimes', [{ kind: 'remved' }], 'did you mean removed?'],
+    ['sometimes', [{ kind: 'removed', member: 9 }], 'there is no n9'],
+  ])('%s rejects %j', (name, args, message) => {
+    const negated = expect(run).not as unknown as Readonly<Record<string, Call>>;
+    expect(() => {
+      negated[name]!(...args);
+    }).toThrow(message);
+  });
+
+  test('toHaveOutcome compares the reason', () => {
+    expect(run).toHaveOutcome(miss, { reason: 'no such key', coordinator: '1:0' });
+    expect(run).not.toHaveOutcome(miss, { reason: 'exists' });
+  });
+
+  test('sometimes passes only if the event occurred, even one that the run does not keep', () => {
+    const plain = simulation(STORE).runUntil(30);
+    expect(plain).sometimes({ kind: 'sent' });
+    expect(plain).not.sometimes({ kind: 'crashed' });
+  });
+});
+
+test.each<[() => unknown, string]>([
+  [() => runScenario(STORE, { sead: '7' } as never), 'unknown option "sead", did you mean seed?'],
+  [() => runScenario(STORE, '7' as never), 'the options must be an object'],
+  [() => run.events.where('crashed' as never), 'the filter must be an object'],
+  [() => loadScenario('testcases/read.conf', { protocl: {} } as never), 'did you mean protocol?'],
+  [() => loadRecording('none', { event: 'messages' } as never), 'did you mean events?'],
+  [() => readConf('a.conf', new Uint8Array(), 'stor' as never), 'part: cannot be "stor"'],
+  [() => cluster({ nodes: 3 }, { events: 'messages' } as never), 'unknown option "events"'],
+  [() => cluster({ nodes: 3, fault: [] } as never), 'unknown option "fault", did you mean faults?'],
+  [() => cluster({ nodes: 3, store: { w: 1 } } as never), 'store.w: unknown field'],
+  [() => cluster({ nodes: 3, network: { latency: '5ms' } } as never), 'latency: unknown field'],
+  [() => cluster({ nodes: 3, workload: { clients: 3 } } as never), 'workload: needs exactly one'],
+  [
+    () =>
+      cluster({
+        nodes: 3,
+        faults: [{ id: 'c', at: 5, crash: { nodes: [1] }, restart: 5 }],
+      } as never),
+    'restart: unknown field',
+  ],
+  [() => cluster({ nodes: 3, expect: [{ check: 'sometimes', kind: 'x' }] }), 'unknown event "x"'],
+  [() => withExtra(cluster({ nodes: 3 }).at('1s'), 'crash', 'n1'), 'too many arguments'],
+  [() => withExtra(simulation(STORE).runUntil(9), 'crash', 'n1'), 'too many arguments'],
+  [() => withExtra(simulation(STORE).runUntil(9).node('n1'), 'increment', 'k', 1), 'too many'],
+  [
+    () =>
+      simulation(STORE)
+        .runUntil(9)
+        .node('n1')
+        .put('k', 'v', 5 as never),
+    'must be an object',
+  ],
+  [() => checkRead({ completedAt: 2 }, { steps: 1 }), 'unknown option "steps"'],
+  [() => checkRead({ completeAt: 2 }), 'did you mean completedAt?'],
+  [() => checkRead({ end: 2 }), 'none has `completedAt`'],
+  [() => test.seeds('42' as never), "but got '42'"],
+  [
+    () => {
+      test.search(STORE, { seeds: 1, faults: true } as never);
+    },
+    'invalid option "faults"',
+  ],
+])('library call %# is rejected', (call, message) => {
+  expect(call).toThrow(message);
+});
+
+function withExtra(target: object, method: string, ...args: unknown[]): unknown {
+  const call = Reflect.get(target, method) as (...all: unknown[]) => unknown;
+  return call.call(target, ...args, { restartAfter: '1s' });
+}
+
+function checkRead(fields: object, options: object = {}): unknown {
+  const read = { input: { type: 'read' }, output: 1, invokedAt: 1, ...fields } as const;
+  return checkLinearizability(registerModel(), [read], options);
+}
