@@ -27,14 +27,18 @@ export type {
   MessageOf,
 } from './scenario/builder/plugin-definition';
 export type {
+  AtomicResult,
   CustomStoreOptions,
+  Invariant,
   MembershipChange,
   Respond,
+  StoreDisk,
   StoreHost,
   StoreNode,
   StoreOperation,
   StoreResult,
 } from './node/custom-store/store-api';
+export type { WithOptional } from './node/custom-store/field-types';
 export type { StoreReference } from './node/custom-store/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
@@ -206,6 +210,8 @@ export type {
   TableDamagedEvent,
   MigratingEvent,
   StoredEvent,
+  StoreEvent,
+  InvariantViolatedEvent,
   SuspicionEvent,
   SyncedEvent,
   TimerEvent,

@@ -7,7 +7,7 @@ import { isClient } from '../node/base/address';
 import type { Host } from '../node/host/host';
 import type { ViewStore } from '../node/membership/core/membership-protocol';
 import { protocolOf, customProtocolOf } from '../node/membership/protocols';
-import { Catalog } from '../node/base/message';
+import type { Catalog } from '../node/base/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/placement/initial-ring';
@@ -34,6 +34,7 @@ import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins } from '../scenario/builder/plugins';
 import { storeBehind } from '../node/custom-store/attached-store';
 import { CustomStoreNode } from '../node/custom-store/custom-store-node';
+import { InvariantMonitor } from '../node/custom-store/invariant-monitor';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -81,14 +82,20 @@ export class Application {
     const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
     const store = storeBehind(cluster.customStore);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-    const custom = [customProtocolOf(cluster.membership), store].flatMap(
-      (each) => each?.messages ?? [],
+    const protocol = customProtocolOf(cluster.membership);
+    this.messages = [protocol?.messages, store?.messages.catalog].reduce<Catalog>(
+      (all, plugin) => (plugin === undefined ? all : all.withPlugin(plugin)),
+      builtIn,
     );
-    this.messages = custom.length === 0 ? builtIn : Catalog.union(builtIn, ...custom);
+    const custom = store && {
+      definition: store,
+      nodes: Object.freeze(allNodes(cluster.nodes)),
+      monitor: store.invariants && new InvariantMonitor(store.invariants),
+    };
     const createNode = (host: Host) =>
-      store === undefined
+      custom === undefined
         ? new Node(host, nodeOptions, views)
-        : new CustomStoreNode(host, store, nodeOptions, views);
+        : new CustomStoreNode(host, custom, nodeOptions, views);
     const program = {
       messages: this.messages,
       events: clusterNodeEvents,
@@ -116,6 +123,7 @@ export class Application {
     });
     this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
+    if (custom?.monitor !== undefined) this.simulation.subscribe(custom.monitor);
     if (views !== undefined) {
       const on = ({ node }: EventView) => {
         views.discardView(node);
@@ -173,6 +181,13 @@ export class Application {
   /** Schedules an operation. Its tick must not have been processed yet. */
   addOperation(step: OperationStep): void {
     this.script.add(step);
+  }
+
+  /** Returns the warnings about the plug-ins' code that no earlier call has returned. */
+  takeWarnings(): Error[] {
+    const { membership, customStore } = this.scenario.cluster;
+    const plugins = [customProtocolOf(membership), storeBehind(customStore)?.messages];
+    return plugins.flatMap((plugin) => plugin?.warnings?.splice(0) ?? []);
   }
 
   /** Returns the fault steps that have had no effect so far. */

@@ -116,6 +116,7 @@ export class Simulation implements Observation {
       throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
     }
     this.application.advanceTo(tick);
+    for (const warning of this.application.takeWarnings()) console.warn(warning);
     if (tick > this.tick) this.crashedNow.clear();
     this.tick = tick;
     return this;

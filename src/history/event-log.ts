@@ -117,7 +117,7 @@ function isField(kind: string, name: string, field: unknown): boolean {
   if (name === 'version')
     return kind === 'storageNewer' ? Number.isInteger(field) : isVersion(field);
   if (name === 'options') return isOptions(field);
-  if (name === 'message') return typeof field === 'object' && field !== null;
+  if (name === 'message' || name === 'fields') return typeof field === 'object' && field !== null;
   if (name === 'places' || name === 'replacing')
     return Array.isArray(field) && field.every(isReplacement);
   if (Array.isArray(field)) return field.every((each) => typeof each === 'string');

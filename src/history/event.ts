@@ -542,6 +542,26 @@ export interface SnapshotEvent extends NodeEvent {
   readonly records: number;
 }
 
+/** A custom store recorded one of the events that it declares. */
+export interface StoreEvent extends NodeEvent {
+  readonly kind: 'storeEvent';
+  /** The kind that the store gave the event, such as `elected`. */
+  readonly name: string;
+  /** The event's declared fields, with nodes given by name. */
+  readonly fields: Readonly<Record<string, unknown>>;
+  /** A copy of the event's `key` field, if it has one. */
+  readonly key?: string;
+}
+
+/** A handler on `node` violated an invariant of a custom store for the first time. */
+export interface InvariantViolatedEvent extends NodeEvent {
+  readonly kind: 'invariantViolated';
+  /** The name of the invariant. */
+  readonly name: string;
+  /** The description that the invariant returned; empty if it returned false. */
+  readonly detail: string;
+}
+
 /** Any event of a run, discriminated by `kind`. */
 export type SimulationEvent =
   | LifecycleEvent
@@ -597,6 +617,8 @@ export type SimulationEvent =
   | MigratingEvent
   | StorageNewerEvent
   | DiskFailedEvent
+  | StoreEvent
+  | InvariantViolatedEvent
   | SnapshotEvent;
 
 /** The name of a kind of event. */

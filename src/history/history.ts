@@ -92,6 +92,8 @@ const OUTCOMES = [
   'migrating',
   'storageNewer',
   'diskFailed',
+  'storeEvent',
+  'invariantViolated',
   'snapshotBegun',
   'snapshotTaken',
 ];

@@ -1,8 +1,9 @@
 /** Decides which checks can judge a custom store, whose replicas and versions are not visible. */
 
 import type { Verdict } from '../../history/verdict';
-import { type Expectation, needsStore } from '../../scenario/model/expectation';
+import { assumesPlainWrites, type Expectation, needsStore } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
+import { ATOMIC_OPERATIONS, isAtomicOperation } from '../../node/messages/store-messages';
 
 /**
  * The store checks that read only what clients observe. A check that is missing from this list is
@@ -20,11 +21,24 @@ const CLIENT_VISIBLE: readonly string[] = [
 /** Returns an undecided verdict if a check needs internals that the scenario's store lacks. */
 export function notApplicable(
   check: Expectation['check'],
-  { cluster }: Scenario,
+  { cluster, workload }: Scenario,
 ): Verdict | undefined {
   const { customStore } = cluster;
-  if (customStore === undefined || !needsStore(check) || CLIENT_VISIBLE.includes(check))
-    return undefined;
-  const reason = `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`;
-  return { check, verdict: 'unknown', reason, evidence: [] };
+  if (customStore === undefined || !needsStore(check)) return undefined;
+  const undecided = (reason: string): Verdict => ({ check, verdict: 'unknown', reason, evidence: [] });
+  if (!CLIENT_VISIBLE.includes(check))
+    return undecided(
+      `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,
+    );
+  return assumesPlainWrites(check) && hasAtomicOperations(workload)
+    ? undecided('does not apply to atomic operations; use linearizable, which is stricter')
+    : undefined;
+}
+
+function hasAtomicOperations(workload: Scenario['workload']): boolean {
+  if ('course' in workload) return false;
+  return (
+    workload.operations.some(({ operation }) => isAtomicOperation(operation)) ||
+    ATOMIC_OPERATIONS.some((name) => (workload.clients?.mix[name] ?? 0) > 0)
+  );
 }

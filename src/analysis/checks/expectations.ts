@@ -25,6 +25,7 @@ import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
 import { viewsAgree } from './membership/views-agree';
 import { notApplicable } from './applicability';
+import { Invariants } from './invariants';
 
 interface RegisteredCheck {
   readonly expectation: Expectation;
@@ -120,6 +121,10 @@ export function createEvaluator(
     case 'falseSuspicions': {
       const detection = folds.of(DetectionTracker);
       return () => falseSuspicions(detection, expectation.atMost);
+    }
+    case 'invariants': {
+      const invariants = folds.add(new Invariants(scenario));
+      return () => invariants.verdict();
     }
     case 'sometimes': {
       const sometimes = folds.add(new Sometimes(expectation));

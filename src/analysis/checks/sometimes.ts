@@ -1,7 +1,7 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
 import type { EventSink, EventView } from '../../node/base/events';
-import { type EventPattern, matchesPattern } from '../../scenario/model/fault-plan';
+import { type EventPattern, kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
 import { type RawVerdict, pass } from '../../history/verdict';
 
 export class Sometimes implements EventSink {
@@ -10,7 +10,7 @@ export class Sometimes implements EventSink {
   private first: number | undefined;
 
   constructor(private readonly pattern: EventPattern) {
-    this.kinds = [pattern.kind];
+    this.kinds = kindsOfPattern(pattern);
   }
 
   on(event: EventView): void {

@@ -10,7 +10,7 @@ import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ProgramError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
-import { formatThrown, UserCodeError } from './user-code-error';
+import { formatThrown, printWarnings, UserCodeError } from './user-code-error';
 
 /**
  * Number of events per batch when a plug-in runs. Each batch must finish within the time
@@ -82,6 +82,7 @@ async function advanceWithin(
     await flushSignals();
     try {
       const isDone = userCode === undefined ? work() : forbidPromises(handled, work);
+      if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
       if (isDone !== undefined) return isDone;
     } catch (error) {
       const where = error instanceof PromiseCreatedError ? error.where : handled.description;
@@ -120,8 +121,10 @@ class PromiseCreatedError extends Error {
  */
 function forbidPromises<T>(handled: LastHandled, work: () => T): T {
   let where: string | undefined;
-  const stop = promiseHooks.onInit(() => {
+  const created: Promise<unknown>[] = [];
+  const stop = promiseHooks.onInit((promise) => {
     where ??= handled.description;
+    created.push(promise);
   }) as () => void;
   try {
     const result = work();
@@ -129,6 +132,8 @@ function forbidPromises<T>(handled: LastHandled, work: () => T): T {
     return result;
   } finally {
     stop();
+    // The run has failed. An unhandled rejection would end the process with a second error.
+    for (const promise of created) promise.catch(() => undefined);
   }
 }
 

@@ -5,6 +5,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { IS_BUNDLE } from '../../io/bundle';
 import { PACKAGE_ROOT } from '../../io/bundled-scenarios';
 import { LeakError } from '../../simulation/leak-guard';
+import { warn } from '../terminal/terminal';
 import { TimeLimitError } from './time-limit';
 
 const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
@@ -34,6 +35,20 @@ export function formatThrown(thrown: unknown): string {
   // These messages are complete without an error name or a location.
   const saysAll = thrown instanceof LeakError || thrown instanceof TimeLimitError;
   return withoutLoadNumber(saysAll ? message : `${name}: ${message}${findSourceLocation(thrown)}`);
+}
+
+/** Every run reloads its plug-ins, so each would repeat the warnings of the first. */
+const warnedLocations = new Set<string>();
+
+/** Prints warnings about a plug-in, once for each field and source location. */
+export function printWarnings(origin: string, warnings: readonly Error[]): void {
+  for (const warning of warnings) {
+    const location = withoutLoadNumber(findSourceLocation(warning));
+    const id = `${origin} ${warning.message.split(/[ []/)[0]!}${location}`;
+    if (warnedLocations.has(id)) continue;
+    warnedLocations.add(id);
+    warn(escapeControlCharacters(`${origin}: warning: ${warning.message}${location}`));
+  }
 }
 
 function findSourceLocation(error: Error): string {

@@ -20,7 +20,7 @@ import { endOf, Pauses } from './pauses';
 import {
   type Action,
   actionOf,
-  matchesPattern,
+  targetsOf,
   isIncident,
   type Incident,
   type FaultStep,
@@ -28,6 +28,7 @@ import {
   type Target,
 } from '../../scenario/model/fault-plan';
 import { nodesOf } from './targets';
+import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
 
 export interface InjectorContext {
   readonly nodes: number;
@@ -74,6 +75,8 @@ export class FaultInjector {
   readonly resolved: ResolvedFault[] = [];
   private readonly streams = new Map<string, Stream>();
   private readonly coordinators = new Map<string, Address>();
+  /** For each event kind that a `nodeOf` target names, the node of its latest occurrence. */
+  private readonly eventNodes = new Map<string, Address>();
   private readonly changes = new LinkChanges();
   private readonly pauses = new Pauses();
   private readonly restarts = new Map<Address, Restarts>();
@@ -116,7 +119,18 @@ export class FaultInjector {
   /** Schedules an additional fault step, for the current tick or later. */
   add(step: FaultStep): void {
     this.idle.set(step, 'it never came to it');
+    for (const target of targetsOf(step)) if ('nodeOf' in target) this.trackEvent(target.nodeOf);
     this.queue(step);
+  }
+
+  private trackEvent(kind: string): void {
+    if (this.eventNodes.has(kind)) return;
+    this.eventNodes.set(kind, 0);
+    const pattern = { kind };
+    const on = (event: EventView) => {
+      if (matchesPattern(event, pattern)) this.eventNodes.set(kind, event.node);
+    };
+    this.simulation.subscribe({ kinds: kindsOfPattern(pattern), on });
   }
 
   /**
@@ -158,7 +172,7 @@ export class FaultInjector {
       const drawn = this.drawn(step);
       this.schedule({ id: `${id} #${seen}`, at: event.time + drawn.after, step, drawn });
     };
-    return { kinds: [when.kind], on };
+    return { kinds: kindsOfPattern(when), on };
   }
 
   /** Replaces each range in the step, such as `1ms..20ms`, with a random value from that range. */
@@ -484,6 +498,7 @@ export class FaultInjector {
       introducers,
       up,
       coordinators,
+      eventNodes: this.eventNodes,
       ring: () => this.ringOf(up),
       stream: () => this.streamOf(`fault ${id}`),
     });

@@ -19,6 +19,8 @@ export interface TargetContext {
   readonly ring: () => TokenRing;
   /** The coordinator of the latest operation on each key. */
   readonly coordinators: ReadonlyMap<string, Address>;
+  /** The node of the latest event of each kind. */
+  readonly eventNodes?: ReadonlyMap<string, Address>;
   readonly stream: () => Stream;
 }
 
@@ -49,6 +51,7 @@ export function nodesOf(target: Target, context: TargetContext): Address[] {
     const coordinator = context.coordinators.get(target.coordinatorOf);
     return up.filter((node) => node === coordinator);
   }
+  if ('nodeOf' in target) return up.filter((node) => node === context.eventNodes?.get(target.nodeOf));
   if ('introducers' in target) return up.filter((node) => context.introducers.includes(node));
   const [from, to] = target.slots;
   return up.filter((node) => clockwise(from, positionOfNode(node)) <= clockwise(from, to));

@@ -415,6 +415,22 @@ export function struct<T extends object>(fields: {
   };
 }
 
+/** Plain data in its JSON encoding, which real nodes use for handshakes. */
+export function json<T>(): Field<T> {
+  const field = text(0xffff);
+  return {
+    // String length equals byte length here, because simulated ids and addresses are ASCII.
+    size: (value) => field.size('') + JSON.stringify(value).length,
+    digest: (value, digest) => {
+      field.digest(JSON.stringify(value), digest);
+    },
+    write: (value, writer) => {
+      field.write(JSON.stringify(value), writer);
+    },
+    read: (reader) => JSON.parse(field.read(reader)) as T,
+  };
+}
+
 /** A field that may be absent anywhere in a message, at the cost of one byte. */
 export function maybe<T>(field: Field<T>): Field<T | undefined> {
   const present = optional(field);

@@ -101,6 +101,19 @@ export class Catalog {
     return new Catalog(catalogs.flatMap((catalog) => [...catalog.byName.values()]));
   }
 
+  /** Adds a plug-in's kinds. A kind whose number is taken gets the highest free number. */
+  withPlugin(plugin: Catalog): Catalog {
+    const taken = new Set([...this.byNumber.keys(), ...plugin.byNumber.keys()]);
+    const added = [...plugin.byName.values()].map((kind) => {
+      if (!this.byNumber.has(kind.number)) return kind;
+      let number = 255;
+      while (taken.has(number)) number--;
+      taken.add(number);
+      return { ...kind, number };
+    });
+    return new Catalog([...this.byName.values(), ...added]);
+  }
+
   kinds(): readonly KindId[] {
     return [...this.byName.values()];
   }

@@ -2,9 +2,9 @@
 
 import { cacheEvents } from '../client/cache/cache-events';
 import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
-import type { Field } from '../base/fields';
-import { text } from '../base/fields';
+import { json } from '../base/fields';
 import { Catalog } from '../base/message';
+import { customStoreEvents } from '../custom-store/custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
 import { scanMessages } from '../requests/cluster-scan';
 import { dedupeMessages } from '../requests/eventual/dedupe-messages';
@@ -24,25 +24,6 @@ export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
 
-/**
- * A message field for simulated handshakes. Its size is that of its JSON encoding, which real nodes
- * use on the wire.
- */
-function json<T>(): Field<T> {
-  const field = text(0xffff);
-  return {
-    // String length equals byte length here, because simulated ids and addresses are ASCII.
-    size: (value) => field.size('') + JSON.stringify(value).length,
-    digest: (value, digest) => {
-      field.digest(JSON.stringify(value), digest);
-    },
-    write: (value, writer) => {
-      field.write(JSON.stringify(value), writer);
-    },
-    read: (reader) => JSON.parse(field.read(reader)) as T,
-  };
-}
-
 export const clusterNodeMessages = Catalog.union(
   peerMessages,
   clientRequestMessages,
@@ -53,4 +34,4 @@ export const clusterNodeMessages = Catalog.union(
   }),
 );
 
-export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents, cacheEvents);
+export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents, cacheEvents, customStoreEvents);

@@ -1,14 +1,21 @@
 /** How a scenario refers to a user-defined store. */
 
-import type { Catalog } from '../base/message';
-import type { CustomStoreOptions, StoreHost, StoreNode } from './store-api';
+import type { Declarations } from './declarations';
+import type { PluginMessages } from './plugin-messages';
+import type { CustomStoreOptions, Invariant, StoreHost, StoreNode } from './store-api';
 
 /** A user-defined store that has passed validation. */
 export interface AdaptedStore {
   readonly name: string;
   /** The path of the module that the store was loaded from, if any. */
   readonly path: string | undefined;
-  readonly messages: Catalog;
+  readonly messages: PluginMessages;
+  readonly events: Declarations;
+  /** Undefined if the store does not use the disk. */
+  readonly records: Declarations | undefined;
+  readonly isAtomic: boolean;
+  /** Undefined if the store declares none. */
+  readonly invariants: Readonly<Record<string, Invariant>> | undefined;
   create(host: StoreHost, options: CustomStoreOptions): StoreNode;
 }
 

@@ -1,12 +1,12 @@
 /** A node that runs a user-defined store on top of a membership protocol. */
 
 import { type Address, nodeName } from '../base/address';
-import type { Host, Program, TimerId, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken, Host, Program, TimerId, TimerKind } from '../host/host';
 import { requireSynchronous } from '../membership/checked-membership';
 import type { Membership } from '../membership/core/membership';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import { protocolOf } from '../membership/protocols';
-import type { Message } from '../base/message';
+import type { Kinded, Message } from '../base/message';
 import type { NodeOptions, NodeStatus } from '../node';
 import { AutoRing } from '../ring/auto-ring';
 import { RING_CHANGE } from '../ring/ring-policy';
@@ -15,7 +15,10 @@ import { NO_VERSION } from '../data/record';
 import type { StoreOptions } from '../store/store-options';
 import type { AdaptedStore } from './attached-store';
 import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
-import type { StoreHost, StoreNode } from './store-api';
+import type { RecordedStoreEvent } from './custom-store-events';
+import type { InvariantMonitor } from './invariant-monitor';
+import { RecordLog } from './record-log';
+import type { AtomicResult, StoreDisk, StoreHost, StoreNode } from './store-api';
 
 const STORE_TIMER: TimerKind = { name: 'store', layer: 'store' };
 
@@ -24,11 +27,20 @@ type Handlers = {
   readonly [K in keyof StoreNode]: (...args: Parameters<NonNullable<StoreNode[K]>>) => unknown;
 };
 
+/** What all nodes of a run share. */
+export interface CustomStoreCluster {
+  readonly definition: AdaptedStore;
+  readonly nodes: readonly Address[];
+  readonly monitor: InvariantMonitor | undefined;
+}
+
 export class CustomStoreNode implements Program {
   private readonly settings: StoreOptions;
   private readonly membership: Membership;
   private readonly ring: AutoRing;
-  private store!: Handlers;
+  private readonly log: RecordLog | undefined;
+  /** Undefined until the store's records have been recovered. */
+  private store: Handlers | undefined;
   /** The view changes of this tick: whether each member is now in the view. */
   private readonly changes = new Map<Address, boolean>();
   /** The store's pending timers, by the number that it cancels them with. */
@@ -37,11 +49,13 @@ export class CustomStoreNode implements Program {
 
   constructor(
     private readonly host: Host,
-    private readonly definition: AdaptedStore,
+    private readonly cluster: CustomStoreCluster,
     { membership, store, ring }: NodeOptions,
     views?: ViewStore,
   ) {
     this.settings = store!;
+    const { records } = cluster.definition;
+    this.log = records && new RecordLog(host, records.catalog);
     this.ring = new AutoRing(host, ring.initial, () => {
       this.reportChanges();
     });
@@ -60,12 +74,8 @@ export class CustomStoreNode implements Program {
   }
 
   start(): void {
-    const {
-      replicas,
-      operationTimeoutTicks: timeoutTicks,
-      offerRetryTicks: retryTicks,
-    } = this.settings;
-    this.store = this.definition.create(this.storeHost(), { replicas, timeoutTicks, retryTicks });
+    if (this.log === undefined) this.createStore([]);
+    else this.log.open(this.createStore.bind(this));
     // In a cluster that starts converged, the view is complete before the protocol reports anything.
     const { view } = this.membership;
     if (view.size > 1) for (const member of view.members()) this.onJoined(member, 0);
@@ -77,10 +87,14 @@ export class CustomStoreNode implements Program {
   }
 
   onMessage(from: Address, message: Message): boolean {
-    if (message.kind === 'operation') this.coordinate(message as Operation, from);
-    else if (!this.definition.messages.has(message.kind))
-      return this.membership.onMessage(from, message);
-    else requireSynchronous('onMessage', this.store.onMessage(from, message));
+    if (message.kind === 'operation') {
+      this.coordinate(message as Operation, from);
+      return true;
+    }
+    const own = this.cluster.definition.messages.fromWire(message);
+    if (own === undefined) return this.membership.onMessage(from, message);
+    // A recovering node ignores messages, as it would if it were still down.
+    if (this.store !== undefined) this.afterHandler('onMessage', this.store.onMessage(from, own));
     return true;
   }
 
@@ -90,12 +104,12 @@ export class CustomStoreNode implements Program {
     else {
       const { callback } = this.timers.get(data)!;
       this.timers.delete(data);
-      requireSynchronous('a timer callback', callback());
+      this.afterHandler('a timer callback', callback());
     }
   }
 
-  onDisk(): void {
-    return;
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.log!.onDisk(token, result);
   }
 
   onCommand(command: Message): void {
@@ -112,8 +126,32 @@ export class CustomStoreNode implements Program {
     return {
       members: membership.inspect(),
       ring: ring.current.inspect(),
-      store: store.inspect?.(),
+      store: store?.inspect?.(),
     };
+  }
+
+  private createStore(recovered: readonly Kinded[]): void {
+    const { definition, nodes } = this.cluster;
+    const {
+      replicas,
+      operationTimeoutTicks: timeoutTicks,
+      offerRetryTicks: retryTicks,
+    } = this.settings;
+    const options = { nodes, replicas, timeoutTicks, retryTicks };
+    this.store = definition.create(this.storeHost(recovered), options);
+    this.checkInvariants();
+    if (this.changes.size > 0) this.reportChanges();
+  }
+
+  private afterHandler(handler: string, returned: unknown): void {
+    requireSynchronous(handler, returned);
+    this.checkInvariants();
+  }
+
+  private checkInvariants(): void {
+    const { host, cluster, store } = this;
+    for (const violation of cluster.monitor?.update(host.self, store!.inspect!()) ?? [])
+      host.record(violation);
   }
 
   /** @param client the sender of the request; undefined for an operation that the scenario lists */
@@ -123,7 +161,7 @@ export class CustomStoreNode implements Program {
     const fields = eventFieldsOf(operation);
     host.record({ kind: 'invoked', ...fields, value: request.value, options: request.options });
     let hasResponded = false;
-    const returned = this.store.onOperation(operation, (result, value) => {
+    const respond = (result: AtomicResult, value?: string) => {
       if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
       hasResponded = true;
       const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };
@@ -136,8 +174,9 @@ export class CustomStoreNode implements Program {
         ...ended,
       };
       host.send(client, response);
-    });
-    requireSynchronous('onOperation', returned);
+    };
+    if (this.store === undefined) respond('unknown');
+    else this.afterHandler('onOperation', this.store.onOperation(operation, respond));
   }
 
   private onJoined(member: Address, incarnation: number): void {
@@ -151,15 +190,45 @@ export class CustomStoreNode implements Program {
   }
 
   private reportChanges(): void {
+    if (this.store === undefined) return;
     const joined: Address[] = [];
     const removed: Address[] = [];
     for (const [member, isInView] of this.changes) (isInView ? joined : removed).push(member);
     this.changes.clear();
-    requireSynchronous('onMembershipChange', this.store.onMembershipChange?.({ joined, removed }));
+    this.afterHandler('onMembershipChange', this.store.onMembershipChange?.({ joined, removed }));
   }
 
-  private storeHost(): StoreHost {
-    const { host, ring, timers, definition, settings } = this;
+  private storeDisk(recovered: readonly Kinded[]): StoreDisk {
+    const openLog = () => {
+      if (this.log !== undefined) return this.log;
+      throw new TypeError('a store that uses the disk must declare its `records`');
+    };
+    return {
+      recovered,
+      append: (record) => {
+        this.cluster.definition.records?.require(record);
+        openLog().append(record);
+      },
+      sync: (callback: () => unknown) => {
+        if (typeof callback !== 'function') throw new TypeError('sync needs a callback');
+        openLog().sync(() => {
+          this.afterHandler('a sync callback', callback());
+        });
+      },
+    };
+  }
+
+  private recordEvent(event: Kinded): void {
+    const { events } = this.cluster.definition;
+    events.require(event);
+    const fields = events.catalog.plain(event);
+    const { key } = fields;
+    const recorded: RecordedStoreEvent = { kind: 'storeEvent', name: event.kind, fields };
+    this.host.record(typeof key === 'string' ? { ...recorded, key } : recorded);
+  }
+
+  private storeHost(recovered: readonly Kinded[]): StoreHost {
+    const { host, ring, timers, cluster, settings } = this;
     return {
       self: host.self,
       boot: host.boot,
@@ -167,10 +236,10 @@ export class CustomStoreNode implements Program {
       monotonicNow: () => host.monotonicNow(),
       wallNow: () => host.wallNow(),
       send: (to, message) => {
-        if (!definition.messages.has(message.kind))
-          throw new TypeError(`the store does not declare the message kind ${message.kind}`);
-        host.send(to, message);
+        host.send(to, cluster.definition.messages.toWire(message));
       },
+      disk: this.storeDisk(recovered),
+      record: this.recordEvent.bind(this),
       setTimer: (delay, callback) => {
         if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
         const timer = ++this.timersSet;

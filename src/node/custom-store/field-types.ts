@@ -1,11 +1,158 @@
-/** The public namespace of field types for user-defined messages. */
+/** The public field types, which can also check the values that plug-ins give them. */
 
-import { address, counter, listOf, oneOf, struct, text, unsigned } from '../base/fields';
-import { storeOperationField } from './store-api';
+import * as base from '../base/fields';
+import type { Field } from '../base/fields';
+import { utf8Length } from '../base/utf8';
+import { ALL_OPERATIONS } from '../messages/store-messages';
+import { storeOperationField } from './operation-field';
+
+/** `T`, with every property that may be undefined made optional. */
+export type WithOptional<T> = {
+  readonly [K in keyof T as undefined extends T[K] ? never : K]: T[K];
+} & { readonly [K in keyof T as undefined extends T[K] ? K : never]?: T[K] };
+
+/** A value that its field type does not allow. */
+export interface FieldProblem {
+  /** The value's position in its message, such as `.entries[2].term`. */
+  readonly path: string;
+  /** Completes a sentence whose subject is the field. */
+  readonly text: string;
+  /** Whether the value has the right type, and only exceeds the declared maximum. */
+  readonly isTooLarge: boolean;
+}
+
+type Check = (value: unknown) => readonly FieldProblem[];
+
+const NONE: readonly FieldProblem[] = [];
+
+function checked<T>(field: Field<T>, check: Check): Field<T> {
+  const withCheck = { ...field, check };
+  return withCheck;
+}
+
+/** A field type that a plug-in implements itself accepts every value. */
+function checkOf(field: Field<unknown>): Check {
+  return (field as { readonly check?: Check }).check ?? (() => NONE);
+}
+
+function describe(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value.slice(0, 40));
+  if (typeof value === 'function') return 'a function';
+  if (typeof value !== 'object' || value === null) return String(value);
+  return Array.isArray(value) ? 'a list' : 'an object';
+}
+
+function wrongType(value: unknown, expected: string): readonly FieldProblem[] {
+  return [{ path: '', text: `is ${describe(value)}, but must be ${expected}`, isTooLarge: false }];
+}
+
+function atMost(size: number, max: number, unit = ''): readonly FieldProblem[] {
+  if (size <= max) return NONE;
+  const text = `${unit === '' ? 'is' : 'has'} ${size}${unit}, but its maximum is ${max}`;
+  return [{ path: '', text, isTooLarge: true }];
+}
+
+function within(step: string, problems: readonly FieldProblem[]): FieldProblem[] {
+  return problems.map((problem) => ({ ...problem, path: step + problem.path }));
+}
+
+function integerUpTo(max: number, expected = `an integer from 0 to ${max}`): Check {
+  return (value) =>
+    Number.isInteger(value) && Number(value) >= 0
+      ? atMost(Number(value), max)
+      : wrongType(value, expected);
+}
+
+/** Returns a function that checks the declared fields of a message or struct. */
+export function checkOfFields(declared: Readonly<Record<string, Field<unknown>>>): Check {
+  const checks = Object.entries(declared).map(([name, field]) => [name, checkOf(field)] as const);
+  return (value) => {
+    if (typeof value !== 'object' || value === null) return wrongType(value, 'an object');
+    let problems = NONE;
+    for (const [name, check] of checks) {
+      const found = check((value as Readonly<Record<string, unknown>>)[name]);
+      if (found.length > 0) problems = [...problems, ...within(`.${name}`, found)];
+    }
+    return problems;
+  };
+}
+
+const address = checked(base.address, integerUpTo(0x7fff_ffff, 'a node address'));
+const counter = checked(
+  base.counter,
+  integerUpTo(Number.MAX_SAFE_INTEGER, 'a non-negative integer'),
+);
+const boolean = checked(base.flag, (value) =>
+  typeof value === 'boolean' ? NONE : wrongType(value, 'true or false'),
+);
+
+function unsigned(max: number): Field<number> {
+  return checked(base.unsigned(max), integerUpTo(max));
+}
+
+function oneOf<T extends string>(...words: readonly T[]): Field<T> {
+  return checked(base.oneOf(...words), (value) =>
+    words.includes(value as T) ? NONE : wrongType(value, `one of ${words.join(', ')}`),
+  );
+}
+
+function text(maxBytes: number): Field<string> {
+  return checked(base.text(maxBytes), (value) =>
+    typeof value === 'string'
+      ? atMost(utf8Length(value), maxBytes, ' bytes')
+      : wrongType(value, 'a string'),
+  );
+}
+
+function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]> {
+  const check = checkOf(item);
+  return checked(base.listOf(item, maxItems), (value) => {
+    if (!Array.isArray(value) && !(ArrayBuffer.isView(value) && 'length' in value))
+      return wrongType(value, 'a list');
+    const items = value as ArrayLike<unknown>;
+    const problems = atMost(items.length, maxItems, ' items');
+    // Report one item only, and prefer an error to a warning.
+    let first = NONE;
+    for (let i = 0; i < items.length; i++) {
+      const found = check(items[i]);
+      if (found.length === 0) continue;
+      if (found.some(({ isTooLarge }) => !isTooLarge)) return within(`[${i}]`, found);
+      if (first.length === 0) first = within(`[${i}]`, found);
+    }
+    return first.length === 0 ? problems : [...problems, ...first];
+  });
+}
+
+function struct<T extends object>(members: {
+  readonly [K in keyof T]: Field<T[K]>;
+}): Field<WithOptional<T>> {
+  return checked(base.struct(members) as Field<WithOptional<T>>, checkOfFields(members));
+}
+
+function optional<T>(field: Field<T>): Field<T | undefined> {
+  const check = checkOf(field);
+  return checked(base.maybe(field), (value) => (value === undefined ? NONE : check(value)));
+}
+
+const anyText = text(0xffff);
+const operation = checked(
+  storeOperationField,
+  checkOfFields({
+    client: counter,
+    request: counter,
+    type: oneOf(...ALL_OPERATIONS),
+    key: anyText,
+    value: anyText,
+    quorum: counter,
+    ttlTicks: counter,
+    expected: optional(anyText),
+  }),
+);
 
 /**
- * Field types for declaring messages. Each type defines its encoded size and its valid values.
- * Encoding a value that is out of range throws an error.
+ * Field types for declaring messages, events and disk records. Each type defines its encoded size
+ * and its valid values. A value of the wrong type stops the run. In a message, a value that only
+ * exceeds its maximum causes a warning.
  *
  * ```ts
  * const beat = {
@@ -21,6 +168,8 @@ export const fields = {
   counter,
   /** An integer from 0 to a given maximum of at most 2^32 - 1. Takes 1, 2 or 4 bytes. */
   unsigned,
+  /** True or false. Takes 1 byte. */
+  boolean,
   /** One of a fixed list of strings. Takes 1 byte. */
   oneOf,
   /** A UTF-8 string with a maximum length in bytes. Adds a 2-byte length prefix. */
@@ -29,6 +178,8 @@ export const fields = {
   listOf,
   /** An object with typed fields. */
   struct,
+  /** A value of a given type, or undefined. Adds 1 byte. */
+  optional,
   /** A client's operation, for a custom store to forward to its replicas. */
-  operation: storeOperationField,
+  operation,
 } as const;

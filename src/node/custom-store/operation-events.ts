@@ -2,22 +2,35 @@
 
 import type { Operation, OperationResponse } from '../messages/store-messages';
 import type { StoreOptions } from '../store/store-options';
-import type { StoreOperation, StoreResult } from './store-api';
+import type { AtomicResult, StoreOperation } from './store-api';
 
 type Ending = Pick<OperationResponse, 'outcome' | 'reason'>;
 
-const ENDINGS: Readonly<Record<StoreResult, Ending>> = {
+const ENDINGS: Readonly<Record<AtomicResult, Ending>> = {
   ok: { outcome: 'ok', reason: '' },
   notFound: { outcome: 'fail', reason: 'no such key' },
   exists: { outcome: 'fail', reason: 'exists' },
+  mismatch: { outcome: 'fail', reason: 'mismatch' },
+  notInteger: { outcome: 'fail', reason: 'not an integer' },
   unknown: { outcome: 'unknown', reason: 'no quorum' },
+};
+
+const REJECTIONS: Readonly<Record<StoreOperation['type'], readonly AtomicResult[]>> = {
+  create: ['exists'],
+  read: ['notFound'],
+  update: ['notFound'],
+  delete: ['notFound'],
+  put: [],
+  setIfAbsent: ['exists'],
+  compareAndSet: ['notFound', 'mismatch'],
+  increment: ['notInteger'],
 };
 
 export function toStoreOperation(
   { client, request, operation: type, key, value, options }: Operation,
   { readQuorum, writeQuorum }: StoreOptions,
 ): StoreOperation {
-  const { quorum = 0, ttlTicks = 0 } = options ?? {};
+  const { quorum = 0, ttlTicks = 0, expected = '' } = options ?? {};
   return Object.freeze({
     client,
     request,
@@ -27,6 +40,7 @@ export function toStoreOperation(
     value: type === 'read' || type === 'delete' ? '' : value,
     quorum: quorum > 0 ? quorum : type === 'read' ? readQuorum : writeQuorum,
     ttlTicks,
+    ...(type === 'compareAndSet' ? { expected } : {}),
   });
 }
 
@@ -37,14 +51,14 @@ export function eventFieldsOf({ client, request, type, key }: StoreOperation) {
 /** @throws TypeError if the store reports a result that the operation cannot have */
 export function resultFieldsOf(
   { type, value: written }: StoreOperation,
-  result: StoreResult,
+  result: AtomicResult,
   value: unknown,
 ): Ending & { readonly value: string } {
-  const rejection = type === 'create' ? ['exists'] : type === 'put' ? [] : ['notFound'];
-  const allowed = ['ok', ...rejection, 'unknown'];
+  const allowed = ['ok', ...REJECTIONS[type], 'unknown'];
   if (!allowed.includes(result))
     throw new TypeError(`${type} cannot have the result ${result}: expected ${allowed.join(', ')}`);
-  if (type !== 'read' || result !== 'ok') return { ...ENDINGS[result], value: written };
-  if (typeof value !== 'string') throw new TypeError('a successful read must return a string');
+  const returnsValue = result === 'ok' && (type === 'read' || type === 'increment');
+  if (!returnsValue) return { ...ENDINGS[result], value: written };
+  if (typeof value !== 'string') throw new TypeError(`a successful ${type} must return a string`);
   return { ...ENDINGS.ok, value };
 }

@@ -1,37 +1,30 @@
 /** The interface between a user-defined key-value store and the node that runs it. */
 
-import type { Address } from '../base/address';
-import { counter, type Field, struct, unsigned } from '../base/fields';
+import type { Address, NodeName } from '../base/address';
 import type { Host, TimerId } from '../host/host';
-import type { AnyKinded, Message } from '../base/message';
-import { clientField, operationField, type OperationName } from '../messages/store-messages';
-import { keyField, valueField } from '../data/record';
+import type { AnyKinded, Kinded, Message } from '../base/message';
+import type { OperationName } from '../messages/store-messages';
 
 /** A client's operation, as a custom store receives it. */
 export interface StoreOperation {
   /** With `request`, identifies the operation. A client's retries repeat both numbers. */
   readonly client: number;
   readonly request: number;
-  /** `create` requires a missing key, `update` and `delete` an existing one, and `put` neither. */
+  /**
+   * `create` requires a missing key, `update` and `delete` an existing one, and `put` neither. Only
+   * an `atomic` store receives `setIfAbsent`, `compareAndSet` and `increment`.
+   */
   readonly type: OperationName;
   readonly key: string;
-  /** The value to write; empty for a read or delete. */
+  /** The value to write, or the integer that an `increment` adds; empty for a read or delete. */
   readonly value: string;
+  /** The value that a `compareAndSet` requires the key to have. */
+  readonly expected?: string;
   /** The read or write quorum that the scenario configures for this operation. */
   readonly quorum: number;
   /** The written value's time to live in ticks; 0 means that it never expires. */
   readonly ttlTicks: number;
 }
-
-export const storeOperationField: Field<StoreOperation> = struct<StoreOperation>({
-  client: clientField,
-  request: counter,
-  type: operationField,
-  key: keyField,
-  value: valueField,
-  quorum: unsigned(0xffff),
-  ttlTicks: counter,
-});
 
 /**
  * The result of an operation. `notFound` and `exists` mean that the operation had no effect because
@@ -40,13 +33,24 @@ export const storeOperationField: Field<StoreOperation> = struct<StoreOperation>
 export type StoreResult = 'ok' | 'notFound' | 'exists' | 'unknown';
 
 /**
- * Ends an operation. Call it at most once, now or from a later handler.
- * @param value the value that a successful read returns
+ * The result of an operation on an `atomic` store. A `compareAndSet` that finds another value is a
+ * `mismatch`. An `increment` whose value or sum is not a 64-bit integer is `notInteger`.
  */
-export type Respond = (result: StoreResult, value?: string) => void;
+export type AtomicResult = StoreResult | 'mismatch' | 'notInteger';
 
-/** The scenario's `replication` settings. Times are in ticks. */
+/**
+ * Ends an operation. Call it at most once, now or from a later handler.
+ * @param value the value that a successful read returns, or the sum of a successful `increment`
+ */
+export type Respond<Result extends AtomicResult = StoreResult> = (
+  result: Result,
+  value?: string,
+) => void;
+
+/** The scenario's nodes and `replication` settings. Times are in ticks. */
 export interface CustomStoreOptions {
+  /** Every node of the scenario in ascending order, whether it is up or not. */
+  readonly nodes: readonly Address[];
   /** Number of replicas per key. */
   readonly replicas: number;
   /** How long a coordinator should wait for a quorum. */
@@ -56,13 +60,42 @@ export interface CustomStoreOptions {
 }
 
 /**
- * The environment of a custom store on one node. There is no disk: a restarted node starts empty.
- * @typeParam M the messages of the store
+ * A node's append-only log on its simulated disk. If a disk operation fails, the node exits.
+ * @typeParam R the records of the store
  */
-export interface StoreHost<M extends Message = AnyKinded> extends Pick<
+export interface StoreDisk<R extends Kinded = AnyKinded> {
+  /** The records of earlier boots, oldest first. They are all durable. */
+  readonly recovered: readonly R[];
+  /**
+   * Appends a record. Until a `sync` completes, a crash or power failure can lose it and all later
+   * records. A record is never recovered in part.
+   */
+  append(record: R): void;
+  /**
+   * Calls `callback` once all records appended so far are durable. Callbacks run in order, and never
+   * before `sync` returns.
+   */
+  sync(callback: () => void): void;
+}
+
+/**
+ * The environment of a custom store on one node.
+ * @typeParam M the messages of the store
+ * @typeParam E its events
+ * @typeParam R its disk records
+ */
+export interface StoreHost<
+  M extends Message = AnyKinded,
+  E extends Kinded = AnyKinded,
+  R extends Kinded = AnyKinded,
+> extends Pick<
   Host<M>,
   'self' | 'boot' | 'monotonicNow' | 'wallNow' | 'random' | 'send' | 'cancel'
 > {
+  /** The only state that survives a restart. The store must declare its `records`. */
+  readonly disk: StoreDisk<R>;
+  /** Adds one of the store's declared `events` to the run's history, as a `storeEvent`. */
+  record(event: E): void;
   /** Calls `callback` after `delay` ticks (0 or more), unless the timer is canceled. */
   setTimer(delay: number, callback: () => void): TimerId;
   /** Returns the members in this node's view, including itself. */
@@ -77,12 +110,12 @@ export interface StoreHost<M extends Message = AnyKinded> extends Pick<
    * these `server:` lines, so do not call this for copies made during re-replication.
    * @param value the value that a successful read found
    */
-  recordServed(operation: StoreOperation, result: StoreResult, value?: string): void;
+  recordServed(operation: StoreOperation, result: AtomicResult, value?: string): void;
 }
 
 /** The changes to a node's membership view in one tick. */
 export interface MembershipChange {
-  /** Members that entered the view, or that restarted and so lost their data. */
+  /** Members that entered the view, or that restarted. */
   readonly joined: readonly Address[];
   /** Members that failed or left. */
   readonly removed: readonly Address[];
@@ -91,14 +124,24 @@ export interface MembershipChange {
 /**
  * A custom store running on one node. Each boot creates a new instance.
  * @typeParam M the messages of the store
+ * @typeParam State the result of `inspect`
  */
-export interface StoreNode<M extends Message = Message> {
+export interface StoreNode<M extends Message = Message, State = unknown> {
   /** Coordinates a client's operation. */
-  onOperation(operation: StoreOperation, respond: Respond): void;
+  onOperation(operation: StoreOperation, respond: Respond<AtomicResult>): void;
   /** Handles one of the store's own messages. */
   onMessage(from: Address, message: M): void;
   /** Called after the view has changed. `members` and `replicasOf` already reflect the change. */
   onMembershipChange?(change: MembershipChange): void;
-  /** Returns the store's state as plain data, for the viewer and for tests. */
-  inspect?(): unknown;
+  /** Returns the store's state as plain data, for invariants, the viewer and tests. */
+  inspect?(): State;
 }
+
+/**
+ * A condition on the `inspect()` results of all running nodes. It is evaluated after every handler.
+ * Returns true if it holds, and otherwise false or a description of the violation.
+ */
+export type Invariant<State = unknown> = {
+  // A method's parameter is bivariant, so every store remains assignable to `CustomStore`.
+  holds(nodes: ReadonlyMap<NodeName, State>): boolean | string;
+}['holds'];

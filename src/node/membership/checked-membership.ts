@@ -5,7 +5,7 @@
 
 import type { Address } from '../base/address';
 import type { TimerKind } from '../host/host';
-import type { Catalog, Message } from '../base/message';
+import type { Message } from '../base/message';
 import type { Membership, View } from './core/membership';
 
 /**
@@ -22,10 +22,10 @@ interface Handlers {
 export class CheckedMembership implements Membership {
   private readonly handlers: Handlers;
 
-  /** @param messages the protocol's own messages, which are the only ones that it receives */
+  /** @param ownOf returns a message as the protocol sent it, or undefined if it is not its own */
   constructor(
     private readonly membership: Membership,
-    private readonly messages: Catalog,
+    private readonly ownOf: (message: Message) => Message | undefined,
   ) {
     this.handlers = membership;
   }
@@ -43,8 +43,9 @@ export class CheckedMembership implements Membership {
   }
 
   onMessage(from: Address, message: Message): boolean {
-    if (!this.messages.has(message.kind)) return false;
-    const known = this.handlers.onMessage(from, message);
+    const own = this.ownOf(message);
+    if (own === undefined) return false;
+    const known = this.handlers.onMessage(from, own);
     requireSynchronous('onMessage', known);
     if (typeof known === 'boolean') return known;
     throw new TypeError(`onMessage returned ${String(known)}, but must return true or false`);
@@ -60,7 +61,8 @@ export class CheckedMembership implements Membership {
 }
 
 export function requireSynchronous(handler: string, returned: unknown): void {
-  const isPromise = typeof (returned as { readonly then?: unknown } | null)?.then === 'function';
-  if (isPromise)
-    throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);
+  if (typeof (returned as { readonly then?: unknown } | null)?.then !== 'function') return;
+  // The error below reports the mistake. An unhandled rejection would end the process as well.
+  (returned as PromiseLike<unknown>).then(undefined, () => undefined);
+  throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);
 }

@@ -167,7 +167,7 @@ export function cluster(
     disk: { latencyTicks: 0, maxRecords: 10_000_000, ...options.disk },
     workload: options.workload ?? { announcements: [], operations: [] },
     faults: options.faults ?? [],
-    expect: options.expect ?? [],
+    expect: withInvariants(options, plugins),
     expectFailure: options.expectFailure ?? [],
     rubric: undefined,
   };
@@ -178,6 +178,16 @@ export function cluster(
   requireStepReferences(scenario.faults);
   requireOwnerChanges(scenario);
   return scenario;
+}
+
+/** Adds the `invariants` check for a store that declares any, so that no violation goes unnoticed. */
+function withInvariants(
+  { expect = [], expectFailure = [], workload }: ClusterOptions,
+  { store }: Plugins,
+): readonly Expectation[] {
+  if (store?.invariants === undefined || (workload && 'course' in workload)) return expect;
+  const isListed = [...expect, ...expectFailure].some(({ check }) => check === 'invariants');
+  return isListed ? expect : [...expect, { check: 'invariants' }];
 }
 
 function defaultStartRate(nodes: number): Scenario['cluster']['starts'] {

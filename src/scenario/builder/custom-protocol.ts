@@ -11,16 +11,19 @@ import {
   PROTOCOLS,
   type CustomProtocolName,
 } from '../../node/membership/protocols';
-import type { Catalog } from '../../node/base/message';
+import type { Message } from '../../node/base/message';
+import type { DeclarationTable } from '../../node/custom-store/declarations';
+import { PluginMessages } from '../../node/custom-store/plugin-messages';
+import { nodeMessages } from '../../node/node';
 import { InputError } from '../../common/input-error';
 import { fileKeyOf, requireParameter, parameterDefault } from './membership';
 import {
-  catalogOf,
   type CustomMessage,
   type CustomMessages,
   type MessageOf,
   type Reject,
   rejecter,
+  requireDeclarations,
   requireDefinition,
   tableOf,
 } from './plugin-definition';
@@ -109,7 +112,7 @@ export function membershipProtocol<
  */
 export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
   const origin = path ?? PLACE;
-  const messages = requireProtocol(given, origin);
+  const messages = new PluginMessages('protocol', requireProtocol(given, origin), [nodeMessages]);
   const protocol = given as CustomProtocol<unknown>;
   const { name, parameters } = protocol;
   /**
@@ -136,7 +139,8 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
   };
   const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
-    messages,
+    messages: messages.catalog,
+    warnings: messages.warnings,
     parameters,
     path,
     problem: (options: unknown, nodes: number) =>
@@ -147,15 +151,40 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
     create: (host: Host, options: unknown, listener: MembershipListener) =>
-      new CheckedMembership(protocol.create(host, options, listener), messages),
+      new CheckedMembership(protocol.create(hostFor(host, messages), options, listener), (message) => messages.fromWire(message)),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
   return [name, known as unknown as AnyProtocol];
 }
 
-/** Validates a custom protocol and returns the catalog of its message types. */
-function requireProtocol(given: unknown, origin: string): Catalog {
+/** Returns a host that checks and qualifies the messages that a custom protocol sends. */
+function hostFor(host: Host, messages: PluginMessages): Host {
+  const { self, boot, storageId, maxMessageBytes, random } = host;
+  return {
+    ...{ self, boot, storageId, maxMessageBytes, random },
+    get disk() {
+      return host.disk;
+    },
+    monotonicNow: () => host.monotonicNow(),
+    wallNow: () => host.wallNow(),
+    send: (to: Address, message: Message) => {
+      host.send(to, messages.toWire(message));
+    },
+    setTimer: (delay, kind, data) => host.setTimer(delay, kind, data),
+    cancel: (timer) => {
+      host.cancel(timer);
+    },
+    abort: () => host.abort(),
+    reboot: () => host.reboot!(),
+    record: (event) => {
+      host.record(event);
+    },
+  };
+}
+
+/** Validates a custom protocol and returns its message declarations. */
+function requireProtocol(given: unknown, origin: string): DeclarationTable {
   const reject: Reject = rejecter(origin);
   const { name, messages, parameters, ...rest } = requireDefinition(given, 'protocol', reject);
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
@@ -177,7 +206,7 @@ function requireProtocol(given: unknown, origin: string): Catalog {
     requireCompatibleKind(place, parameter, declared as Parameter);
   }
   requireNumbers(messages, reject);
-  return catalogOf(messages, reject);
+  return requireDeclarations('messages', messages, reject);
 }
 
 const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];

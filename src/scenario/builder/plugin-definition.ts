@@ -2,8 +2,9 @@
 
 import { InputError } from '../../common/input-error';
 import type { Field } from '../../node/base/fields';
-import { type AnyKinded, Catalog } from '../../node/base/message';
-import { nodeMessages } from '../../node/node';
+import type { AnyKinded } from '../../node/base/message';
+import type { DeclarationTable } from '../../node/custom-store/declarations';
+import type { WithOptional } from '../../node/custom-store/field-types';
 
 /** Declares a message kind of a custom protocol. */
 export interface CustomMessage {
@@ -23,7 +24,7 @@ export type CustomMessages = Readonly<Record<string, CustomMessage>>;
 export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'fields'>>>;
 
 /**
- * The union of the message types that `Declarations` declares.
+ * The union of the message, event or record types that `Declarations` declares.
  *
  * ```ts
  * const messages = { ping: { number: 224, fields: { round: fields.counter } } };
@@ -33,11 +34,11 @@ export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'f
 export type MessageOf<Declarations extends MessageDeclarations> = string extends keyof Declarations
   ? AnyKinded
   : {
-      [K in keyof Declarations & string]: { readonly kind: K } & {
+      [K in keyof Declarations & string]: { readonly kind: K } & WithOptional<{
         readonly [F in keyof Declarations[K]['fields']]: ReturnType<
           Declarations[K]['fields'][F]['read']
         >;
-      };
+      }>;
     }[keyof Declarations & string];
 
 /** Throws an `InputError` about one part of a definition, or about all of it if `part` is empty. */
@@ -75,17 +76,24 @@ export function requireDefinition(
   return { ...rest, name, messages: tableOf(messages, 'messages', reject) };
 }
 
-/** Validates message declarations, whose wire numbers must already be valid. */
-export function catalogOf(messages: Members, reject: Reject): Catalog {
-  for (const [kind, declared] of Object.entries(messages)) {
+/**
+ * Validates declarations, whose wire numbers must already be valid.
+ * @param member the member of the definition that holds them, such as `messages`
+ */
+export function requireDeclarations(
+  member: string,
+  table: Members,
+  reject: Reject,
+): DeclarationTable {
+  for (const [kind, declared] of Object.entries(table)) {
     const { fields } = (declared as Partial<CustomMessage> | null) ?? {};
-    const part = `messages.${kind}`;
-    if (nodeMessages.has(kind)) reject(part, 'a built-in message already has this name');
+    const part = `${member}.${kind}`;
+    if (/^(store|protocol)\./.test(kind)) reject(part, 'this prefix is reserved; remove it');
     for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
       const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
       const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');
       if (!isFieldType) reject(`${part}.fields.${field}`, 'must be a field type from `fields`');
     }
   }
-  return Catalog.of(messages as Parameters<typeof Catalog.of>[0]);
+  return table as DeclarationTable;
 }

@@ -493,7 +493,7 @@ export interface ClusterWords {
 
 /** An event pattern. */
 export interface EventPatternWords {
-  /** Event kind, such as `removed` or `crashed`. */
+  /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
   readonly event: string;
   /** Match only events that occur on this node. */
   readonly node?: NodeWord;
@@ -904,11 +904,16 @@ export interface CheckWords {
     readonly value?: string;
   };
   /**
+   * The invariants that a custom store declares always hold. A scenario that runs such a store
+   * gets this check automatically.
+   */
+  readonly invariants: NoWords;
+  /**
    * The given event occurs in at least one run of a `search`. This check never fails in an
    * individual run.
    */
   readonly sometimes: {
-    /** Event kind, such as `removed` or `crashed`. */
+    /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
     readonly event: string;
     /** Match only events that occur on this node. */
     readonly node?: NodeWord;

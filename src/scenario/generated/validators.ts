@@ -642,11 +642,16 @@ export interface CheckOptions {
     readonly value?: string;
   };
   /**
+   * The invariants that a custom store declares always hold. A scenario that runs such a store
+   * gets this check automatically.
+   */
+  readonly invariants: object;
+  /**
    * The given event occurs in at least one run of a `search`. This check never fails in an
    * individual run.
    */
   readonly sometimes: {
-    /** Event kind, such as `removed` or `crashed`. */
+    /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
     readonly kind: string;
     /** Match only events that occur on this node. */
     readonly node?: Address;
@@ -719,6 +724,7 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     is: oneOf('ok', 'fail', 'unknown'),
     value: optional(text),
   },
+  invariants: {},
   sometimes: {
     kind: text,
     node: optional(address),
@@ -755,5 +761,6 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   disseminationTime: 'sums',
   falseSuspicions: 'sums',
   outcome: 'store',
+  invariants: 'sums',
   sometimes: 'sums',
 };

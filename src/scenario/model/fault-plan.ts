@@ -3,11 +3,13 @@
  * ticks.
  */
 
-import type { Address } from '../../node/base/address';
-import type { EventView } from '../../node/base/events';
+import type { EventPattern } from './event-pattern';
+import type { Target } from '../parts/target';
+import { targets } from '../parts/value-validators';
 import type { FieldRange } from '../parts/field-ranges';
 import type { Faults } from '../generated/validators';
 
+export type { EventPattern } from './event-pattern';
 export { REPLICA_RANKS, type ReplicaRank, type Target } from '../parts/target';
 
 /** Determines when a fault step runs. */
@@ -27,24 +29,6 @@ export type Trigger =
       readonly first?: number;
       readonly last?: number;
     };
-
-/** Matches events by kind and, optionally, by node, member or key. */
-export interface EventPattern {
-  readonly kind: string;
-  readonly node?: Address;
-  readonly member?: Address;
-  readonly key?: string;
-}
-
-/** True if an event matches the pattern's filters. The caller must have checked its kind. */
-export function matchesPattern({ node, data }: EventView, pattern: EventPattern): boolean {
-  const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
-  return (
-    (pattern.node === undefined || pattern.node === node) &&
-    (pattern.member === undefined || pattern.member === member) &&
-    (pattern.key === undefined || pattern.key === key)
-  );
-}
 
 /**
  * The fault that a step injects. If it has a `for` field, the fault is undone after that many ticks
@@ -117,4 +101,11 @@ const NON_ACTION_FIELDS = [
 export function actionOf(step: FaultStep | ResolvedFault): Action {
   const fields = Object.entries(step).filter(([name]) => !NON_ACTION_FIELDS.includes(name));
   return Object.fromEntries(fields) as unknown as Action;
+}
+
+/** Returns all the targets that a step names. */
+export function targetsOf(step: object): readonly Target[] {
+  const isTarget = (value: unknown): value is Target =>
+    typeof value === 'object' && value !== null && Object.keys(targets).some((key) => key in value);
+  return (Object.values(step) as unknown[]).flat().filter(isTarget);
 }

@@ -28,6 +28,8 @@ export type Target =
   | { readonly noReplicaOf: string }
   /** The coordinator of the latest operation on the key. */
   | { readonly coordinatorOf: string }
+  /** The node on which this kind of event last occurred, such as a custom store's `elected`. */
+  | { readonly nodeOf: string }
   /** The introducers (seed nodes), through which other nodes join. */
   | { readonly introducers: true }
   /** The nodes whose ring positions lie in `[from, to]`, clockwise and inclusive. */

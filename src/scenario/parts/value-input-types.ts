@@ -43,6 +43,8 @@ export type TargetMap =
   | { readonly noReplicaOf: string }
   /** The coordinator of the latest operation on this key. */
   | { readonly coordinatorOf: string }
+  /** The node on which this kind of event last occurred, such as a custom store's `elected`. */
+  | { readonly nodeOf: string }
   /** The introducers (seed nodes), through which other nodes join. */
   | { readonly introducers: true }
   /** The nodes whose ring positions (0 to 511) lie in `[from, to]`, clockwise and inclusive. */

@@ -45,6 +45,7 @@ export const targets: Readonly<Record<string, Validator>> = {
   replicas: object({ replicas: natural, of: text }),
   noReplicaOf: object({ noReplicaOf: text }),
   coordinatorOf: object({ coordinatorOf: text }),
+  nodeOf: object({ nodeOf: text }),
   introducers: object({ introducers: oneOf(true) }),
   slots: object({ slots: list(natural) }),
 };

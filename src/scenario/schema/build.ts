@@ -51,6 +51,7 @@ export function buildScenario(
     durationTicks,
     hasStore: replication !== undefined,
     hasCustomStore: plugins.store !== undefined,
+    storeEvents: plugins.store?.events.names,
     ringPreset: typeof ring === 'object' ? ring.preset : undefined,
   };
   const options: ClusterOptions = {

@@ -3,7 +3,7 @@
 import type { EventPattern, FaultStep, Trigger } from '../model/fault-plan';
 import { healableIds } from '../model/step-ids';
 import { nearestWord } from '../../common/nearest-word';
-import { EVENT_KINDS } from '../validate/faults';
+import { eventKindsOf } from '../model/event-pattern';
 import { buildAction, FAULT_NAMES } from './actions';
 import type { Path } from './core/tree';
 import type { StepDocument } from './step-schema';
@@ -140,11 +140,12 @@ function buildEventPattern(
   const { event, node, member, key } =
     'event' in when ? when : { event: when, node: undefined, member: undefined, key: undefined };
   const kind = event.value;
-  if (!EVENT_KINDS.includes(kind)) {
-    const suggestion = nearestWord(kind, EVENT_KINDS);
+  const known = eventKindsOf(setting.storeEvents);
+  if (!known.includes(kind)) {
+    const suggestion = nearestWord(kind, known);
     const hint =
       suggestion === undefined
-        ? `expected one of ${EVENT_KINDS.join(', ')}`
+        ? `expected one of ${known.join(', ')}`
         : `did you mean ${suggestion}?`;
     values.report(event.path, `unknown event ${quoteInput(kind)}, ${hint}`);
   }

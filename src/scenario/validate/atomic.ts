@@ -7,6 +7,7 @@ import { missingForAtomic } from '../../node/requests/linearizable/requirements'
 import type { StoreOptions } from '../../node/store/store-options';
 import { assumesPlainWrites } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
+import { storeBehind } from '../../node/custom-store/attached-store';
 
 const ATOMIC = fieldAt('store', 'atomic');
 
@@ -42,9 +43,13 @@ export function requireAtomicChecks(scenario: Scenario): void {
 export function requireAtomicStore(
   place: ErrorLocation,
   name: string,
-  { store, ring }: Scenario['cluster'],
+  { store, ring, customStore }: Scenario['cluster'],
 ): void {
-  if (store!.atomic === true) return;
+  if (store!.atomic === true || storeBehind(customStore)?.isAtomic === true) return;
+  if (customStore !== undefined) {
+    const problem = `${name} needs \`atomic: true\` in the definition of the custom store ${customStore.name}`;
+    throw new InputError(place, problem);
+  }
   const missing = missingForAtomic(store!, ring);
   const problem =
     store!.clock === 'vector'

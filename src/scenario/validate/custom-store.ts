@@ -4,7 +4,6 @@ import { hasWal } from '../../node/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { storeBehind } from '../../node/custom-store/attached-store';
-import { customProtocolOf } from '../../node/membership/protocols';
 import type { Scenario } from '../model/scenario';
 
 /** The replication settings that a custom store receives. */
@@ -18,7 +17,7 @@ const PASSED = [
 
 /** @throws InputError if the scenario has a custom store but cannot run it as written */
 export function requireCustomStore({ cluster, workload }: Scenario): void {
-  const { customStore, store, membership } = cluster;
+  const { customStore, store } = cluster;
   if (customStore === undefined) return;
   const name = `the custom store ${customStore.name}`;
   const code = storeBehind(customStore);
@@ -41,11 +40,4 @@ export function requireCustomStore({ cluster, workload }: Scenario): void {
       setting,
       `applies only to the built-in store, not to ${name}; remove this setting`,
     );
-  const taken = customProtocolOf(membership)?.messages;
-  const shared = code.messages.kinds().find((kind) => taken?.has(kind.name) === true);
-  if (shared === undefined) return;
-  throw new InputError(
-    `${code.path ?? 'store'}: messages.${shared.name}`,
-    `the protocol ${membership.protocol} already has a message with this name`,
-  );
 }

@@ -7,7 +7,7 @@ import {
   numberIn,
   withNumbers,
 } from '../parts/field-ranges';
-import { type Action, type FaultStep, isIncident, type Target } from '../model/fault-plan';
+import { type Action, type FaultStep, isIncident, type Target, targetsOf } from '../model/fault-plan';
 import { healableIds, parentStepIds } from '../model/step-ids';
 import { type Address, nodeName } from '../../node/base/address';
 import { RING_SIZE } from '../../node/ring/placement/course-hash';
@@ -15,9 +15,9 @@ import type { RingSettings } from '../../node/ring/placement/ring-settings';
 import { hasWal, type StorageOptions } from '../../node/storage/storage-options';
 import type { MembershipOptions } from '../../node/membership/core/parameters';
 import { customProtocolOf } from '../../node/membership/protocols';
-import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
+import { clusterNodeMessages } from '../../node/cluster/catalogs';
 import { nodeMessages } from '../../node/node';
-import { KERNEL_EVENTS, RENAMED_EVENTS } from '../../node/base/events';
+import { eventKindsOf } from '../model/event-pattern';
 import { type ErrorLocation, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
@@ -31,7 +31,6 @@ import {
 import { requireDelay } from './network';
 import type { Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
-import { targets } from '../parts/value-validators';
 import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
 
 interface Limits extends Hosts {
@@ -43,11 +42,6 @@ interface Limits extends Hosts {
   readonly storage: StorageOptions | undefined;
 }
 
-export const EVENT_KINDS = [
-  ...Object.keys(KERNEL_EVENTS),
-  ...clusterNodeEvents.kinds().map(({ name }) => name),
-  ...Object.keys(RENAMED_EVENTS),
-];
 const TICKS_MAX = 0x7fff_ffff;
 /** Maximum number of times that one fault step may repeat. */
 const OCCURRENCES_MAX = 100_000;
@@ -153,13 +147,7 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
     requireInteger(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
   } else {
     const { kind, node, member } = step.when;
-    if (!EVENT_KINDS.includes(kind)) {
-      const allowed = EVENT_KINDS.join(', ');
-      throw new InputError(
-        withDetail(place, 'when'),
-        `unknown event ${JSON.stringify(kind)}, expected one of ${allowed}`,
-      );
-    }
+    requireEvent(withDetail(place, 'when'), kind, limits);
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
     const { first = 0 } = step;
     requireInteger(withDetail(place, 'first'), first, 0, last);
@@ -167,6 +155,13 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
     requireInteger(withDetail(place, 'after'), step.after, 1, TICKS_MAX);
     requireInteger(withDetail(place, 'times'), step.times, 1, OCCURRENCES_MAX);
   }
+}
+
+function requireEvent(place: ErrorLocation, kind: string, { customStore }: Limits): void {
+  const known = eventKindsOf(storeBehind(customStore)?.events.names);
+  if (known.includes(kind)) return;
+  const problem = `unknown event ${JSON.stringify(kind)}, expected one of ${known.join(', ')}`;
+  throw new InputError(place, problem);
 }
 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
@@ -211,8 +206,8 @@ function requireMessages(
   named: readonly string[],
   { membership, customStore, preset }: Limits,
 ): void {
-  const plugins = [customProtocolOf(membership), storeBehind(customStore)];
-  const own = plugins.flatMap((plugin) => plugin?.messages.kinds() ?? []);
+  const plugins = [customProtocolOf(membership)?.messages, storeBehind(customStore)?.messages.catalog];
+  const own = plugins.flatMap((catalog) => catalog?.kinds() ?? []);
   const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
   const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
   const unknown = named.find((name) => !known.includes(name));
@@ -240,7 +235,7 @@ function requireOwnerChange(
 function requireFiles(
   place: ErrorLocation,
   step: Extract<Action, { readonly crash: Target } | { readonly disk: Target }>,
-  { storage }: Limits,
+  { storage, customStore }: Limits,
 ): void {
   const ofFiles =
     'crash' in step
@@ -251,7 +246,14 @@ function requireFiles(
           fails: step.fails?.find((error) => error === 'sync'),
         };
   const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
-  if (asked !== undefined && !hasWal(storage)) {
+  if (customStore !== undefined) {
+    if (asked?.[0] === 'rot')
+      throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');
+    if (asked !== undefined && storeBehind(customStore)?.records === undefined) {
+      const why = `needs a disk, but the custom store ${customStore.name} declares no \`records\``;
+      throw new InputError(withDetail(place, asked[0]), why);
+    }
+  } else if (asked !== undefined && !hasWal(storage)) {
     const why = "needs storage: { kind: 'log' }, because memory storage has no files";
     throw new InputError(withDetail(place, asked[0]), why);
   }
@@ -283,18 +285,13 @@ function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
   }
 }
 
-function targetsOf(step: object): readonly Target[] {
-  const isTarget = (value: unknown): value is Target =>
-    typeof value === 'object' && value !== null && Object.keys(targets).some((key) => key in value);
-  return (Object.values(step) as unknown[]).flat().filter(isTarget);
-}
-
 function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
   const { nodes, ring } = limits;
   if ('nodes' in target) requireHosts(place, target.nodes, limits);
   if ('random' in target) requireInteger(withDetail(place, 'random'), target.random, 1, nodes);
   if ('replicas' in target)
     requireInteger(withDetail(place, 'replicas'), target.replicas, 1, nodes);
+  if ('nodeOf' in target) requireEvent(withDetail(place, 'nodeOf'), target.nodeOf, limits);
   if (!('slots' in target)) return;
   if (ring.hash !== 'course') {
     throw new InputError(

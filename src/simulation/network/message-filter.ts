@@ -27,7 +27,10 @@ export function matchesFilter(
   { kind }: Partial<FilteredMessage>,
   { messages }: MessageFilter,
 ): boolean {
-  return messages === undefined || (kind !== undefined && messages.includes(kind));
+  if (messages === undefined) return true;
+  if (kind === undefined) return false;
+  // A plug-in's `store.heartbeat` also matches the name that the plug-in gave it.
+  return messages.includes(kind) || messages.includes(kind.slice(kind.indexOf('.') + 1));
 }
 
 /**

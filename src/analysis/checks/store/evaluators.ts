@@ -38,6 +38,7 @@ type MembershipCheckName =
   | 'detectionTime'
   | 'disseminationTime'
   | 'falseSuspicions'
+  | 'invariants'
   | 'sometimes';
 
 export type StoreExpectation = Exclude<Expectation, { readonly check: MembershipCheckName }>;

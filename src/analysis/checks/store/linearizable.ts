@@ -20,6 +20,7 @@ import {
   type RecordedOperation,
 } from '../trackers/operation-recorder';
 import { earlyExpiryTicks } from './early-expiry';
+import { storeBehind } from '../../../node/custom-store/attached-store';
 
 const CHECK = 'linearizable';
 
@@ -72,7 +73,8 @@ export class LinearizableCheck {
   }
 
   private get hasConditions(): boolean {
-    const { store, recorded } = this.scenario.cluster;
+    const { store, customStore, recorded } = this.scenario.cluster;
+    if (storeBehind(customStore)?.isAtomic === true) return true;
     // In a recording, each atomic change states its own condition, and all other writes have none.
     return this.options.conditions === true || (store?.atomic === true && recorded === undefined);
   }

@@ -236,6 +236,13 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} exited because its ${event.file} has unsupported format version ${event.version}`;
     case 'diskFailed':
       return `${actor} exited because its disk failed to ${describeDiskOperation(event.operation, event.file)}`;
+    case 'storeEvent': {
+      const fields = Object.entries(event.fields).filter(([, value]) => value !== undefined);
+      const listed = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(', ');
+      return `${actor} recorded ${event.name}${listed === '' ? '' : ` (${listed})`}`;
+    }
+    case 'invariantViolated':
+      return `${actor} violated the invariant ${event.name}${event.detail === '' ? '' : `: ${event.detail}`}`;
     case 'snapshotBegun':
       return `${actor} began writing a snapshot`;
     case 'snapshotTaken':

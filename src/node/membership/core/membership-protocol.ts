@@ -62,6 +62,8 @@ export interface MembershipProtocol<
   bytesOf?(options: Options): ((message: Message) => number | undefined) | undefined;
   /** For a user-defined protocol that was loaded from a module, the path of that module. */
   readonly path?: string | undefined;
+  /** For a user-defined protocol, the warnings about its code that have not been reported yet. */
+  readonly warnings?: Error[];
   /**
    * Checks for conflicts between parameters. Returns the first conflict, or undefined if there is
    * none.

@@ -13,6 +13,8 @@ export interface BuildContext extends Hosts {
   readonly ringPreset: RingPreset | undefined;
   readonly hasStore: boolean;
   readonly hasCustomStore?: boolean;
+  /** The names of a custom store's own events. */
+  readonly storeEvents?: readonly string[] | undefined;
   /**
    * Ids of the scripted operations. It is undefined if the operations are generated from the seed.
    */

@@ -1,7 +1,7 @@
 /** The checks available under `expect` and `expectFailure`, with their parameters. */
 
 import { quoteInput } from '../../../common/input-error';
-import { EVENT_KINDS } from '../../validate/faults';
+import { eventKindsOf } from '../../model/event-pattern';
 import { REPLICAS_MAX } from '../../validate/store';
 import {
   count,
@@ -82,10 +82,11 @@ const operation: ValueKind<string, string> = {
 };
 
 const event: ValueKind<string, string> = {
-  ...text('Event kind, such as `removed` or `crashed`.', { field: 'kind' }),
-  build: (kind, { values }, path) => {
-    if (!EVENT_KINDS.includes(kind)) {
-      values.report(path, `unknown event ${quoteInput(kind)}${values.hintOf(kind, EVENT_KINDS)}`);
+  ...text('Event kind, such as `removed`, `crashed` or an event of a custom store.', { field: 'kind' }),
+  build: (kind, { values, storeEvents }, path) => {
+    const known = eventKindsOf(storeEvents);
+    if (!known.includes(kind)) {
+      values.report(path, `unknown event ${quoteInput(kind)}${values.hintOf(kind, known)}`);
     }
     return kind;
   },
@@ -262,6 +263,10 @@ export const CHECKS = {
     'A scripted operation ends with the given outcome.',
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
     { value: text('Value that the operation must have read or written.') },
+  ),
+  invariants: check(
+    'sums',
+    'The invariants that a custom store declares always hold. A scenario that runs such a store gets this check automatically.',
   ),
   sometimes: check(
     'sums',

@@ -39,7 +39,7 @@ export const whenKeys = {
 
 export const event = map(
   'An event pattern.',
-  { event: locatedText('Event kind, such as `removed` or `crashed`.') },
+  { event: locatedText('Event kind, such as `removed`, `crashed` or an event of a custom store.') },
   {
     node: node('Match only events that occur on this node.'),
     member: node('Match only events whose `member` is this node, such as its removal by a peer.'),

@@ -31,6 +31,7 @@ const SELECTORS = {
   }).schema,
   noReplicaOf: text('Selects the lowest-numbered node that is not a replica of this key.').schema,
   coordinatorOf: text('Selects the node that coordinated the latest operation on this key.').schema,
+  nodeOf: text('Selects the node on which this kind of event last occurred, if that node is up.').schema,
   introducers: flag('Selects the introducers (seed nodes).').schema,
   slots: withDescription(
     list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
@@ -131,6 +132,7 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   if (replicas !== undefined) return { replicas: values.count(replicas, nodes), of: key };
   if (noReplicaOf !== undefined) return { noReplicaOf };
   if (coordinatorOf !== undefined) return { coordinatorOf };
+  if (document.nodeOf !== undefined) return { nodeOf: document.nodeOf };
   if (slots !== undefined) return { slots: [values.count(slots[0]!), values.count(slots[1]!)] };
   if (draw !== undefined) return { draw };
   if (document.introducers !== true) values.report(path, 'selects no nodes');

@@ -1,0 +1,33 @@
+/** Checks that the invariants of a custom store held throughout a run. */
+
+import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../history/verdict';
+import { nodeName } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
+import { storeBehind } from '../../node/custom-store/attached-store';
+import type { RecordedViolation } from '../../node/custom-store/custom-store-events';
+import type { Scenario } from '../../scenario/model/scenario';
+
+const CHECK = 'invariants';
+
+export class Invariants implements EventSink {
+  readonly kinds = ['invariantViolated'];
+  private readonly problems: string[] = [];
+  private readonly evidence: number[] = [];
+
+  constructor(private readonly scenario: Scenario) {}
+
+  on({ id, time, node, data }: EventView): void {
+    const { name, detail } = data as RecordedViolation;
+    const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
+    this.problems.push(`${nodeName(node)} violated ${name} at tick ${time}${suffix}`);
+    this.evidence.push(id);
+  }
+
+  verdict(): RawVerdict {
+    const { problems, evidence, scenario } = this;
+    if (problems.length > 0) return reportProblems(CHECK, 'fail', problems, evidence);
+    const names = Object.keys(storeBehind(scenario.cluster.customStore)?.invariants ?? {});
+    if (names.length === 0) return nothingToCheck(CHECK, 'custom store with invariants');
+    return pass(CHECK, `${names.join(', ')} always held`);
+  }
+}

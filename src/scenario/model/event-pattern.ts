@@ -1,0 +1,46 @@
+/** How `when`, `sometimes` and `nodeOf` select events. */
+
+import { type Address, nodeName } from '../../node/base/address';
+import { type EventView, KERNEL_EVENTS, RENAMED_EVENTS } from '../../node/base/events';
+import { clusterNodeEvents } from '../../node/cluster/catalogs';
+import type { RecordedStoreEvent } from '../../node/custom-store/custom-store-events';
+
+const EVENT_KINDS = [
+  ...Object.keys(KERNEL_EVENTS),
+  ...clusterNodeEvents.kinds().map(({ name }) => name),
+  ...Object.keys(RENAMED_EVENTS),
+];
+
+/** Returns the events that a scenario can name, including those of its custom store. */
+export function eventKindsOf(storeEvents: readonly string[] = []): string[] {
+  return [...new Set([...storeEvents, ...EVENT_KINDS])];
+}
+
+/** Matches events by kind and, optionally, by node, member or key. */
+export interface EventPattern {
+  readonly kind: string;
+  readonly node?: Address;
+  readonly member?: Address;
+  readonly key?: string;
+}
+
+/**
+ * Returns the event kinds to subscribe to for a pattern. Any name can belong to a custom store, whose
+ * events all have the kind `storeEvent`.
+ */
+export function kindsOfPattern({ kind }: EventPattern): string[] {
+  return EVENT_KINDS.includes(kind) && kind !== 'storeEvent' ? [kind, 'storeEvent'] : ['storeEvent'];
+}
+
+/** True if an event of one of `kindsOfPattern` matches the pattern. */
+export function matchesPattern({ kind, node, data }: EventView, pattern: EventPattern): boolean {
+  const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
+  if (pattern.node !== undefined && pattern.node !== node) return false;
+  if (pattern.key !== undefined && pattern.key !== key) return false;
+  if (kind !== 'storeEvent') return pattern.member === undefined || pattern.member === member;
+  const { name, fields } = data as RecordedStoreEvent;
+  return (
+    (pattern.kind === kind || pattern.kind === name) &&
+    (pattern.member === undefined || nodeName(pattern.member) === fields['member'])
+  );
+}
