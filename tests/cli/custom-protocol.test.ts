@@ -54,6 +54,21 @@ describe('a custom protocol', () => {
     expect(measures.load.kinds).toContainEqual(expect.objectContaining({ kind: 'here' }));
   });
 
+  test('may give a message the name of a built-in one', async () => {
+    const { fingerprint } = await askWith(BEATS, 'run', 'x.yaml');
+    const renamed = BEATS.replace(/\bhere\b/g, 'operation');
+    expect(await askWith(renamed, 'run', 'x.yaml')).toMatchObject({ code: 0, fingerprint });
+  });
+
+  test('gets one warning for a field that exceeds its maximum, and still runs', async () => {
+    const module = patchedProtocol('fields.address, 1000', 'fields.address, 2');
+    const { code, stderr } = await askWith(module, 'run', 'x.yaml', '--seeds', '2');
+    expect(code).toBe(0);
+    expect(stderr).toMatch(
+      /^\.\/mine\.js: warning: here\.contacts has \d items, but its maximum is 2 \(mine\.js:\d+:\d+\)\n$/,
+    );
+  });
+
   test('is saved by name, and is required to replay or explain the run', async () => {
     await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
     const replayed = await runCli(a.here, 'replay', 'kept', ...MINE);
@@ -116,6 +131,15 @@ test("SIGINT during a custom protocol's handler exits with 130 and removes tempo
   expect(here.list()).toEqual(['mine.js', 'short.yaml', 'x.yaml']);
 });
 
+test.each([
+  patchedProtocol('  onTimer() {', '  async onTimer() { await new Promise(() => 0);'),
+  withPeriodStatement('(async () => { await null; null.x; })();'),
+])('a rejected promise causes one error message, and exit code 2: %#', (module) => {
+  a.here.write('mine.js', module);
+  const { code, stderr } = a.here.run('run', 'x.yaml', ...MINE);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/^.*synchronous.*\n$/)]);
+});
+
 describe('an invalid module', () => {
   test.each([
     ['null.x;', /^\.\/mine\.js: cannot be loaded: TypeError: .*null/],
@@ -134,8 +158,8 @@ describe('an invalid module', () => {
       /messages\.over\.number: cannot be 224: expected a unique integer from 224 to 255$/,
     ],
     [
-      patchedProtocol('here: {', 'gossip: {'),
-      /messages\.gossip: a built-in message already has this name$/,
+      patchedProtocol('here: {', "'store.here': {"),
+      /messages\.store\.here: this prefix is reserved; remove it$/,
     ],
     [
       patchedProtocol('incarnation: fields.counter', "incarnation: 'u32'"),
@@ -264,6 +288,12 @@ describe('a module that violates the protocol contract', () => {
       ),
       /a here message was changed after it was sent/,
       /n\d ran its timer period/,
+    ],
+    [
+      'sends a value of the wrong type',
+      patchedProtocol('(host.boot - 1) * 65536', '-1.5'),
+      /here\.incarnation is -1\.5, but must be a non-negative integer \(mine\.js:\d+:\d+\)/,
+      /started/,
     ],
     [
       'records an unknown event kind',

@@ -15,6 +15,7 @@ import store from '../../examples/quorum-store';
 import { clusterNodeMessages } from '../../src/node/cluster/catalogs';
 import { LOOKS_AT } from '../../src/scenario/generated/validators';
 import { scaledTrials } from '../support/trials';
+import { Catalog } from '../../src/node/base/message';
 
 const PARTS = {
   membership: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
@@ -168,18 +169,49 @@ describe('messages', () => {
     expect(runScenario(lossy)).not.availability({ atLeast: 0.1 });
   });
 
-  test('must not share a name with those of the protocol', () => {
-    const clashing = {
-      ...storeWith(jest.fn()),
-      messages: { table: { fields: { x: fields.counter } } },
+  /** Sends `kind` to n2 for each operation, and counts the deliveries. */
+  function sending(kind: string) {
+    const received: unknown[] = [];
+    const sender: CustomStore = {
+      name: 'sender',
+      messages: { [kind]: { fields: { x: fields.counter } } },
+      create: (host) => ({
+        onOperation: () => {
+          host.send(2, { kind, x: 7 });
+        },
+        onMessage: (_, message) => received.push(message),
+      }),
     };
-    expect(() => cluster(WORKLOAD, { protocol, store: clashing })).toThrow(
-      'store: messages.table: the protocol gossip already has',
-    );
+    return { sender, received };
+  }
+
+  test("may have the name of any built-in message, or of the protocol's", () => {
+    const names = [...clusterNodeMessages.kinds().map(({ name }) => name), 'table'];
+    for (const kind of names) {
+      const { sender, received } = sending(kind);
+      const scenario = cluster(
+        { nodes: 2, store: true, durationTicks: 9 },
+        { protocol, store: sender },
+      );
+      const sim = simulation(scenario).runUntil(5);
+      sim.node('n1').read('k');
+      sim.finish();
+      expect(received).toEqual([{ kind, x: 7 }]);
+    }
   });
 
-  test('have wire numbers that no built-in message uses', () => {
-    const taken = clusterNodeMessages.kinds().filter(({ number }) => number >= 96 && number < 128);
-    expect(taken).toEqual([]);
+  test.each(['copy', 'store.copy'])('with a qualified name match a fault for %s', (name) => {
+    const { sender, received } = sending('copy');
+    const scenario = cluster(WORKLOAD, { store: sender }).at('1s');
+    const run = runScenario(scenario.link({ messages: [name], cut: true }), { events: 'messages' });
+    expect(received).toEqual([]);
+    expect(run.events.where({ kind: 'dropped' })[0]).toMatchObject({ type: 'store.copy' });
+  });
+
+  test('get a free wire number if a built-in message has theirs', () => {
+    const own = Catalog.of({ mine: { number: 1, fields: {} }, last: { number: 255, fields: {} } });
+    const all = clusterNodeMessages.withPlugin(own);
+    expect([all.numberOf('mine'), all.numberOf('last')]).toEqual([254, 255]);
+    expect(all.nameOf(1)).toBe(clusterNodeMessages.nameOf(1));
   });
 });

@@ -30,8 +30,11 @@ function verdictOf(file: string, check: string): string {
   return `${verdict?.verdict}: ${verdict?.reason}`;
 }
 
-/** `outcome` always has an operation to check, and a single run cannot decide `sometimes`. */
-type Check = Exclude<Expectation['check'], 'outcome' | 'sometimes'>;
+/**
+ * `outcome` always has an operation to check, a single run cannot decide `sometimes`, and only a
+ * custom store has `invariants`.
+ */
+type Check = Exclude<Expectation['check'], 'outcome' | 'sometimes' | 'invariants'>;
 
 /** For each check: a scenario with nothing to check, what it lacks, and a scenario that passes. */
 const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>> = {

@@ -1,0 +1,67 @@
+import { cluster, type Field, fields, keyValueStore, runScenario } from 'ringsim';
+
+/** Sends `x` twice in a message and, if asked, stores it. Returns the values that arrive. */
+function send(type: Field<unknown>, x: unknown, { isStored = false } = {}): unknown[] {
+  const received: unknown[] = [];
+  const declared = { m: { fields: { x: type } } };
+  const store = keyValueStore({
+    name: 'test',
+    messages: declared,
+    records: declared,
+    create: (host) => {
+      if (isStored) host.disk.append({ kind: 'm', x });
+      for (let i = 0; i < 2; i++) host.send(host.self, { kind: 'm', x });
+      return { onOperation: jest.fn(), onMessage: (_, message) => received.push(message.x) };
+    },
+  });
+  runScenario(cluster({ nodes: 1, store: true, durationTicks: 5 }, { store }));
+  return received;
+}
+
+const { address, boolean, counter, listOf, oneOf, optional, struct, text, unsigned } = fields;
+let warn: jest.SpyInstance;
+
+beforeEach(() => {
+  warn = jest.spyOn(console, 'warn').mockImplementation();
+});
+afterEach(() => {
+  warn.mockRestore();
+});
+
+test.each<[Field<unknown>, unknown, string]>([
+  [counter, -1.5, 'm.x is -1.5, but must be a non-negative integer'],
+  [counter, undefined, 'm.x is undefined'],
+  [unsigned(9), NaN, 'm.x is NaN, but must be an integer from 0 to 9'],
+  [address, 'n1', 'm.x is "n1", but must be a node address'],
+  [boolean, 1, 'm.x is 1, but must be true or false'],
+  [oneOf('a', 'b'), 'c', 'must be one of a, b'],
+  [text(9), 5, 'm.x is 5, but must be a string'],
+  [listOf(counter, 9), new Set(), 'm.x is an object, but must be a list'],
+  [listOf(struct({ y: text(1) }), 9), [{ y: 'long' }, {}], 'm.x[1].y is undefined'],
+  [struct({ y: counter }), null, 'm.x is null, but must be an object'],
+  [optional(counter), null, 'm.x is null'],
+  [fields.operation, { type: 'read' }, 'm.x.client is undefined'],
+])('a value of the wrong type stops the run: %#', (type, value, problem) => {
+  expect(() => send(type, value)).toThrow(problem);
+});
+
+test.each<[Field<unknown>, unknown, string]>([
+  [text(2), 'éé', 'm.x has 4 bytes, but its maximum is 2'],
+  [unsigned(1), 2, 'm.x is 2, but its maximum is 1'],
+  [listOf(counter, 1), [1, 2], 'm.x has 2 items, but its maximum is 1'],
+  [listOf(text(1), 2), ['a', 'bb'], 'm.x[1] has 2 bytes, but its maximum is 1'],
+])('a value that is too large is sent with a warning, but not stored: %#', (type, x, problem) => {
+  expect(send(type, x)).toEqual([x, x]);
+  expect(warn.mock.calls).toEqual([[new RangeError(problem)]]);
+  expect(() => send(type, x, { isStored: true })).toThrow(problem);
+});
+
+test.each<[Field<unknown>, unknown]>([
+  [boolean, false],
+  [optional(counter), undefined],
+  [struct({ y: optional(text(2)), z: unsigned(3) }), { z: 3 }],
+  [listOf(counter, 2), Int32Array.of(1, 2)],
+])('a valid value is sent and stored: %#', (type, x) => {
+  expect(send(type, x, { isStored: true })).toEqual([x, x]);
+  expect(warn).not.toHaveBeenCalled();
+});
