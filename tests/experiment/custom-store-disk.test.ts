@@ -23,7 +23,7 @@ function counting() {
     },
   });
   const options = { nodes: 1, duration: '1s', replication: { n: 1, r: 1, w: 1 } } as const;
-  return { boots, scenario: cluster({ ...options, disk: { fsync: '1ms' } }, { store }) };
+  return { boots, scenario: cluster({ ...options, disk: { fsync: '1ms' } } as const, { store }) };
 }
 
 /** For each restart, the numbers of unsynced records that were kept and lost. */

@@ -1,18 +1,31 @@
 /** The parts of the store interface that Raft needs, tested with the example. */
 
 import '../../src/jest';
-import { cluster, type CustomStore, loadScenario, runScenario, simulation } from 'ringsim';
+import { cluster, type CustomStore, runScenario, simulation } from 'ringsim';
 import quorumStore from '../../examples/quorum-store';
 import store from '../../examples/raft-store';
 
 const IDLE = { nodes: 3, duration: '3s', replication: {} } as const;
+const BUSY = {
+  ...IDLE,
+  duration: '10s',
+  network: { latency: '5ms' },
+  disk: { fsync: '5ms' },
+  workload: {
+    clients: 3,
+    ratePerClient: '5/s',
+    keys: 2,
+    mix: { read: '50%', put: '20%', compareAndSet: '20%', increment: '10%' },
+  },
+  expect: ['linearizable'],
+} as const;
 
 function elections(run: ReturnType<typeof runScenario>) {
   return run.events.where({ kind: 'storeEvent' }).filter(({ name }) => name === 'elected');
 }
 
 test('Raft stays linearizable while its leaders lose power and are cut off', () => {
-  const scenario = loadScenario('examples/raft.yaml', { store })
+  const scenario = cluster(BUSY, { store })
     .when('elected', { after: '300ms', times: 4 })
     .crash({ nodeOf: 'elected', restartAfter: '200ms', unsynced: 'torn' })
     .at('6s')
@@ -93,7 +106,9 @@ describe('invariants', () => {
   });
 
   test('are undecided if the store has none', () => {
-    const run = runScenario(cluster({ ...IDLE, expect: ['invariants'] }, { store: quorumStore }));
+    const run = runScenario(
+      cluster({ ...IDLE, expect: ['invariants'] } as const, { store: quorumStore }),
+    );
     expect(run.expected).toMatchObject([{ result: 'unknown' }]);
   });
 });

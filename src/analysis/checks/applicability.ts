@@ -25,7 +25,12 @@ export function notApplicable(
 ): Verdict | undefined {
   const { customStore } = cluster;
   if (customStore === undefined || !needsStore(check)) return undefined;
-  const undecided = (reason: string): Verdict => ({ check, verdict: 'unknown', reason, evidence: [] });
+  const undecided = (reason: string): Verdict => ({
+    check,
+    verdict: 'unknown',
+    reason,
+    evidence: [],
+  });
   if (!CLIENT_VISIBLE.includes(check))
     return undecided(
       `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,

@@ -1,7 +1,11 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
 import type { EventSink, EventView } from '../../node/base/events';
-import { type EventPattern, kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
+import {
+  type EventPattern,
+  kindsOfPattern,
+  matchesPattern,
+} from '../../scenario/model/event-pattern';
 import { type RawVerdict, pass } from '../../history/verdict';
 
 export class Sometimes implements EventSink {

@@ -51,7 +51,8 @@ export function nodesOf(target: Target, context: TargetContext): Address[] {
     const coordinator = context.coordinators.get(target.coordinatorOf);
     return up.filter((node) => node === coordinator);
   }
-  if ('nodeOf' in target) return up.filter((node) => node === context.eventNodes?.get(target.nodeOf));
+  if ('nodeOf' in target)
+    return up.filter((node) => node === context.eventNodes?.get(target.nodeOf));
   if ('introducers' in target) return up.filter((node) => context.introducers.includes(node));
   const [from, to] = target.slots;
   return up.filter((node) => clockwise(from, positionOfNode(node)) <= clockwise(from, to));

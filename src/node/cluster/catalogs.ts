@@ -34,4 +34,9 @@ export const clusterNodeMessages = Catalog.union(
   }),
 );
 
-export const clusterNodeEvents = Catalog.union(nodeEvents, clusterEvents, cacheEvents, customStoreEvents);
+export const clusterNodeEvents = Catalog.union(
+  nodeEvents,
+  clusterEvents,
+  cacheEvents,
+  customStoreEvents,
+);

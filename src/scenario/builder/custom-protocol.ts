@@ -151,7 +151,10 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
     create: (host: Host, options: unknown, listener: MembershipListener) =>
-      new CheckedMembership(protocol.create(hostFor(host, messages), options, listener), (message) => messages.fromWire(message)),
+      new CheckedMembership(
+        protocol.create(hostFor(host, messages), options, listener),
+        (message) => messages.fromWire(message),
+      ),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.

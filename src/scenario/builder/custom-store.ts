@@ -4,7 +4,12 @@ import type { AdaptedStore } from '../../node/custom-store/attached-store';
 import type { Catalog } from '../../node/base/message';
 import { Declarations, type DeclarationTable } from '../../node/custom-store/declarations';
 import { PluginMessages } from '../../node/custom-store/plugin-messages';
-import type { CustomStoreOptions, Invariant, StoreHost, StoreNode } from '../../node/custom-store/store-api';
+import type {
+  CustomStoreOptions,
+  Invariant,
+  StoreHost,
+  StoreNode,
+} from '../../node/custom-store/store-api';
 import { requireSynchronous } from '../../node/membership/checked-membership';
 import { nodeMessages } from '../../node/node';
 import {
@@ -78,12 +83,21 @@ export function keyValueStore<
  * @param protocols the messages of the custom protocols that the store may run with
  * @throws InputError if a required member is missing or invalid
  */
-export function adaptStore(given: unknown, path?: string, protocols: readonly Catalog[] = []): AdaptedStore {
+export function adaptStore(
+  given: unknown,
+  path?: string,
+  protocols: readonly Catalog[] = [],
+): AdaptedStore {
   const reject: Reject = rejecter(path ?? 'store');
   const { name, messages, create, noticeTicks } = requireDefinition(given, 'store', reject);
   if (noticeTicks !== undefined) reject('', 'is a membership protocol, not a store');
   if (typeof create !== 'function') reject('create', 'must be a function');
-  const { events = {}, records, atomic = false, invariants = {} } = given as Record<string, unknown>;
+  const {
+    events = {},
+    records,
+    atomic = false,
+    invariants = {},
+  } = given as Record<string, unknown>;
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
   const conditions = requireInvariants(invariants, reject);
   const others = [nodeMessages, ...protocols];
@@ -98,7 +112,8 @@ export function adaptStore(given: unknown, path?: string, protocols: readonly Ca
         : new Declarations('record', numbered('records', records, reject)),
     isAtomic: atomic,
     invariants: conditions,
-    create: (host, options) => requireHandlers((given as CustomStore).create(host, options), conditions !== undefined),
+    create: (host, options) =>
+      requireHandlers((given as CustomStore).create(host, options), conditions !== undefined),
   };
 }
 

@@ -89,7 +89,13 @@ export function createPlugins(
   return {
     protocol: given.protocol === undefined ? undefined : add(given.protocol, paths.protocol),
     store:
-      given.store === undefined ? undefined : adaptStore(definitionIn(given.store), paths.store, [...custom.values()].map(({ messages }) => messages)),
+      given.store === undefined
+        ? undefined
+        : adaptStore(
+            definitionIn(given.store),
+            paths.store,
+            [...custom.values()].map(({ messages }) => messages),
+          ),
     // Sharing `PROTOCOLS` lets the YAML reader reuse its schema.
     protocols: custom.size === 0 ? PROTOCOLS : new Map([...PROTOCOLS, ...custom]),
   };

@@ -29,7 +29,9 @@ export interface EventPattern {
  * events all have the kind `storeEvent`.
  */
 export function kindsOfPattern({ kind }: EventPattern): string[] {
-  return EVENT_KINDS.includes(kind) && kind !== 'storeEvent' ? [kind, 'storeEvent'] : ['storeEvent'];
+  return EVENT_KINDS.includes(kind) && kind !== 'storeEvent'
+    ? [kind, 'storeEvent']
+    : ['storeEvent'];
 }
 
 /** True if an event of one of `kindsOfPattern` matches the pattern. */

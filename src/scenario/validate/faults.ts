@@ -7,7 +7,13 @@ import {
   numberIn,
   withNumbers,
 } from '../parts/field-ranges';
-import { type Action, type FaultStep, isIncident, type Target, targetsOf } from '../model/fault-plan';
+import {
+  type Action,
+  type FaultStep,
+  isIncident,
+  type Target,
+  targetsOf,
+} from '../model/fault-plan';
 import { healableIds, parentStepIds } from '../model/step-ids';
 import { type Address, nodeName } from '../../node/base/address';
 import { RING_SIZE } from '../../node/ring/placement/course-hash';
@@ -206,7 +212,10 @@ function requireMessages(
   named: readonly string[],
   { membership, customStore, preset }: Limits,
 ): void {
-  const plugins = [customProtocolOf(membership)?.messages, storeBehind(customStore)?.messages.catalog];
+  const plugins = [
+    customProtocolOf(membership)?.messages,
+    storeBehind(customStore)?.messages.catalog,
+  ];
   const own = plugins.flatMap((catalog) => catalog?.kinds() ?? []);
   const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
   const known = [...builtIn.kinds(), ...own].map(({ name }) => name);

@@ -82,7 +82,9 @@ const operation: ValueKind<string, string> = {
 };
 
 const event: ValueKind<string, string> = {
-  ...text('Event kind, such as `removed`, `crashed` or an event of a custom store.', { field: 'kind' }),
+  ...text('Event kind, such as `removed`, `crashed` or an event of a custom store.', {
+    field: 'kind',
+  }),
   build: (kind, { values, storeEvents }, path) => {
     const known = eventKindsOf(storeEvents);
     if (!known.includes(kind)) {

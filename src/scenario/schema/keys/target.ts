@@ -31,7 +31,8 @@ const SELECTORS = {
   }).schema,
   noReplicaOf: text('Selects the lowest-numbered node that is not a replica of this key.').schema,
   coordinatorOf: text('Selects the node that coordinated the latest operation on this key.').schema,
-  nodeOf: text('Selects the node on which this kind of event last occurred, if that node is up.').schema,
+  nodeOf: text('Selects the node on which this kind of event last occurred, if that node is up.')
+    .schema,
   introducers: flag('Selects the introducers (seed nodes).').schema,
   slots: withDescription(
     list(count('A slot of the ring.', { max: RING_SIZE - 1 }).schema).length(2, {
