@@ -3,7 +3,7 @@
 import type { CacheStats } from '../node/client/cache/read-cache';
 import type { CallResult, ClientCall } from '../node/client/cluster-client';
 import { type Change, type ChangeResult, changeOf } from '../node/data/change';
-import { compareAndSetChange, incrementProblem } from '../server/atomic-changes';
+import { compareAndSetChange, incrementProblem } from '../node/data/atomic-changes';
 import type { SocketHost } from '../server/client/socket-host';
 import { encodeContext } from '../server/context-token';
 import { lacksAtomic, withAdvice } from '../server/resp/commands/error-replies';

@@ -86,7 +86,13 @@ export interface Lock {
    * resource should reject any request whose token is lower than one that it has seen.
    */
   readonly token: bigint;
-  /** Restarts the lock's TTL. Returns false if the lock has expired or was released. */
+  /**
+   * Returns how many more milliseconds the lock is valid, or 0 if it may have expired or was
+   * released. It counts `ttlMs` from the start of the last successful attempt to acquire or extend
+   * the lock. Clock skew between nodes can end the lock earlier.
+   */
+  remainingMs(): number;
+  /** Restarts the lock's TTL. Returns false if the lock may have expired or was released. */
   extend(options?: CallOptions): Promise<boolean>;
   /** Releases the lock. Returns false if it has expired or was already released. */
   release(options?: CallOptions): Promise<boolean>;

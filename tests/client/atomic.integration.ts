@@ -91,7 +91,8 @@ test('invalid increments and locks change nothing', async () => {
 });
 
 test('a lock that has expired cannot affect its next holder, whose token is higher', async () => {
-  const first = (await client.lock('lock', { ttlMs: 50 }))!;
+  const first = (await client.lock('lock', { ttlMs }))!;
+  await call(nodes.ports[0]!, 'PEXPIRE', 'lock', '50');
   const second = (await other.lock('lock', { ttlMs, waitMs: Infinity }))!;
   expect(second.token).toBeGreaterThan(first.token);
   expect([await first.extend(), await first.release()]).toEqual([false, false]);

@@ -7,7 +7,7 @@ import {
   incrementProblem,
   lockChange,
   unlockChange,
-} from '../atomic-changes';
+} from '../../node/data/atomic-changes';
 import { type KeyRequest, keyOf, requestIdOf, ttlOf, type ValueFields, valueOf } from './messages';
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, writeError } from './status';

@@ -1,9 +1,10 @@
 /**
- * The atomic changes that the client library and the gRPC API share. A lock is a key with a TTL whose
- * value identifies its owner, so locks also exclude Redis clients that use SET with NX.
+ * The atomic changes that the client library, the gRPC API and simulated clients share. A lock is a
+ * key with a TTL whose value identifies its owner, so locks also exclude Redis clients that use SET
+ * with NX.
  */
 
-import { type Change, changeOf, type ChangeResult } from '../node/data/change';
+import { type Change, changeOf, type ChangeResult } from './change';
 
 /**
  * @param expected undefined requires that the key does not exist
