@@ -420,6 +420,30 @@ export interface StartupEvent extends NodeEvent {
   readonly text: string;
 }
 
+/** A file operation of `node` has not completed in 10 s (production preset only). */
+export interface DiskStalledEvent extends NodeEvent {
+  readonly kind: 'diskStalled';
+}
+
+/** The stalled disk of `node` completes operations again (production preset only). */
+export interface DiskResumedEvent extends NodeEvent {
+  readonly kind: 'diskResumed';
+}
+
+/** Commands for `key` have failed on `node` for 10 s despite a connected quorum (production preset only). */
+export interface KeyBlockedEvent extends NodeEvent {
+  readonly kind: 'keyBlocked';
+  readonly key: string;
+  /** Why the latest command failed. */
+  readonly reason: string;
+}
+
+/** A command for a blocked key succeeded on `node` (production preset only). */
+export interface KeyUnblockedEvent extends NodeEvent {
+  readonly kind: 'keyUnblocked';
+  readonly key: string;
+}
+
 /** `node` cannot connect to a peer (production preset only). */
 export interface PeerFailedEvent extends NodeEvent {
   readonly kind: 'peerFailed';
@@ -607,6 +631,10 @@ export type SimulationEvent =
   | SyncedEvent
   | StartupEvent
   | PeerFailedEvent
+  | DiskStalledEvent
+  | DiskResumedEvent
+  | KeyBlockedEvent
+  | KeyUnblockedEvent
   | RebuiltEvent
   | RecoveredEvent
   | RecalledEvent

@@ -93,6 +93,7 @@ export class ClientServices {
       id,
       version,
       status: this.active.status(),
+      grayFailures: this.active.grayFailures(),
       foreignNodes: this.active.foreignNodes().length,
       readers: this.active.cacheReaders(),
       isRecording: this.recording?.isRecording ?? false,

@@ -41,6 +41,7 @@ const profile = contact.extend({
       restores: count,
       isRebuilding: z.boolean(),
       isAtomic: z.boolean().optional(),
+      conditions: z.array(z.string()).optional(),
     })
     .optional(),
 });

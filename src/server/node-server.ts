@@ -124,6 +124,8 @@ export class NodeServer {
   }
 
   healthProblem(): string | undefined {
+    const { isDiskStalled = false, diskWaitTicks = 0 } = this.node.queries?.grayFailures() ?? {};
+    if (isDiskStalled) return `disk has been stalled for ${Math.floor(diskWaitTicks / 1000)} s`;
     if (this.services !== undefined) return this.services.healthProblem();
     return this.node.queries === undefined ? this.startupStep : 'replaying the WAL';
   }

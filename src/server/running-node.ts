@@ -58,6 +58,7 @@ export class RunningNode {
 
   /** The reason why the node is unhealthy, if it is. */
   healthProblem(): string | undefined {
+    if (this.isStopping) return 'stopping';
     return this.server === undefined ? 'starting' : this.server.healthProblem();
   }
 

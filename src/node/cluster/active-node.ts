@@ -6,7 +6,7 @@
 import { type Address, nodeName, parseAddress } from '../base/address';
 import { ReaderTable } from './client-service/reader-table';
 import { ClientService } from './client-service/client-service';
-import type { Host, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken, Host, TimerKind } from '../host/host';
 import type { Message } from '../base/message';
 import { Node, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
@@ -22,6 +22,9 @@ import type { IdentityStore } from './identity-store';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
+import { BlockedKeys } from './blocked-keys';
+import { DiskMonitor } from './disk-monitor';
+import type { NodeCondition } from '../ring/diagnosis';
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current
@@ -45,6 +48,8 @@ export class ActiveNode {
   readonly scan: ClusterScan;
   readonly deduplicator: Deduplicator;
   readonly writes: BlindWrites;
+  readonly disk: DiskMonitor;
+  readonly blockedKeys: BlockedKeys;
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
   private progress: ProgressMessage | undefined;
@@ -57,6 +62,8 @@ export class ActiveNode {
   ) {
     const { settings, isSpare, address } = session.options;
     const { identity, peers } = identityStore;
+    this.disk = new DiskMonitor(session.host);
+    this.blockedKeys = new BlockedKeys(session.host);
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
     const isLegacyPeer = (peer: Address) =>
@@ -124,6 +131,15 @@ export class ActiveNode {
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
   }
 
+  /** The conditions of this node, or those that a peer has reported. */
+  conditionsOf(node: Address): readonly NodeCondition[] {
+    if (node !== this.host.self) return this.identityStore.peers.conditionsOf(node);
+    const conditions: NodeCondition[] = [];
+    if (this.disk.isStalled) conditions.push('diskStalled');
+    if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
+    return conditions;
+  }
+
   /** The `--join` addresses at which a member of another cluster is running. */
   foreignNodes(): string[] {
     return this.session.seeds.foreignNodes;
@@ -165,6 +181,11 @@ export class ActiveNode {
     }
   }
 
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.disk.onResult(token);
+    this.node.onDisk(token, result);
+  }
+
   onTimer(kind: TimerKind, data: number): void {
     if (kind === MEMBERS_CHANGED) {
       this.ownership.update();
@@ -190,6 +211,8 @@ export class ActiveNode {
   }
 
   onRound(): void {
+    this.disk.onRound();
+    this.blockedKeys.onRound();
     this.ownership.onRound();
     this.router.checkTimeouts();
     this.readers.onRound();
@@ -225,7 +248,7 @@ export class ActiveNode {
       boot,
       storageId,
       maxMessageBytes: host.maxMessageBytes,
-      disk: host.disk,
+      disk: this.disk,
       random: host.random,
       monotonicNow: host.monotonicNow.bind(host),
       wallNow: host.wallNow.bind(host),

@@ -40,6 +40,7 @@ export interface AdmissionListener {
   activated(): void;
   disconnected(peer: Address): void;
   store(): StoreStatus | undefined;
+  conditions(): readonly string[] | undefined;
   /**
    * Returns the current and pending ring owners, or undefined while this node's ring may be
    * outdated.
@@ -167,6 +168,7 @@ export class Admission {
     const { cluster, number, restores, storageId } = this.identity;
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.store()?.isRebuilding === true;
+    const conditions = this.listener.conditions();
     const member = {
       cluster,
       number,
@@ -175,6 +177,7 @@ export class Admission {
       restores,
       isRebuilding,
       isAtomic: this.identityStore.isAtomic || undefined,
+      conditions: conditions?.length === 0 ? undefined : conditions,
     };
     return { ...this.session.profile(storageId), member };
   }
@@ -239,6 +242,7 @@ export class Admission {
         this.identityStore.change({ restores: member.restores });
       if (member.state === 'active' && !this.isStale(member))
         this.peers.admit(peerOf(sender, member), sender.session);
+      this.peers.setConditions(member.number, sender.session, member.conditions);
       if (member.isAtomic === true) this.enableAtomicIfReady(true);
     }
     if (this.peers.named(id) !== undefined)

@@ -1,7 +1,8 @@
-/** Events that a node records while it joins a cluster and connects to its peers. */
+/** Events that a node records about its startup, its peers and its own condition. */
 
 import { oneOf, text } from '../base/fields';
 import { Catalog } from '../base/message';
+import { keyField } from '../data/record';
 
 const STEPS = [
   'waiting',
@@ -26,9 +27,19 @@ export interface PeerFailedEvent {
   readonly rejection: string;
 }
 
+export type ConditionEvent =
+  | { readonly kind: 'diskStalled' }
+  | { readonly kind: 'diskResumed' }
+  | { readonly kind: 'keyBlocked'; readonly key: string; readonly reason: string }
+  | { readonly kind: 'keyUnblocked'; readonly key: string };
+
 const sentence = text(0xffff);
 
-export const clusterEvents = Catalog.of<StartupEvent | PeerFailedEvent>({
+export const clusterEvents = Catalog.of<StartupEvent | PeerFailedEvent | ConditionEvent>({
   startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
   peerFailed: { number: 141, fields: { address: sentence, rejection: sentence } },
+  diskStalled: { number: 145, fields: {} },
+  diskResumed: { number: 146, fields: {} },
+  keyBlocked: { number: 147, fields: { key: keyField, reason: sentence } },
+  keyUnblocked: { number: 148, fields: { key: keyField } },
 });

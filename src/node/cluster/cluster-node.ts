@@ -56,7 +56,7 @@ export class ClusterNode implements NodeBoundary {
         this.onTimer(input.timer, input.data);
         return;
       case 'disk':
-        active?.node.onDisk(input.token, input.result);
+        active?.onDisk(input.token, input.result);
         return;
       case 'greeting':
         host.reply(input.id, phase?.onGreeting(input.greeting));
@@ -133,6 +133,7 @@ export class ClusterNode implements NodeBoundary {
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),
       store: () => this.active?.node.status().store,
+      conditions: () => this.active?.conditionsOf(identity.number),
       owners: () => this.active?.trustedOwners(),
     });
     this.phase.onRound();

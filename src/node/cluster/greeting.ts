@@ -46,6 +46,8 @@ export interface MemberProfile {
   readonly isRebuilding: boolean;
   /** See `Identity.isAtomic`. */
   readonly isAtomic?: boolean | undefined;
+  /** The node's `NodeCondition`s, if it has any. Receivers ignore names that they do not know. */
+  readonly conditions?: readonly string[] | undefined;
 }
 
 export interface Greeting {

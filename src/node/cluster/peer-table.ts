@@ -7,10 +7,12 @@ import type { Endpoint } from './cluster-host';
 import { SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
 import { type Contact, contactOf, isSameAddress } from '../base/contact';
+import { NODE_CONDITIONS, type NodeCondition } from '../ring/diagnosis';
 
 interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */
   repliedAt: number;
+  conditions: readonly NodeCondition[];
 }
 
 export class PeerTable {
@@ -55,9 +57,26 @@ export class PeerTable {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
   }
 
+  /** The conditions that a peer last reported in its current session. */
+  conditionsOf(number: Address): readonly NodeCondition[] {
+    return this.links.get(number)?.conditions ?? [];
+  }
+
+  setConditions(number: Address, session: number, reported: readonly string[] = []): void {
+    const link = this.links.get(number);
+    // A node never resumes after it began to stop, so a report without `stopping` was reordered.
+    if (link?.session !== session || link.conditions.includes('stopping')) return;
+    link.conditions = NODE_CONDITIONS.filter((condition) => reported.includes(condition));
+  }
+
   admit(peer: Peer, session: number): void {
     if (this.links.get(peer.number)?.session !== session) {
-      this.links.set(peer.number, { ...contactOf(peer), session, repliedAt: -Infinity });
+      this.links.set(peer.number, {
+        ...contactOf(peer),
+        session,
+        repliedAt: -Infinity,
+        conditions: [],
+      });
     }
     this.put(peer);
   }

@@ -18,11 +18,20 @@ export interface BootIdentity extends Pick<
   readonly session: number;
 }
 
+/** Failures that leave a node running and connected. */
+export interface GrayFailures {
+  readonly isDiskStalled: boolean;
+  /** How long the oldest unfinished file operation has waited. */
+  readonly diskWaitTicks: number;
+  readonly blockedKeys: number;
+}
+
 export interface NodeQueries {
   readonly self: Address;
   bootIdentity(): BootIdentity;
   status(): NodeStatus;
   ringFacts(): RingFacts;
+  grayFailures(): GrayFailures;
   /** Maps the ID of this node and of every peer that has not left to its address. */
   ids(): ReadonlyMap<string, Address>;
   idOf(node: Address): string | undefined;
@@ -50,7 +59,18 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
       return { cluster, founders, number, boot, storageId, session };
     },
     status: () => active.status(),
-    ringFacts: () => node.ringFacts()!,
+    ringFacts: () => {
+      const facts = node.ringFacts()!;
+      return {
+        ...facts,
+        conditionsOf: (each) => [...facts.conditionsOf(each), ...active.conditionsOf(each)],
+      };
+    },
+    grayFailures: () => ({
+      isDiskStalled: active.disk.isStalled,
+      diskWaitTicks: active.disk.waitTicks,
+      blockedKeys: active.blockedKeys.count,
+    }),
     ids: () =>
       new Map([identityStore.identity, ...peers.present].map(({ id, number }) => [id, number])),
     idOf: (number) => (number === host.self ? identityStore.identity : peers.get(number))?.id,

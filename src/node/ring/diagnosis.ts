@@ -18,6 +18,10 @@ import {
 } from './consensus/ring-state';
 import { splitRanges, type TokenRing } from './placement/token-ring';
 
+/** The conditions that a node reports in its handshake messages. */
+export const NODE_CONDITIONS = ['diskStalled', 'keysBlocked', 'stopping'] as const;
+export type NodeCondition = (typeof NODE_CONDITIONS)[number];
+
 /** One node's knowledge of the ring and its owners. */
 export interface RingFacts {
   readonly state: RingState;
@@ -29,7 +33,7 @@ export interface RingFacts {
   /** Nodes that have not finished streaming for the active ring change. */
   readonly awaited: readonly Address[];
   readonly isUp: (node: Address) => boolean;
-  readonly conditionsOf: (node: Address) => readonly RingCondition[];
+  readonly conditionsOf: (node: Address) => readonly (RingCondition | NodeCondition)[];
 }
 
 /** The problems that block ring changes until a node returns or an operator intervenes. */
@@ -46,6 +50,8 @@ const BLOCKING = [
 
 export type RingProblemCause =
   | (typeof BLOCKING)[number]
+  | 'diskStalled'
+  | 'keysBlocked'
   | 'ownerDown'
   | 'leaverDown'
   | 'rebuilding'
@@ -71,10 +77,12 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const hasShrunk = state.forced !== undefined && !isMoving(state) && countOwners(state) < replicas;
   const problems: DiagnosedProblem[] = [
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
+    { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
     { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
     { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
     { cause: 'rebuilding', nodes: nodesWith(facts, 'rebuilding') },
+    { cause: 'keysBlocked', nodes: nodesWith(facts, 'keysBlocked') },
     { cause: 'tooFewOwners', nodes: hasShrunk ? votersOf(state) : [] },
     { cause: 'removedNodeUp', nodes: state.forced?.removed.filter(isUp) ?? [] },
   ];
@@ -148,7 +156,10 @@ function isRebuildStuck(facts: RingFacts): boolean {
   return fractionWhere(facts, isStuck) > 0;
 }
 
-function nodesWith({ state, isUp, conditionsOf }: RingFacts, condition: RingCondition): Address[] {
+function nodesWith(
+  { state, isUp, conditionsOf }: RingFacts,
+  condition: RingCondition | NodeCondition,
+): Address[] {
   return participantsOf(state).filter(
     (node) => isUp(node) && conditionsOf(node).includes(condition),
   );

@@ -115,6 +115,16 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `These nodes lost their data directories and cannot vote on ring changes: ${ids}.`,
         'These nodes regain their votes once a quorum of the other ring members is available.',
       ];
+    case 'diskStalled':
+      return [
+        `The disks of these nodes have stalled: ${ids}. These nodes store no writes, so stopping another node can make keys unavailable.`,
+        `Check the disks of ${ids}, and keep the other nodes running.`,
+      ];
+    case 'keysBlocked':
+      return [
+        `Commands for some keys keep failing on these nodes, although a quorum is connected: ${ids}.`,
+        `Find the keys and the reasons in the logs of ${ids}.`,
+      ];
     case 'diskFull':
       return [`The ring state cannot be written to disk on ${ids}.`, `Free disk space on ${ids}.`];
     case 'memoryFull':

@@ -20,6 +20,7 @@ import { nodeInternalMethods } from './node-internal';
 import { addReflection } from './reflection';
 import { addService } from './service';
 import { unqualified } from './unqualified-clients';
+import { DRAIN_TICKS } from '../../node/cluster/drain';
 
 const SERVICES = { 'ringsim.KVStore': kvStoreMethods, 'ringsim.NodeInternal': nodeInternalMethods };
 /** Leaves room for a key and the other fields besides a value of the maximum size. */
@@ -28,8 +29,6 @@ const CALLS_PER_CONNECTION = 128;
 /** The limit on gRPC connections, as a fraction of the limit on Redis clients. */
 const CONNECTION_SHARE = 0.25;
 const HEALTH_POLL_MS = 250;
-/** How long a stopping node waits for the calls in progress. */
-const DRAIN_MS = 10_000;
 
 export interface GrpcNode {
   /** Returns the node's services, or undefined while the node is starting. */
@@ -84,7 +83,7 @@ export class GrpcServer {
   async close(): Promise<void> {
     clearInterval(this.healthPoll);
     const closed = once(this.listener.close(), 'close');
-    const timer = setTimeout(this.disconnect, DRAIN_MS);
+    const timer = setTimeout(this.disconnect, DRAIN_TICKS);
     this.limits.endStreams();
     this.injector.destroy();
     await closed;

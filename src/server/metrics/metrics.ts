@@ -8,6 +8,7 @@ import type { TableStatus } from '../../node/storage/storage';
 import type { EngineStatus } from '../host/rocks-table';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
+import type { GrayFailures } from '../../node/cluster/queries';
 
 /** Upper bounds of the latency histogram buckets, in seconds. */
 const LATENCY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -17,6 +18,7 @@ export interface MetricsSnapshot {
   readonly id: string;
   readonly version: string;
   readonly status: NodeStatus;
+  readonly grayFailures: GrayFailures;
   readonly foreignNodes: number;
   readonly readers: ReaderStatus;
   readonly isRecording: boolean;
@@ -65,10 +67,8 @@ export class Metrics {
   }
 
   /** Returns all metrics in the Prometheus text format. */
-  render(
-    { id, version, status, foreignNodes, readers, isRecording, outcomes, traffic }: MetricsSnapshot,
-    engine?: EngineStatus,
-  ): Promise<string> {
+  render(snapshot: MetricsSnapshot, engine?: EngineStatus): Promise<string> {
+    const { id, version, status, foreignNodes, readers, isRecording, outcomes, traffic } = snapshot;
     const scrape = new Scrape();
     scrape
       .gauge(
@@ -79,6 +79,7 @@ export class Metrics {
       )
       .set({ node: id, version }, 1);
     addStatus(scrape, status);
+    addGrayFailures(scrape, snapshot.grayFailures);
     const table = status.store?.table;
     if (table !== undefined && engine !== undefined) addTable(scrape, table, engine);
     scrape
@@ -161,6 +162,15 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
     'Offset of the local wall clock from cluster time; positive if it is ahead.',
     offset,
   );
+}
+
+function addGrayFailures(scrape: Scrape, { diskWaitTicks, blockedKeys }: GrayFailures): void {
+  scrape
+    .gauge('ringsim_disk_wait_seconds', 'How long the oldest unfinished file operation has waited.')
+    .set(diskWaitTicks / 1000);
+  scrape
+    .gauge('ringsim_blocked_keys', 'Keys whose commands keep failing despite a connected quorum.')
+    .set(blockedKeys);
 }
 
 function addReaders(

@@ -25,6 +25,7 @@ export class ProxyServer {
   private readonly store: InstrumentedStore;
   private readonly resp: RespServer;
   private readonly listener: NodeListener;
+  private isStopping = false;
 
   private constructor(options: ProxyOptions) {
     const { password, certificates, version, port } = options;
@@ -62,6 +63,7 @@ export class ProxyServer {
   }
 
   healthProblem(): string | undefined {
+    if (this.isStopping) return 'stopping';
     if (this.host.client.owners().length === 0) return 'no node has responded yet';
     return this.probe?.hasPassed === false ? 'no node has accepted the cache yet' : undefined;
   }
@@ -72,6 +74,7 @@ export class ProxyServer {
 
   /** Stops accepting commands, and resolves once those in flight have been answered. */
   async close(): Promise<void> {
+    this.isStopping = true;
     this.probe?.close();
     await Promise.all([this.listener.close(), this.resp.close()]);
     this.host.close();

@@ -16,6 +16,7 @@ import { RateCounter } from './rate-counter';
 import { error } from './reply';
 import { REDIS_VERSION, type ServerContext } from './server-context';
 import { ClientSession } from './client-session';
+import { DRAIN_TICKS } from '../../node/cluster/drain';
 
 export interface RespOptions {
   /** The password that clients must send. If omitted, clients need not authenticate. */
@@ -150,7 +151,7 @@ export class RespServer {
 
   /**
    * Stops accepting clients and requests. Resolves once pending replies are sent and all
-   * connections have closed.
+   * connections have closed. Clients that take longer than `DRAIN_TICKS` are disconnected.
    */
   async close(): Promise<void> {
     const closed = [...this.connections.keys()].map(
@@ -158,7 +159,11 @@ export class RespServer {
     );
     const stopped = new Promise((resolve) => this.listener.close(resolve));
     for (const connection of this.connections.values()) connection.end();
+    const timer = setTimeout(() => {
+      for (const socket of this.connections.keys()) socket.destroy();
+    }, DRAIN_TICKS);
     await Promise.all([stopped, ...closed]);
+    clearTimeout(timer);
   }
 
   private info(): Info {

@@ -215,6 +215,14 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
     }
     case 'startup':
       return `${actor}: ${event.text}`;
+    case 'diskStalled':
+      return `${actor} reported that its disk has stalled`;
+    case 'diskResumed':
+      return `${actor} reported that its disk works again`;
+    case 'keyBlocked':
+      return `${actor} reported that commands for ${event.key} keep failing (${event.reason})`;
+    case 'keyUnblocked':
+      return `${actor} reported that commands for ${event.key} succeed again`;
     case 'peerFailed':
       return `${actor} could not connect to ${event.address} (${event.rejection || 'no response'})`;
     case 'rebuilt':

@@ -13,6 +13,7 @@ import { command, requireNoPositionals } from '../command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
+import type { Server } from 'node:http';
 
 const NO_CACHE =
   'the cluster uses replication.clock: vector, and a cache cannot hold siblings; remove --cache';
@@ -56,14 +57,15 @@ export const proxy = command({
         nodes.onStatus(node, problem);
       },
     });
+    let metrics: Server | undefined;
     try {
-      const metrics = metricsAddress && (await startMetricsServer(metricsAddress, server));
+      metrics = metricsAddress && (await startMetricsServer(metricsAddress, server));
       log.write('starting', `proxy listening on ${host}:${port}, joining ${join.join(' ')}`);
       const error = await stopped;
-      metrics?.close().closeAllConnections();
       if (error !== undefined) throw error;
     } finally {
       await server.close();
+      metrics?.close().closeAllConnections();
     }
     log.write('stopped', 'proxy stopped');
     return 0;

@@ -3,7 +3,8 @@
 import { TABLE_FORMAT_VERSION } from '../../../node/storage/file-header';
 import type { StartupEvent } from '../../../node/cluster/cluster-events';
 import type { RecordedEvent } from '../../../node/base/message';
-import { nodeEvents } from '../../../node/node';
+import { clusterNodeEvents } from '../../../node/cluster/catalogs';
+import { STALL_TICKS } from '../../../node/cluster/disk-monitor';
 import type { RingStatus } from '../../../node/ring/ring-status';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { WithIds } from '../../../server/admin/node-ids';
@@ -48,7 +49,7 @@ export class ServeLog {
     ring: () => RingStatus | undefined,
   ): void {
     const { kind } = event;
-    if (kind === 'diskFull') this.writeDiskFull(nodeEvents.plain(event));
+    if (kind === 'diskFull') this.writeDiskFull(clusterNodeEvents.plain(event));
     if (kind === 'startup') {
       const { step, text } = event as StartupEvent;
       // Skip the `halted` event, because `serve` reports that error itself after the node has
@@ -58,7 +59,7 @@ export class ServeLog {
     const formatter = FORMATTERS.get(kind);
     // Most events concern a single operation and are not logged.
     if (formatter === undefined) return;
-    const fields = withIds(nodeEvents.plain(event));
+    const fields = withIds(clusterNodeEvents.plain(event));
     const status = ring();
     const text = formatter(fields, status && withIds(status));
     if (text !== undefined) this.write(kind, text, fields);
@@ -111,6 +112,12 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
       'found corrupt data in the table; restarting to rebuild from peers. If this node has no peers, stop it and run salvage',
     migrating: ({ entries, percent }) =>
       `migrating to lsm storage: ${String(percent)}% (${String(entries)} entries)`,
+    diskStalled: () =>
+      `the disk has not completed an operation in ${STALL_TICKS / 1000} s; check the disk, and keep the other nodes running`,
+    diskResumed: () => 'the disk is completing operations again',
+    keyBlocked: ({ key, reason }) =>
+      `commands for the key ${JSON.stringify(key)} keep failing, although a quorum is connected: ${String(reason)}`,
+    keyUnblocked: ({ key }) => `commands for the key ${JSON.stringify(key)} succeed again`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),
 );

@@ -18,9 +18,13 @@ import { redisCliCommand, ServeLog } from './serve-log';
 import { PROTO_FILE } from '../../../io/bundled-proto';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
+import { DRAIN_TICKS } from '../../../node/cluster/drain';
 
 /** Wildcard listen addresses, which other nodes cannot connect to. */
 const WILDCARD_HOSTS = ['0.0.0.0', '::'];
+
+/** Every acknowledged write is already in the WAL, so ending the process then is like a crash. */
+const STOP_MS_MAX = DRAIN_TICKS + 5_000;
 
 export const serve = command({
   name: 'serve',
@@ -102,7 +106,13 @@ export const serve = command({
       const node = new RunningNode(options);
       running = node;
       const stop = () => {
+        log.write('stopping', `${nodeId} is stopping`);
+        const timer = setTimeout(() => {
+          log.write('ended', `${nodeId} could not close its files in time; check the disk`);
+          process.exit(1);
+        }, STOP_MS_MAX);
         void node.stop().then(() => {
+          clearTimeout(timer);
           log.write('stopped', `${nodeId} stopped. Run the same command to start it again.`);
           resolve(0);
         });

@@ -1,0 +1,68 @@
+/** Detects keys whose commands keep failing although enough of their replicas are connected. */
+
+import type { Host } from '../host/host';
+import type { ConditionEvent } from './cluster-events';
+import { ROUND_TICKS } from './greeting';
+
+/** A key is blocked once its commands have failed for this long, with no success in between. */
+const BLOCKED_ROUNDS = 10_000 / ROUND_TICKS;
+const FAILURES_MIN = 3;
+/** A key is forgotten after this long without a command. */
+const IDLE_ROUNDS = 60_000 / ROUND_TICKS;
+/** Limits memory use and the size of the log when many keys fail at once. */
+const KEYS_MAX = 100;
+
+interface Streak {
+  readonly firstRound: number;
+  lastRound: number;
+  failures: number;
+  isBlocked: boolean;
+}
+
+export class BlockedKeys {
+  /** The number of blocked keys, up to `KEYS_MAX`. */
+  count = 0;
+  private readonly streaks = new Map<string, Streak>();
+  private rounds = 0;
+
+  constructor(private readonly host: Pick<Host, 'record'>) {}
+
+  onSuccess(key: string): void {
+    if (this.streaks.size > 0 && this.forget(key)) this.record({ kind: 'keyUnblocked', key });
+  }
+
+  onFailure(key: string, reason: string): void {
+    const { streaks, rounds } = this;
+    const streak = streaks.get(key);
+    if (streak === undefined) {
+      if (streaks.size < KEYS_MAX)
+        streaks.set(key, { firstRound: rounds, lastRound: rounds, failures: 1, isBlocked: false });
+      return;
+    }
+    streak.lastRound = rounds;
+    const isLong =
+      ++streak.failures >= FAILURES_MIN && rounds - streak.firstRound >= BLOCKED_ROUNDS;
+    if (!isLong || streak.isBlocked) return;
+    streak.isBlocked = true;
+    this.count++;
+    this.record({ kind: 'keyBlocked', key, reason });
+  }
+
+  onRound(): void {
+    this.rounds++;
+    for (const [key, { lastRound }] of this.streaks)
+      if (this.rounds - lastRound >= IDLE_ROUNDS) this.forget(key);
+  }
+
+  /** Returns whether the key was blocked. */
+  private forget(key: string): boolean {
+    const wasBlocked = this.streaks.get(key)?.isBlocked === true;
+    this.streaks.delete(key);
+    if (wasBlocked) this.count--;
+    return wasBlocked;
+  }
+
+  private record(event: ConditionEvent): void {
+    this.host.record(event);
+  }
+}

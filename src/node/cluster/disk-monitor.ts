@@ -1,0 +1,48 @@
+/** Detects a disk that has stopped completing operations without reporting an error. */
+
+import type { Disk, DiskOperation, DiskToken, Host } from '../host/host';
+import { isTableOperation } from '../host/table';
+import type { ConditionEvent } from './cluster-events';
+import { ROUND_TICKS } from './greeting';
+
+/** A disk is stalled once an operation has waited this long. */
+export const STALL_TICKS = 10_000;
+
+export class DiskMonitor implements Disk {
+  readonly table: Disk['table'];
+  isStalled = false;
+  /**
+   * The round in which each unfinished file operation was submitted, oldest first. Time is counted
+   * in rounds, so that a pause of the whole process is not blamed on the disk.
+   */
+  private readonly pending = new Map<DiskToken, number>();
+  private rounds = 0;
+
+  constructor(private readonly host: Pick<Host, 'disk' | 'record'>) {
+    this.table = host.disk.table;
+  }
+
+  /** How long the oldest unfinished file operation has waited. */
+  get waitTicks(): number {
+    return (this.rounds - (this.pending.values().next().value ?? this.rounds)) * ROUND_TICKS;
+  }
+
+  submit(operation: DiskOperation): DiskToken {
+    const token = this.host.disk.submit(operation);
+    // Flushing or compacting a table can take minutes on a healthy disk.
+    if (!isTableOperation(operation)) this.pending.set(token, this.rounds);
+    return token;
+  }
+
+  onResult(token: DiskToken): void {
+    this.pending.delete(token);
+  }
+
+  onRound(): void {
+    this.rounds++;
+    if (this.isStalled === this.waitTicks >= STALL_TICKS) return;
+    this.isStalled = !this.isStalled;
+    const event: ConditionEvent = { kind: this.isStalled ? 'diskStalled' : 'diskResumed' };
+    this.host.record(event);
+  }
+}

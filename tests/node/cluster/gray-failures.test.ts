@@ -1,0 +1,29 @@
+import { queriesOf } from '../../../src/node/cluster/queries';
+import { diagnose } from '../../../src/node/ring/diagnosis';
+import { ProductionCluster } from '../../support/production-cluster';
+
+function observe(cluster: ProductionCluster) {
+  const events: string[] = [];
+  cluster.application.simulation.subscribe({
+    kinds: ['diskStalled', 'diskResumed', 'keyBlocked', 'keyUnblocked'],
+    on: ({ kind, node }) => events.push(`${kind} n${node}`),
+  });
+  const queries = (node: number) => queriesOf(cluster.active(node)!, 0);
+  return { events, queries, problemsAt: (node: number) => diagnose(queries(node).ringFacts()) };
+}
+
+test('a stalled disk is reported by its node and by the others, until it recovers', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(5);
+  const { events, queries, problemsAt } = observe(cluster);
+  cluster.inject({ disk: { nodes: [1] }, slowSyncTicks: 20_000 });
+  expect(cluster.request(2, 'put', 'k', 'v')).toBe('v');
+  cluster.wait(9);
+  expect(events).toEqual([]);
+  cluster.wait(3);
+  expect(queries(1).grayFailures()).toMatchObject({ isDiskStalled: true, diskWaitTicks: 12_000 });
+  for (const node of [1, 2, 3])
+    expect(problemsAt(node)).toEqual([{ cause: 'diskStalled', nodes: [1] }]);
+  cluster.inject({ disk: { nodes: [1] }, slowSyncTicks: 0 }).wait(12);
+  expect(events).toEqual(['diskStalled n1', 'diskResumed n1']);
+  expect(problemsAt(2)).toEqual([]);
+});
