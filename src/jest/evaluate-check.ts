@@ -7,7 +7,9 @@ import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/explain-event';
 import { object } from '../common/validators';
-import type { EventSink } from '../node/base/events';
+import { mapDefined, omitUndefined } from '../common/omit-undefined';
+import { nodeName } from '../node/base/address';
+import { type EventSink, RENAMED_EVENTS } from '../node/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
@@ -16,12 +18,17 @@ import { asRecorded, type ObservedRun, requireOptions } from './observation';
 export function expectationOf(
   check: Expectation['check'],
   parameters: object,
-  { scenario }: ObservedRun,
+  { scenario, events }: ObservedRun,
 ): Expectation {
   requireOptions(parameters, Object.keys(checks[check]));
   object(checks[check])(parameters, check);
   const expectation = { check, ...parameters } as Expectation;
   requireExpectation(check, expectation, scenario);
+  if (expectation.check === 'sometimes') {
+    const { kind, member, key } = expectation;
+    const pattern = omitUndefined({ member: mapDefined(member, nodeName), key });
+    events.resolvePattern(pattern, [RENAMED_EVENTS[kind] ?? kind]);
+  }
   return expectation;
 }
 

@@ -109,6 +109,7 @@ describe('matchers', () => {
     ['availability', [], 'availability.atLeast: is missing'],
     ['noFalseRemovals', [{ except: [9] }], 'there is no n9'],
     ['detectionTime', [{ of: 'suspicion' }], 'needs `firstTicks` or `allTicks`'],
+    ['sometimes', [{ kind: 'crashed', member: 2 }], 'crashed events have no field "member"'],
     ['sometimes', [{ kind: 'remved' }], 'did you mean removed?'],
     ['sometimes', [{ kind: 'removed', member: 9 }], 'there is no n9'],
   ])('%s rejects %j', (name, args, message) => {
