@@ -48,6 +48,7 @@ const UNDECLARED: Readonly<Record<string, EventFields>> = {
   },
   served: OUTCOME,
   completed: OUTCOME,
+  storeEvent: { fields: details },
   asked: { change: details },
   answered: { change: details },
 };

@@ -24,7 +24,8 @@ export function expectationOf(
   object(checks[check])(parameters, check);
   const expectation = { check, ...parameters } as Expectation;
   requireExpectation(check, expectation, scenario);
-  if (expectation.check === 'sometimes') {
+  // The name of a custom store's event is not an event kind.
+  if (expectation.check === 'sometimes' && scenario.cluster.customStore === undefined) {
     const { kind, member, key } = expectation;
     const pattern = omitUndefined({ member: mapDefined(member, nodeName), key });
     events.resolvePattern(pattern, [RENAMED_EVENTS[kind] ?? kind]);

@@ -6,7 +6,8 @@ import { suggestName } from '../../common/nearest-word';
 import type { Expectation } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
 import { describeMissingHost } from './hosts';
-import { EVENT_KINDS } from './faults';
+import { eventKindsOf } from '../model/event-pattern';
+import { storeBehind } from '../../node/custom-store/attached-store';
 
 /** @throws InputError if a structurally valid check has nothing to test, or names an unknown thing */
 export function requireExpectation(
@@ -28,8 +29,9 @@ function problemOf(expectation: Expectation, scenario: Scenario): string | undef
   if (expectation.check === 'noFalseRemovals') return unknownHost(expectation.except ?? []);
   if (expectation.check === 'sometimes') {
     const { kind, node, member } = expectation;
-    if (EVENT_KINDS.includes(kind)) return unknownHost([node, member]);
-    return `unknown event ${quoteInput(kind)}, ${suggestName(kind, EVENT_KINDS)}`;
+    const known = eventKindsOf(storeBehind(scenario.cluster.customStore)?.events.names);
+    if (known.includes(kind)) return unknownHost([node, member]);
+    return `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`;
   }
   if (expectation.check === 'detectionTime') {
     const hasLimit = (expectation.firstTicks ?? expectation.allTicks) !== undefined;
