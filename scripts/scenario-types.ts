@@ -143,7 +143,7 @@ export function validatorsSource(): string {
     `/**\n * Validators for the sections of a scenario, and the types of its faults and checks.\n * ${GENERATED_NOTICE}\n */\n`,
     "import type { Address } from '../../node/base/address';",
     "import type { LogOptions } from '../../node/storage/storage-options';",
-    "import type { StoreOptions } from '../../node/store/store';",
+    "import type { StoreOptions } from '../../node/store/store-options';",
     "import type { DiskOptions } from '../../simulation/disk';",
     "import type { Delay } from '../../simulation/network/delay';",
     "import type { NetworkOptions } from '../../simulation/network/emulnet';",
@@ -282,6 +282,6 @@ function field(
 /** Generates an import of the names that the text uses outside comments. */
 function importOf(what: string, names: readonly string[], from: string, text: string): string {
   const code = text.replace(/\/\*\*.*?\*\//gs, '');
-  const used = names.filter((name) => new RegExp(`\\b${name}\\b(?![:'])`).test(code)).sort();
+  const used = names.filter((name) => new RegExp(`\\b${name}\\b(?![:'?])`).test(code)).sort();
   return `import ${what}{ ${used.join(', ')} } from '${from}';\n`;
 }

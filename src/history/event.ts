@@ -452,6 +452,15 @@ export interface PeerFailedEvent extends NodeEvent {
   readonly rejection: string;
 }
 
+/** A key scan by the library client `node` ended (production preset only). */
+export interface ScannedEvent extends NodeEvent {
+  readonly kind: 'scanned';
+  /** The duration of the scan, in ticks. */
+  readonly ticks: number;
+  /** The reason why the scan failed; empty if it succeeded. */
+  readonly error: string;
+}
+
 /** `node` adopted a new version of the operator-managed ring. */
 export interface RingChangedEvent extends NodeEvent {
   readonly kind: 'ringChanged';
@@ -635,6 +644,7 @@ export type SimulationEvent =
   | DiskResumedEvent
   | KeyBlockedEvent
   | KeyUnblockedEvent
+  | ScannedEvent
   | RebuiltEvent
   | RecoveredEvent
   | RecalledEvent

@@ -84,6 +84,7 @@ const OUTCOMES = [
   'diskResumed',
   'keyBlocked',
   'keyUnblocked',
+  'scanned',
   'rebuilt',
   'ringChanged',
   'moveRefused',

@@ -17,6 +17,7 @@ export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
   const started = faults.flatMap((step) => ('start' in step ? (listed(step.start) ?? []) : []));
   const targets = faults.flatMap((step) => {
     if ('leave' in step) return step.leave;
+    if ('stop' in step && step.restartAfter === undefined) return step.stop;
     return 'crash' in step && step.restartAfter === undefined ? step.crash : [];
   });
   // A selector such as `random` may pick any node.

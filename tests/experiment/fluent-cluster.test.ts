@@ -192,15 +192,17 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
       '{ at: 1s, disk: { draw: one, slow: 2ms, full: true } }',
     ],
   ],
+  stop: [[(to) => to.at('1s').stop('n3'), '{ at: 1s, stop: n3 }']],
+  burst: [[(to) => to.at('1s').burst({ clients: [] }), '{ at: 1s, burst: { clients: [] } }']],
   backup: [[(to) => to.at('1s').backup('n3'), '{ at: 1s, backup: n3 }']],
   restore: [[(to) => to.at('1s').restore('n3'), '{ at: 1s, restore: n3 }']],
   clone: [[(to) => to.at('1s').clone('n3'), '{ at: 1s, clone: n3 }']],
   changeAddress: [[(to) => to.at('1s').changeAddress('n3'), '{ at: 1s, changeAddress: n3 }']],
 };
-const { backup, restore, clone, changeAddress, ...ORDINARY_STEPS } = STEPS;
+const { stop, burst, backup, restore, clone, changeAddress, ...ORDINARY_STEPS } = STEPS;
 type Add = (to: FluentScenario) => FluentScenario;
 
-test.each([backup, restore, clone, changeAddress].flat())(
+test.each([stop, burst, backup, restore, clone, changeAddress].flat())(
   '%s needs the preset: %s',
   (add, step) => {
     const file = `${BASE.replace('5', '5, preset: production')}faults: [${step}]`;

@@ -23,7 +23,9 @@ export function notApplicable(
   check: Expectation['check'],
   { cluster, workload }: Scenario,
 ): Verdict | undefined {
-  const { customStore } = cluster;
+  const { customStore, preset } = cluster;
+  if (check === 'healthyQuorumServes' && preset === undefined)
+    return { check, verdict: 'unknown', reason: 'needs `preset: production`', evidence: [] };
   if (customStore === undefined || !needsStore(check)) return undefined;
   const undecided = (reason: string): Verdict => ({
     check,

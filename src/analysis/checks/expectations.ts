@@ -13,7 +13,7 @@ import { type CheckEvaluator, createStoreEvaluator } from './store/evaluators';
 import { messageLoad } from './membership/message-load';
 import { noFalseRemovals } from './membership/no-false-removals';
 import { OneRingPerEpoch } from './ring/one-ring-per-epoch';
-import { RingChangesFinish } from './ring/ring-changes-finish';
+import { healthyScope, RingChangesFinish } from './ring/ring-changes-finish';
 import {
   antiEntropyCycleTicks,
   mergeTicksOf,
@@ -106,7 +106,8 @@ export function createEvaluator(
     case 'ringChangesFinish': {
       const changes = folds.add(new RingChangesFinish(startingNodes(scenario.cluster)));
       const ticks = within ?? settleTicks + mergeTicks + ringBackoffTicks(scenario);
-      return (_run, now) => changes.verdict(now, ticks);
+      const health = expectation.healthyOnly === true ? folds.health(scenario) : undefined;
+      return (run, now) => changes.verdict(now, ticks, health && healthyScope(health, run));
     }
     case 'messageLoad':
       return (run, now) => messageLoad(run, now, expectation.atMost);

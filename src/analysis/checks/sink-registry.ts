@@ -5,6 +5,7 @@
 
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
+import { ClusterHealth } from '../state/cluster-health';
 import { ReplicaTracker } from './trackers/replica-tracker';
 import { earlyExpiryTicks } from './store/early-expiry';
 import { PurgeTracker } from './trackers/purge-tracker';
@@ -50,6 +51,10 @@ export class SinkRegistry {
 
   siblingTracker(scenario: Scenario): SiblingTracker {
     return this.getOrCreate(SiblingTracker, () => new SiblingTracker(earlyExpiryTicks(scenario)));
+  }
+
+  health(scenario: Scenario): ClusterHealth {
+    return this.getOrCreate(ClusterHealth, () => new ClusterHealth(scenario));
   }
 
   purgeTracker(): PurgeTracker {

@@ -20,6 +20,7 @@ import type { OperationEndEvent } from './consistency/stale-read';
 import { MissingMemberExplainer } from './membership/missing-member';
 import { RumorExplainer } from './membership/rumor';
 import { UndetectedFailureExplainer } from './membership/undetected-failure';
+import { healthyQuorumLines } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { wrapLine } from './format/wrap-line';
 import { notApplicable } from '../checks/applicability';
@@ -100,7 +101,9 @@ function* explainVerdict(
       : first === undefined || observer === undefined
         ? yield* explainEvidence(scenario, first)
         : yield* explainUndetectedFailure(scenario, first, observer, events);
+  const isUnserved = check === 'healthyQuorumServes' && verdict.verdict === 'fail';
   const lines = [
+    ...(isUnserved ? yield* healthyQuorumLines(scenario) : []),
     ...found.lines,
     ...(check === 'readsWereWritten' ? yield* originLines(scenario, first) : []),
   ];

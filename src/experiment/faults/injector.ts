@@ -14,6 +14,7 @@ import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/field-ranges';
 import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
+import { BurstRunner } from '../workload/burst-runner';
 import { applyIncident } from './incidents';
 import { LinkChanges } from './link-changes';
 import { endOf, Pauses } from './pauses';
@@ -81,6 +82,7 @@ export class FaultInjector {
   private readonly pauses = new Pauses();
   private readonly restarts = new Map<Address, Restarts>();
   private readonly ring: ObservedRing;
+  private bursts: BurstRunner | undefined;
   /** Fault steps that have had no effect so far, with the reasons. */
   private readonly idle = new Map<FaultStep, IdleReason>();
   /**
@@ -239,6 +241,8 @@ export class FaultInjector {
     if ('crash' in step) return this.crash(step, occurrence);
     if ('start' in step) return this.start(step);
     if ('leave' in step) return this.leave(step);
+    if ('stop' in step) return this.stop(step, occurrence);
+    if ('burst' in step) return this.burst(step);
     if ('pause' in step) return this.pause(step, occurrence);
     if ('resume' in step) return this.resume(step, occurrence);
     if ('partition' in step) return this.partition(step, occurrence);
@@ -322,6 +326,28 @@ export class FaultInjector {
       this.announce(step);
     }
     return { leave: { nodes } };
+  }
+
+  private stop(step: ActionOf<'stop'> & FaultStep, { id }: Occurrence): Action {
+    const { simulation } = this;
+    const { restartAfter } = step;
+    const nodes = this.nodesOf(step.stop, step.id).filter((node) => simulation.isUp(node));
+    for (const node of nodes) {
+      simulation.changed(node, id, 'SIGTERM');
+      // Each node takes its own time to exit.
+      const restart = `${id}${nodes.length === 1 ? '' : ` #${node}`} restart`;
+      this.cluster.deployment!.stop(node, () => {
+        if (restartAfter !== undefined)
+          this.queue({ id: restart, at: simulation.now + restartAfter, start: { nodes: [node] } });
+      });
+    }
+    return { stop: { nodes } };
+  }
+
+  private burst(step: ActionOf<'burst'> & FaultStep): Action {
+    this.bursts ??= new BurstRunner(this.simulation, this.cluster.deployment!);
+    this.bursts.begin(step);
+    return actionOf(step);
   }
 
   private pause(step: ActionOf<'pause'> & FaultStep, occurrence: Occurrence): Action {

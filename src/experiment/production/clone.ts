@@ -6,18 +6,11 @@
 
 import type { StartupEvent } from '../../node/cluster/cluster-events';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
-import type { DiskResult, Host, TimerId, TimerKind } from '../../node/host/host';
+import type { DiskResult, Host, TimerId } from '../../node/host/host';
 import { SimulatedDisk } from '../../simulation/disk';
+import { runOn } from './action-timer';
 import { type Backup, DataDirectory } from './data-directory';
 import { SimulatedProcess } from './simulated-process';
-
-/**
- * A timer set by a cloned process. It carries its own callback, because the machine delivers the
- * timers of the clone and the original to the same handler.
- */
-export interface CloneTimer extends TimerKind {
-  fire(): void;
-}
 
 class CloneExit extends Error {}
 
@@ -87,7 +80,6 @@ export class Clone {
   }
 
   private after(delay: number, action: (clone: SimulatedProcess) => void): TimerId {
-    const timer: CloneTimer = { name: 'clone', layer: 'store', fire: this.run.bind(this, action) };
-    return this.machine.setTimer(delay, timer);
+    return runOn(this.machine, delay, 'clone', this.run.bind(this, action));
   }
 }

@@ -11,8 +11,11 @@ import { isRolledBack } from '../../node/cluster/rollback';
 import type { Host } from '../../node/host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { Kernel } from '../../simulation/kernel';
+import { typicalTicks } from '../../simulation/network/delay';
+import { runOn } from './action-timer';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
+import type { LibraryClient } from './library-client';
 import { ServerProgram } from './server-program';
 import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
 
@@ -38,6 +41,8 @@ export interface Discovery {
 
 export class Deployment {
   discovery: Discovery | undefined;
+  /** The library client that was most recently started on each client machine. */
+  readonly clients = new Map<Address, LibraryClient>();
   private readonly servers = new Map<Address, Server>();
   private readonly founders: readonly Address[];
 
@@ -88,6 +93,29 @@ export class Deployment {
   }
 
   /**
+   * Sends SIGTERM to a running node. Calls `onExit` once its process has exited, unless it crashes
+   * first.
+   */
+  stop(node: Address, onExit: () => void): void {
+    const { kernel } = this;
+    const program = this.server(node).program!;
+    const exit = () => {
+      if (this.server(node).program !== program || !kernel.isUp(node)) return;
+      if (kernel.isPaused(node)) kernel.at(kernel.now + 1, 'faults', exit);
+      else {
+        kernel.leave(node);
+        this.closeConnections(node);
+        onExit();
+      }
+    };
+    runOn(program.host, 0, 'sigterm', () => {
+      program.stop(() => {
+ kernel.at(kernel.now, 'faults', exit);
+});
+    });
+  }
+
+  /**
    * Starts a second process from the node's backup, replacing any earlier clone. The node must be
    * up and have a backup.
    */
@@ -122,6 +150,22 @@ export class Deployment {
   /** The current addresses of the initial nodes, which later nodes and clients contact first. */
   seeds(): Contact[] {
     return this.founders.map((founder) => this.addressOf(founder));
+  }
+
+  /** Tells the peers and library clients that a node's connections have closed. */
+  private closeConnections(node: Address): void {
+    const { kernel } = this;
+    const contact = this.addressOf(node);
+    // The node's last messages normally arrive first.
+    const delay = Math.ceil(typicalTicks(this.scenario.network.delay));
+    for (const peer of kernel.upNodes()) {
+      const { host, main } = this.server(peer).program!;
+      runOn(host, delay, 'connectionClosed', () => {
+        main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
+      });
+    }
+    for (const [address, client] of this.clients)
+      if (kernel.isUp(address)) client.onClosed(contact, delay);
   }
 
   private flagsOf(node: Address): ClusterNodeOptions {

@@ -16,6 +16,11 @@ import type { Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
 import { changeOfOperation, endOfChange } from '../../node/requests/linearizable/operations';
 import type { Operation } from '../../node/messages/store-messages';
+import type { ScannedEvent } from '../../node/cluster/cluster-events';
+import { type ActionTimer, runOn } from './action-timer';
+
+/** The number of keys per page of a scan. */
+const SCAN_COUNT = 1000;
 
 /**
  * A message together with the port of the node that sends or receives it, because the simulated
@@ -82,8 +87,30 @@ export class LibraryClient implements Program {
     return true;
   }
 
-  onTimer(kind: TimerKind, data: number): void {
-    this.client.onTimer(kind, data);
+  onTimer(kind: TimerKind | ActionTimer, data: number): void {
+    if ('fire' in kind) kind.fire();
+    else this.client.onTimer(kind, data);
+  }
+
+  /** Reports to the library, after a delay, that its connection to a node has closed. */
+  onClosed(node: Contact, delay: number): void {
+    runOn(this.host, delay, 'connectionClosed', () => {
+      this.client.onDisconnected(addressOf(node));
+    });
+  }
+
+  /** Requests the first page of a scan, which needs the same nodes as any other page. */
+  scan(request: number): void {
+    const { host, client } = this;
+    runOn(host, 0, 'scan', () => {
+      const startedAt = host.monotonicNow();
+      const call = { kind: 'scan', from: 0, count: SCAN_COUNT } as const;
+      client.submit(request, call, CALL_TIMEOUT_TICKS, ({ outcome, reason }) => {
+        const error = outcome === 'ok' ? '' : reason || 'timeout';
+        const event: ScannedEvent = { kind: 'scanned', ticks: host.monotonicNow() - startedAt, error };
+        host.record(event);
+      });
+    });
   }
 
   onDisk(): void {

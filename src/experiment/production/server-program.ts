@@ -11,7 +11,8 @@ import type { Message } from '../../node/base/message';
 import { compareVersions, NO_VERSION } from '../../node/data/record';
 import { ReplyCache } from '../../node/replica/reply-cache';
 import type { OperationResponse, Operation, RequestId } from '../../node/messages/store-messages';
-import type { Clone, CloneTimer } from './clone';
+import type { ActionTimer } from './action-timer';
+import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
 
@@ -26,10 +27,14 @@ export class ServerProgram implements Program {
    * happen to real clients over TCP.
    */
   private readonly submitted = new ReplyCache<Submitted>(() => 0);
+  /** The number of client requests that a stopping process must still answer. */
+  private unanswered = 0;
+  /** Ends the process. Set once it has begun to stop. */
+  private exit: (() => void) | undefined;
 
   constructor(
     readonly host: Host,
-    private readonly main: SimulatedProcess,
+    readonly main: SimulatedProcess,
   ) {}
 
   get active(): ActiveNode | undefined {
@@ -41,7 +46,18 @@ export class ServerProgram implements Program {
   }
 
   leave(): void {
-    this.active?.node.leave();
+    // A process that is stopped remains a member of its cluster.
+    if (this.exit === undefined) this.active?.node.leave();
+  }
+
+  /**
+   * Handles SIGTERM: accepts no more client requests, and calls `exit` once it has answered those
+   * in progress.
+   */
+  stop(exit: () => void): void {
+    if (this.exit !== undefined) return;
+    this.exit = exit;
+    if (this.unanswered === 0) exit();
   }
 
   onMessage(from: Address, message: Message): boolean {
@@ -55,7 +71,7 @@ export class ServerProgram implements Program {
     return true;
   }
 
-  onTimer(kind: TimerKind | CloneTimer, data: number): void {
+  onTimer(kind: TimerKind | ActionTimer, data: number): void {
     if ('fire' in kind) kind.fire();
     else this.main.onTimer(kind, data);
   }
@@ -80,12 +96,24 @@ export class ServerProgram implements Program {
     return this.active?.status() ?? { members: [] };
   }
 
+  private get isServing(): boolean {
+    return this.exit === undefined && this.active?.node.status().store?.isRecovered === true;
+  }
+
+  private onAnswered(): void {
+    if (--this.unanswered === 0) this.exit?.();
+  }
+
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
-    const { active, host, main } = this;
-    if (request.port !== main.port || active?.node.status().store?.isRecovered !== true) return;
+    const { host, main } = this;
+    if (request.port !== main.port || !this.isServing) return;
+    // A cache's watch stays open until a key changes.
+    const isAwaited = request.kind !== 'clientWatch';
+    if (isAwaited) this.unanswered++;
     main.requests.execute('library', request, (reply) => {
       const packet: WithPort<NodeReplyMessage> = { ...reply, port: main.port };
       host.send(from, packet);
+      if (isAwaited) this.onAnswered();
     });
   }
 
@@ -93,11 +121,12 @@ export class ServerProgram implements Program {
     from: Address,
     { client, request, operation, key, value, options }: Operation,
   ): void {
-    const { active, host } = this;
+    const { host } = this;
     const id: Submitted = { client, request };
     const known = this.submitted.get(id);
     if (known?.answer !== undefined) host.send(from, known.answer);
-    if (known !== undefined || active?.node.status().store?.isRecovered !== true) return;
+    if (known !== undefined || !this.isServing) return;
+    this.unanswered++;
     this.submitted.add(id);
     const { ttlTicks = 0, version = NO_VERSION, context, expected } = options ?? {};
     const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
@@ -116,6 +145,7 @@ export class ServerProgram implements Program {
         siblings: result.siblings,
       };
       host.send(from, id.answer);
+      this.onAnswered();
     });
   }
 }

@@ -131,7 +131,8 @@ export class SimulatedProcess {
       toSession,
       dialed,
     };
-    const packet: Packet = { ...message, route };
+    // A spread of so many different message types is several times slower.
+    const packet: Packet = Object.assign({}, message, { route });
     this.machine.send(to, packet);
   }
 

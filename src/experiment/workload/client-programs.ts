@@ -38,13 +38,16 @@ export function clientProgram(
   const { coordinator, lone, clients } = setting;
   if (clients === undefined || host.self === COORDINATOR)
     return new StandaloneCoordinator(host, lone);
-  if (clientNumber(host.self) <= (clients.libraryCount ?? 0))
-    return new LibraryClient(
+  if (clientNumber(host.self) <= (clients.libraryCount ?? 0)) {
+    const client = new LibraryClient(
       host,
       () => deployment!.seeds(),
       lone.store.atomic === true,
       cacheOf(clients, clientNumber(host.self)),
     );
+    deployment!.clients.set(host.self, client);
+    return client;
+  }
   const contacts = {
     node: setting.nodes,
     client: [host.self],

@@ -19,6 +19,7 @@ import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { isWithoutValue } from '../../scenario/validate/operations';
 import type { ClientsOptions } from '../../scenario/parts/clients';
+import { isBurstRequest } from './burst-runner';
 import { type KeyChooser, keyChooser } from './key-chooser';
 
 const RANDOM_RANGE = 0x1_0000_0000;
@@ -173,6 +174,7 @@ export class ClientRunner {
     outcome,
     context,
   }: StoreAnsweredEvent): void {
+    if (isBurstRequest(request)) return;
     const client = this.clients[number - 1]!;
     if (context !== undefined) client.contexts.set(key, context);
     if (outcome === 'ok' && (this.options.mix.compareAndSet ?? 0) > 0)

@@ -1,6 +1,6 @@
 /** Events that a node records about its startup, its peers and its own condition. */
 
-import { oneOf, text } from '../base/fields';
+import { counter, oneOf, text } from '../base/fields';
 import { Catalog } from '../base/message';
 import { keyField } from '../data/record';
 
@@ -33,13 +33,21 @@ export type ConditionEvent =
   | { readonly kind: 'keyBlocked'; readonly key: string; readonly reason: string }
   | { readonly kind: 'keyUnblocked'; readonly key: string };
 
+/** Recorded by a simulated client when a scan ends. */
+export interface ScannedEvent {
+  readonly kind: 'scanned';
+  readonly ticks: number;
+  readonly error: string;
+}
+
 const sentence = text(0xffff);
 
-export const clusterEvents = Catalog.of<StartupEvent | PeerFailedEvent | ConditionEvent>({
+export const clusterEvents = Catalog.of<StartupEvent | PeerFailedEvent | ConditionEvent | ScannedEvent>({
   startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
   peerFailed: { number: 141, fields: { address: sentence, rejection: sentence } },
   diskStalled: { number: 145, fields: {} },
   diskResumed: { number: 146, fields: {} },
   keyBlocked: { number: 147, fields: { key: keyField, reason: sentence } },
   keyUnblocked: { number: 148, fields: { key: keyField } },
+  scanned: { number: 149, fields: { ticks: counter, error: sentence } },
 });

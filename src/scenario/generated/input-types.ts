@@ -569,6 +569,14 @@ export interface ActionWords {
   /** Stops nodes gracefully, notifying their peers. */
   readonly leave: TargetWords;
   /**
+   * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
+   * connections and remains a cluster member. Needs `preset: production`.
+   */
+  readonly stop: TargetWords | (TargetMap & {
+    /** Delay between the exit of a node and its restart. */
+    readonly restartAfter?: Duration;
+  });
+  /**
    * Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when
    * the last one ends.
    */
@@ -735,6 +743,24 @@ export interface ActionWords {
    * `preset: production`.
    */
   readonly changeAddress: TargetWords;
+  /**
+   * Makes clients send requests in addition to their workload, without waiting for responses.
+   * Needs `preset: production`.
+   */
+  readonly burst: {
+    /** Clients that send the requests. */
+    readonly clients: readonly NodeWord[];
+    /** Keys to use in turn. Default: `[hot]`. */
+    readonly keys?: readonly string[];
+    /** Operations to use in turn, each for one pass over the keys. Default: `[increment]`. */
+    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment')[];
+    /** Number of requests per client. Default: one for each key and operation. */
+    readonly count?: Count;
+    /** Time over which the requests are spread evenly. Default: 0s. */
+    readonly over?: Duration;
+    /** Also scan the keys of the cluster once. Needs library clients. Default: false. */
+    readonly scan?: boolean;
+  };
 }
 
 /** The input type of each check. */
@@ -771,7 +797,17 @@ export interface CheckWords {
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
+    /**
+     * Ignore the nodes whose faults never end, and the ring changes that cannot finish without
+     * them. Default: false.
+     */
+    readonly healthyOnly?: boolean;
   };
+  /**
+   * No request fails while a quorum of its key's replicas and a majority of the ring owners are
+   * healthy. Needs `preset: production`.
+   */
+  readonly healthyQuorumServes: NoWords;
   /**
    * At the end of the run, every acknowledged value is fully replicated. Stop clients early
    * (`workload.to`) so that the last writes can replicate.

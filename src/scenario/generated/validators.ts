@@ -5,7 +5,7 @@
 
 import type { Address } from '../../node/base/address';
 import type { LogOptions } from '../../node/storage/storage-options';
-import type { StoreOptions } from '../../node/store/store-options';
+import type { StoreOptions } from '../../node/store/store';
 import type { DiskOptions } from '../../simulation/disk';
 import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
@@ -162,6 +162,19 @@ export interface Faults {
   readonly leave: {
     /** Stops nodes gracefully, notifying their peers. */
     readonly leave: Target;
+  };
+  /**
+   * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
+   * connections and remains a cluster member. Needs `preset: production`.
+   */
+  readonly stop: {
+    /**
+     * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
+     * connections and remains a cluster member. Needs `preset: production`.
+     */
+    readonly stop: Target;
+    /** Delay between the exit of a node and its restart. */
+    readonly restartAfter?: number;
   };
   /**
    * Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when
@@ -387,6 +400,24 @@ export interface Faults {
      */
     readonly changeAddress: Target;
   };
+  /**
+   * Makes clients send requests in addition to their workload, without waiting for responses.
+   * Needs `preset: production`.
+   */
+  readonly burst: {
+    /** Clients that send the requests. */
+    readonly burst: readonly Address[];
+    /** Keys to use in turn. Default: `[hot]`. */
+    readonly keys?: readonly string[];
+    /** Operations to use in turn, each for one pass over the keys. Default: `[increment]`. */
+    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment')[];
+    /** Number of requests per client. Default: one for each key and operation. */
+    readonly count?: number;
+    /** Time over which the requests are spread evenly. Default: 0s. */
+    readonly overTicks?: number;
+    /** Also scan the keys of the cluster once. Needs library clients. Default: false. */
+    readonly scan?: boolean;
+  };
 }
 
 export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
@@ -402,6 +433,10 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
   },
   leave: {
     leave: target,
+  },
+  stop: {
+    stop: target,
+    restartAfter: optional(whole(1)),
   },
   pause: {
     pause: target,
@@ -483,6 +518,14 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
   changeAddress: {
     changeAddress: target,
   },
+  burst: {
+    burst: list(address),
+    keys: optional(list(text)),
+    operations: optional(list(oneOf('read', 'put', 'delete', 'increment'))),
+    count: optional(whole(1, 100000)),
+    overTicks: optional(natural),
+    scan: optional(flag),
+  },
 };
 
 /** The parameters of each check in a `Scenario`. Times are in whole ticks. */
@@ -513,7 +556,17 @@ export interface CheckOptions {
   readonly ringChangesFinish: {
     /** Maximum time after the last fault for the checked condition to become true. */
     readonly withinTicks?: number;
+    /**
+     * Ignore the nodes whose faults never end, and the ring changes that cannot finish without
+     * them. Default: false.
+     */
+    readonly healthyOnly?: boolean;
   };
+  /**
+   * No request fails while a quorum of its key's replicas and a majority of the ring owners are
+   * healthy. Needs `preset: production`.
+   */
+  readonly healthyQuorumServes: object;
   /**
    * At the end of the run, every acknowledged value is fully replicated. Stop clients early
    * (`workload.to`) so that the last writes can replicate.
@@ -676,7 +729,9 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
   oneRingPerEpoch: {},
   ringChangesFinish: {
     withinTicks: optional(natural),
+    healthyOnly: optional(flag),
   },
+  healthyQuorumServes: {},
   replicated: {
     copies: optional(whole(1, 255)),
     withinTicks: optional(natural),
@@ -740,6 +795,7 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   noFalseRemovals: 'views',
   oneRingPerEpoch: 'store',
   ringChangesFinish: 'store',
+  healthyQuorumServes: 'store',
   replicated: 'store',
   acknowledgedWritesSurvive: 'store',
   noLostUpdates: 'store',

@@ -171,12 +171,12 @@ function requireEvent(place: ErrorLocation, kind: string, { customStore }: Limit
 }
 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
-  if (isIncident(step) && limits.preset === undefined)
+  if ((isIncident(step) || 'stop' in step || 'burst' in step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
   // Do not allow clients as targets of these faults, because clients are not cluster members and
   // have no disk.
   const targetLimits =
-    'leave' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
+    'leave' in step || 'stop' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
       ? { ...limits, clients: [] }
       : limits;
   for (const target of targetsOf(step)) requireTarget(place, target, targetLimits);

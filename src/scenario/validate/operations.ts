@@ -125,7 +125,7 @@ function requireOperationQuorum(
   throw new InputError(place, `strict quorums need R + W > N, but ${sum}`);
 }
 
-function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
+export function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {
   // Check the types at run time, because JavaScript callers can pass anything.
   for (const text of [key, value] as unknown[]) {
     if (typeof text !== 'string') throw new InputError(place, 'keys and values must be strings');

@@ -1,7 +1,11 @@
 import { customProtocolOf } from '../../node/membership/protocols';
-import {} from '../../common/field-location';
+import { clientNumber, isClient, nodeName } from '../../node/base/address';
+import { itemAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
+import type { Faults } from '../generated/validators';
+import type { StepName } from '../model/fault-plan';
 import { type Scenario, startingNodes } from '../model/scenario';
+import { requireKeyAndValue } from './operations';
 
 /**
  * Maximum cluster size with the production preset. Every pair of nodes performs a handshake, so the
@@ -13,7 +17,7 @@ const NODES_MAX = 1000;
  * @throws InputError if a scenario combines the `production` preset with a setting that the real
  * server does not support
  */
-export function requirePreset({ cluster, tickMicros, workload }: Scenario): void {
+export function requirePreset({ cluster, tickMicros, workload, faults }: Scenario): void {
   if (cluster.preset === undefined) {
     if ('course' in workload || (workload.clients?.libraryCount ?? 0) === 0) return;
     throw new InputError('libraryClients', 'needs `preset: production` under `cluster`');
@@ -30,4 +34,20 @@ export function requirePreset({ cluster, tickMicros, workload }: Scenario): void
   };
   const [unmet] = Object.entries(requirements).find(([, holds]) => !holds) ?? [];
   if (unmet !== undefined) throw new InputError('preset', `production needs ${unmet}`);
+  for (const step of faults) if ('burst' in step) requireBurst(step, workload);
+}
+
+function requireBurst(step: Faults['burst'] & StepName, workload: Scenario['workload']): void {
+  const place = itemAt('faults', step.id);
+  const { count = 0, libraryCount = 0 } = ('clients' in workload ? workload.clients : undefined) ?? {};
+  if (step.keys?.length === 0 || step.operations?.length === 0)
+    throw new InputError(place, '`keys` and `operations` cannot be empty');
+  for (const key of step.keys ?? []) requireKeyAndValue(place, key, '');
+  for (const host of step.burst) {
+    const number = isClient(host) ? clientNumber(host) : 0;
+    if (number < 1 || number > count)
+      throw new InputError(place, `${nodeName(host)} is not a client; see \`workload.clients\``);
+    if (step.scan === true && number > libraryCount)
+      throw new InputError(place, `${nodeName(host)} cannot scan; raise \`workload.libraryClients\``);
+  }
 }

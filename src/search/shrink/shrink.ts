@@ -5,6 +5,7 @@
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import { InputError } from '../../common/input-error';
 import { allNodes, type Scenario } from '../../scenario/model/scenario';
+import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import type { FailureSignature } from '../failure-signature';
@@ -79,6 +80,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
 const PASSES = [
   fewerSteps,
   fewerClients,
+  smallerBursts,
   fewerOperations,
   fewerNodes,
   fewerSettings,
@@ -136,7 +138,7 @@ function* fewerClients(trials: Trials): ShrinkStep<void> {
     return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
   };
   yield* trials.search(bisect(0, workload.clients.count), (count) =>
-    withClients(() => ({ count })),
+    withClients(({ libraryCount = 0 }) => ({ count, ...(libraryCount > count && { libraryCount: count }) })),
   );
   yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
     withClients(({ keys }) => ({ keys: { ...keys, count } })),
@@ -148,6 +150,19 @@ function* fewerClients(trials: Trials): ShrinkStep<void> {
       return { intervalTicks: 2 * Math.ceil(intervalTicks) };
     });
   while (yield* trials.attempt(slower));
+}
+
+/** Reduces the keys and the requests of each `burst` step. */
+function* smallerBursts(trials: Trials): ShrinkStep<void> {
+  for (const [i, step] of trials.smallest.faults.entries()) {
+    if (!('burst' in step)) continue;
+    const changed = (change: Partial<Faults['burst']>) => {
+      const { faults } = trials.smallest;
+      return { ...trials.smallest, faults: faults.with(i, { ...faults[i]!, ...change }) };
+    };
+    if (step.keys !== undefined) yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
+    if (step.count !== undefined) yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
+  }
 }
 
 function* fewerOperations(trials: Trials): ShrinkStep<void> {

@@ -67,6 +67,7 @@ function countActiveFaults(faults: readonly ResolvedFault[]): number {
   for (const step of faults) {
     if ('crash' in step) noteNodes('down', step.crash, true);
     else if ('leave' in step) noteNodes('down', step.leave, true);
+    else if ('stop' in step) noteNodes('down', step.stop, true);
     else if ('start' in step) noteNodes('down', step.start, false);
     else if ('pause' in step) noteNodes('paused', step.pause, true);
     else if ('resume' in step) noteNodes('paused', step.resume, false);

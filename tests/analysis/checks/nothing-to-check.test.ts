@@ -15,6 +15,7 @@ const IDLE = WRITTEN.replace(/workload.*\n/, '');
 const ALONE = IDLE.replace('nodes: 3, replication: {}', 'nodes: 1');
 const READ = WRITTEN.replace('put: 100%', 'read: 60%, put: 20%, delete: 20%');
 const LOGS = WRITTEN.replace('replication: {}', 'replication: {}, storage: { kind: log }');
+const SERVERS = WRITTEN.replace('replication: {}', 'preset: production').replace('20s', '6s');
 const CRASH = 'faults: [{ at: 9s, crash: { nodes: n3, restartAfter: 5s } }]\n';
 const GONE = 'faults: [{ at: 1s, crash: n3 }]\n';
 const RING = IDLE.replace('nodes: 3', 'nodes: 4, ring: operator');
@@ -62,6 +63,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   versionsNeverFall: [IDLE, 'version', WRITTEN],
   oneVersionPerRequest: [IDLE, 'write', WRITTEN],
   storageKeepsAcknowledged: [LOGS, 'recoveries', LOGS + CRASH],
+  healthyQuorumServes: [SERVERS.replace(/workload.*\n/, ''), 'request', SERVERS],
   availability: [IDLE, 'operation', WRITTEN, '{ atLeast: 50% }'],
 };
 

@@ -14,6 +14,8 @@ import { type Address, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView } from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { RingCommand } from '../../../node/ring/consensus/ring-messages';
+import type { RunRecord } from '../../../history/run';
+import type { ClusterHealth } from '../../state/cluster-health';
 import { formatNodeList } from '../format-nodes';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
 
@@ -31,6 +33,25 @@ interface PendingCommand {
 }
 
 type Problem = Omit<PendingProblem, 'decidedAt'>;
+
+/** Limits the check to the healthy nodes, and to what they can do without the others. */
+interface Scope {
+  isHealthy(node: Address): boolean;
+  canDecide(epoch: number): boolean;
+  canStream(epoch: number): boolean;
+}
+
+/** Returns the scope of the nodes that have no lasting fault, or undefined if no node has one. */
+export function healthyScope(health: ClusterHealth, run: RunRecord): Scope | undefined {
+  const lasting = health.lasting(run);
+  if (lasting.length === 0) return undefined;
+  const isHealthy = health.healthyDespite(lasting);
+  return {
+    isHealthy,
+    canDecide: (epoch) => health.canDecide(epoch, isHealthy),
+    canStream: (epoch) => health.canStream(epoch, isHealthy),
+  };
+}
 
 export class RingChangesFinish implements EventSink {
   readonly kinds = [
@@ -72,22 +93,32 @@ export class RingChangesFinish implements EventSink {
    * @param now the tick at which the run ended (exclusive)
    * @param settleTicks time allowed since the latest fault, command or new epoch
    */
-  verdict(now: number, settleTicks: number): RawVerdict {
+  verdict(now: number, settleTicks: number, scope?: Scope): RawVerdict {
     if (!this.hasChecked) return nothingToCheck(CHECK, 'ring changes to check');
     const decidedAt = this.lastChange + settleTicks + 1;
-    const problems = this.problems().map((problem) => ({ ...problem, decidedAt }));
+    const problems = this.problems(scope).map((problem) => ({ ...problem, decidedAt }));
     if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
+    if (scope !== undefined) return pass(CHECK, 'every ring change that the healthy nodes can finish has finished');
     return pass(CHECK, 'every ring change finished, and all live nodes have the newest ring');
   }
 
-  private problems(): Problem[] {
-    const { newest, newestEvent: event } = this;
-    const problems = this.pending.map(({ command, node, event: received }): Problem => {
+  private problems(scope: Scope | undefined): Problem[] {
+    const { newestEvent: event } = this;
+    const isHealthy = (node: Address) => scope?.isHealthy(node) ?? true;
+    const rings = [...this.rings].filter(([node]) => isHealthy(node));
+    // A node with a lasting fault may be unable to announce the ring that it has decided.
+    const newest =
+      scope === undefined
+        ? this.newest
+        : rings.reduce((most, [, ring]) => (ring.epoch > most.epoch ? ring : most), INITIAL_RING);
+    const canDecide = scope?.canDecide(newest.epoch) ?? true;
+    const pending = this.pending.filter(({ node }) => canDecide && isHealthy(node));
+    const problems = pending.map(({ command, node, event: received }): Problem => {
       const what = `${COMMANDS[command.kind]!} ${nodeName(command.member)}`;
       const description = `${nodeName(node)} has neither started nor rejected the command to ${what}`;
       return { description, event: received };
     });
-    const behind = [...this.rings].filter(([, ring]) => !hasSameContent(ring, newest));
+    const behind = rings.filter(([, ring]) => !hasSameContent(ring, newest));
     if (behind.length > 0) {
       const nodes = formatNodeList(behind.map(([node]) => node).sort((a, b) => a - b));
       problems.unshift({
@@ -96,7 +127,7 @@ export class RingChangesFinish implements EventSink {
       });
     }
     const [member] = newest.moving;
-    if (member !== undefined) {
+    if (member !== undefined && canDecide && (scope?.canStream(newest.epoch) ?? true)) {
       const verb = this.isOwner(newest, member) ? 'leaving' : 'joining';
       problems.unshift({
         description: `${nodeName(member)} has not finished ${verb} the ring`,

@@ -102,6 +102,6 @@ export class AvailabilityCheck implements EventSink {
   }
 }
 
-function isAnswered({ outcome, reason }: StoreCompletedEvent): boolean {
+export function isAnswered({ outcome, reason }: Pick<StoreCompletedEvent, 'outcome' | 'reason'>): boolean {
   return outcome === 'ok' || (outcome === 'fail' && KEY_STATE_REASONS.includes(reason));
 }

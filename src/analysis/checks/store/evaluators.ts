@@ -9,6 +9,7 @@ import { AvailabilityCheck } from './availability';
 import { CacheCoherent } from './cache-coherent';
 import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { SinkRegistry } from '../sink-registry';
+import { HealthyQuorumServes } from './healthy-quorum-serves';
 import { LinearizableCheck } from './linearizable';
 import { OneVersionPerRequest } from './one-version-per-request';
 import { ScriptedOutcomes } from './outcome';
@@ -127,6 +128,10 @@ export function createStoreEvaluator(
     case 'availability': {
       const availability = registry.add(new AvailabilityCheck(expectation));
       return () => availability.verdict();
+    }
+    case 'healthyQuorumServes': {
+      const check = registry.add(new HealthyQuorumServes(scenario, registry.health(scenario)));
+      return (run, now) => check.verdict(run, now);
     }
     case 'outcome': {
       const outcomes = registry.of(ScriptedOutcomes);

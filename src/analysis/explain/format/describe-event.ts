@@ -225,6 +225,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} reported that commands for ${event.key} succeed again`;
     case 'peerFailed':
       return `${actor} could not connect to ${event.address} (${event.rejection || 'no response'})`;
+    case 'scanned':
+      return `${actor}'s scan ${event.error === '' ? 'succeeded' : `failed (${event.error})`}`;
     case 'rebuilt':
       return `${actor} rebuilt its data from the other replicas`;
     case 'recovered':

@@ -25,6 +25,7 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
     return `clock on ${describeTarget(step.clock)} ${describeClockFault(step, duration)}`;
   if ('disk' in step)
     return `disk on ${describeTarget(step.disk)} ${describeDiskFault(step, duration)}`;
+  if ('stop' in step) return `SIGTERM sent to ${describeTarget(step.stop)}`;
   if ('backup' in step) return `backup of ${describeTarget(step.backup)} taken`;
   if ('restore' in step) return `${describeTarget(step.restore)} restored from backup`;
   if ('clone' in step) return `clone of ${describeTarget(step.clone)} started`;

@@ -127,7 +127,16 @@ export const CHECKS = {
     'store',
     'Under `ring: operator`, every requested ring change has completed or been rejected by the end of the run, and all live nodes have the newest ring.',
     {},
-    deadlineKeys,
+    {
+      ...deadlineKeys,
+      healthyOnly: flag(
+        'Ignore the nodes whose faults never end, and the ring changes that cannot finish without them.',
+      ),
+    },
+  ),
+  healthyQuorumServes: check(
+    'store',
+    "No request fails while a quorum of its key's replicas and a majority of the ring owners are healthy. Needs `preset: production`.",
   ),
   replicated: check(
     'store',

@@ -28,6 +28,7 @@ import { list, map, pair } from '../core/container-kinds';
 import { groups, nodeTarget, target } from './target';
 
 const DRIFT_PPM_MAX = 900_000;
+const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
 const wipe = flag("Erase each node's disk before starting the node.");
@@ -52,6 +53,12 @@ export const FAULTS = {
     wipe,
   }),
   leave: nodeFault(nodeTarget('Stops nodes gracefully, notifying their peers.')),
+  stop: nodeFault(
+    nodeTarget(
+      'Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its connections and remains a cluster member. Needs `preset: production`.',
+    ),
+    { restartAfter: duration('Delay between the exit of a node and its restart.') },
+  ),
   pause: nodeFault(
     target(
       'Pauses nodes, which delays their timers and messages. If pauses overlap, a node resumes when the last one ends.',
@@ -218,5 +225,29 @@ export const FAULTS = {
     nodeTarget(
       'Moves nodes to new ports. Running nodes restart with an updated `--join` list. Needs `preset: production`.',
     ),
+  ),
+  burst: keyedFault(
+    'Makes clients send requests in addition to their workload, without waiting for responses. Needs `preset: production`.',
+    'clients',
+    list('Clients that send the requests.', host('A client.')),
+    {
+      keys: list('Keys to use in turn.', text('A key.'), { implicitDefault: '`[hot]`' }),
+      operations: list(
+        'Operations to use in turn, each for one pass over the keys.',
+        word('An operation.', ['read', 'put', 'delete', 'increment']),
+        { implicitDefault: '`[increment]`' },
+      ),
+      count: count('Number of requests per client.', {
+        min: 1,
+        max: BURST_MAX,
+        implicitDefault: 'one for each key and operation',
+      }),
+      over: duration('Time over which the requests are spread evenly.', {
+        min: 0,
+        implicitDefault: '0s',
+        field: 'overTicks',
+      }),
+      scan: flag('Also scan the keys of the cluster once. Needs library clients.'),
+    },
   ),
 } satisfies Readonly<Record<string, FaultSyntax>>;

@@ -1,0 +1,168 @@
+/**
+ * Liveness check: no request fails while its key has a healthy quorum, whatever the other nodes do.
+ * A call of the client library is judged by its result. Any other client uses a single node, so its
+ * request is judged by that node's response, and only if that node is healthy.
+ */
+
+import { requestKey } from '../../../history/request-key';
+import type { RunRecord } from '../../../history/run';
+import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
+import { type Address, clientAddress, isClient, nodeName } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
+import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
+import type { ScannedEvent } from '../../../node/cluster/cluster-events';
+import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
+import { isAnswered } from './availability';
+
+const CHECK = 'healthyQuorumServes';
+/** Rejections that are due to the cluster's settings, not to its health. */
+const LIMIT_REASONS: readonly string[] = ['out of memory', 'too many siblings', 'not atomic'];
+/** With more requests than this in progress, the cluster may reject some without executing them. */
+const OVERLOAD_REQUESTS = 512;
+/** Bounds memory use. Later errors are not checked, and the check is then undecided. */
+const ERRORS_MAX = 100_000;
+
+interface Request {
+  readonly client: Address;
+  /** The node that received the request; undefined for a call of the client library. */
+  readonly node: Address | undefined;
+  readonly what: 'read' | 'write' | 'scan';
+  readonly key: string | undefined;
+  readonly from: number;
+  /** ID of the event that began the request. */
+  readonly start: number;
+  /** ID of the latest event that shows what became of the request. */
+  event: number;
+}
+
+export interface FailedRequest extends Request, Period {
+  readonly error: string;
+  readonly contention: Contention;
+}
+
+export class HealthyQuorumServes implements EventSink {
+  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned'];
+  /** The requests in progress, oldest first. */
+  private readonly pending = new Map<string, Request>();
+  /** The number of requests in progress for each key, and when one last began during another. */
+  private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
+  private readonly errors: FailedRequest[] = [];
+  private answered = 0;
+  private overloadedAt = -1;
+  private readonly libraryCount: number;
+  /** The time after which a request without a response has failed. */
+  private readonly deadlineTicks: number;
+
+  constructor(
+    { cluster, workload }: Scenario,
+    private readonly health: ClusterHealth,
+  ) {
+    this.libraryCount = ('clients' in workload ? workload.clients?.libraryCount : 0) ?? 0;
+    this.deadlineTicks = 2 * Math.max(CALL_TIMEOUT_TICKS, cluster.store!.operationTimeoutTicks);
+  }
+
+  on(event: EventView): void {
+    const { id, kind, node, a: to } = event;
+    const data = event.data as StoreAnsweredEvent;
+    if (kind === 'sent') {
+      const { kind: message } = event.data as { readonly kind: string };
+      if (message === 'operation' && isClient(node)) this.begin(event, data, to);
+      else if (message === 'answer' && isClient(to)) this.end(event, data, node);
+    } else if (kind === 'completed') {
+      const request = this.pending.get(nameOf(data, node));
+      if (request !== undefined) request.event = id;
+    } else if (kind === 'scanned') this.onScanned(event);
+    else if (data.client > this.libraryCount) return;
+    else if (kind === 'asked') this.begin(event, data, undefined);
+    else this.end(event, data, undefined);
+  }
+
+  verdict(run: RunRecord, now: number): RawVerdict {
+    const violations = this.violations(run, now);
+    const { answered, errors } = this;
+    const evidence = violations.map(({ event }) => event);
+    if (violations.length > 0) return reportProblems(CHECK, 'fail', violations.map(describe), evidence);
+    if (errors.length === ERRORS_MAX)
+      return reportProblems(CHECK, 'unknown', [`more than ${ERRORS_MAX} requests failed`], []);
+    if (answered === 0) return nothingToCheck(CHECK, 'requests were answered');
+    const failed = errors.length === 0 ? 'none failed' : `${errors.length} failed without a healthy quorum`;
+    return pass(CHECK, `${answered} requests were answered, and ${failed}`);
+  }
+
+  /** Returns the requests that failed although the cluster had to serve them. */
+  violations(run: RunRecord, now: number): FailedRequest[] {
+    const { health } = this;
+    this.expire(now);
+    const all = this.errors.length === 0 ? [] : health.impairments(run);
+    return this.errors.filter((request) => {
+      const { client, node = client, key, start, contention } = request;
+      const isHealthy = health.healthyDespite(health.during(all, request, contention), start);
+      return isHealthy(client) && isHealthy(node) && health.mustServe(key, request, isHealthy);
+    });
+  }
+
+  private begin({ id, time }: EventView, data: StoreAnsweredEvent, node: Address | undefined): void {
+    const { client, operation, key } = data;
+    const what = operation === 'read' ? 'read' : 'write';
+    const name = nameOf(data, node);
+    this.expire(time);
+    if (this.pending.has(name)) return;
+    this.pending.set(name, { client: clientAddress(client), node, what, key, from: time, start: id, event: id });
+    const use = this.keys.get(key) ?? { count: 0, contendedAt: -1 };
+    this.keys.set(key, use);
+    if (++use.count > 1) use.contendedAt = time;
+    if (this.pending.size > OVERLOAD_REQUESTS) this.overloadedAt = time;
+  }
+
+  private end({ id, time }: EventView, data: StoreAnsweredEvent, node: Address | undefined): void {
+    const request = this.pending.get(nameOf(data, node));
+    if (request === undefined) return;
+    const { outcome, reason } = data;
+    const isShed = this.overloadedAt >= request.from && (outcome === 'fail' || request.what === 'read');
+    if (isAnswered(data)) this.answered++;
+    else if (!isShed && !LIMIT_REASONS.includes(reason)) {
+      if (request.event === request.start) request.event = id;
+      this.addError(request, time, reason || 'timeout');
+    }
+    this.remove(nameOf(data, node), request);
+  }
+
+  private onScanned({ id, node: client, time, data }: EventView): void {
+    const { ticks, error } = data as ScannedEvent;
+    const scan = { client, node: undefined, what: 'scan', key: undefined, start: id, event: id } as const;
+    if (error === '') this.answered++;
+    else this.addError({ ...scan, from: time - ticks }, time, error);
+  }
+
+  private expire(now: number): void {
+    for (const [name, request] of this.pending) {
+      const until = request.from + this.deadlineTicks;
+      if (until >= now) return;
+      this.addError(request, until, 'no response');
+      this.remove(name, request);
+    }
+  }
+
+  private remove(name: string, { key }: Request): void {
+    this.pending.delete(name);
+    if (--this.keys.get(key)!.count === 0) this.keys.delete(key);
+  }
+
+  private addError(request: Request, until: number, error: string): void {
+    const isContended = (this.keys.get(request.key)?.contendedAt ?? -1) >= request.from;
+    const contention = isContended ? 'contended' : 'uncontended';
+    if (this.errors.length < ERRORS_MAX) this.errors.push({ ...request, until, error, contention });
+  }
+}
+
+function nameOf(request: StoreAnsweredEvent, node: Address | undefined): string {
+  return `${requestKey(request)} ${node}`;
+}
+
+function describe({ client, node, what, key, until, error }: FailedRequest): string {
+  const subject = `${nodeName(client)}'s ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
+  const place = node === undefined ? 'in the client library' : `on ${nodeName(node)}`;
+  return `${subject} failed ${place} at tick ${until} (${error}), though a quorum was healthy`;
+}

@@ -1,0 +1,45 @@
+/** Explains why the cluster had to serve the first request that `healthyQuorumServes` reports. */
+
+import { nodeName } from '../../../node/base/address';
+import { allNodes, type Scenario } from '../../../scenario/model/scenario';
+import { HealthyQuorumServes } from '../../checks/store/healthy-quorum-serves';
+import { ClusterHealth } from '../../state/cluster-health';
+import type { Impairment } from '../../state/impairments';
+import type { Passes } from '../explain-event';
+import { describeFault } from '../format/describe-fault';
+import { joinWithAnd } from '../format/join-with-and';
+import { timeOf } from '../format/times';
+import { wrapLine } from '../format/wrap-line';
+
+const FAULTS_MAX = 8;
+
+export function* healthyQuorumLines(scenario: Scenario): Passes<readonly string[]> {
+  const health = new ClusterHealth(scenario);
+  const check = new HealthyQuorumServes(scenario, health);
+  const run = yield { sinks: [health, check], isEnough: () => false };
+  const request = check.violations(run, scenario.durationTicks)[0]!;
+  const { from, until, start, contention } = request;
+  const all = health.impairments(run);
+  const isHealthy = health.healthyDespite(health.during(all, request, contention), start);
+  const healthy = allNodes(scenario.cluster.nodes).filter(isHealthy).map(nodeName);
+  const recent = all
+    .filter((each) => each.from <= until && health.endOf(each) >= from)
+    .sort((a, b) => a.from - b.from);
+  const faults = [...new Set(recent.map((each) => describeImpairment(each, scenario)))];
+  return [
+    `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${joinWithAnd(healthy)} were healthy throughout.`,
+    faults.length === 0 ? 'No fault was active or had recently ended.' : 'Active and recent faults:',
+    ...faults.slice(-FAULTS_MAX),
+  ]
+    .flatMap(wrapLine)
+    .concat('');
+}
+
+function describeImpairment({ hosts, from, until, cause }: Impairment, scenario: Scenario): string {
+  const what =
+    typeof cause === 'string'
+      ? `${nodeName(hosts[0] as number)} ${cause}`
+      : describeFault(cause, scenario.tickMicros);
+  const end = until === Infinity ? ' on' : ` to ${timeOf(until, scenario)}`;
+  return `  ${what}, ${until === from ? 'at' : 'from'} ${timeOf(from, scenario)}${until === from ? '' : end}`;
+}

@@ -1,0 +1,225 @@
+/**
+ * Decides which hosts of a run were healthy during a period, and what the cluster must be able to do
+ * with only those. It judges by the injected faults, never by how the nodes behaved.
+ */
+
+import type { RunRecord } from '../../history/run';
+import { type Address, isClient } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
+import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
+import { ringOf } from '../../node/ring/placement/initial-ring';
+import { changedRanges, gainersOf, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
+import { hasWal } from '../../node/storage/storage-options';
+import { allNodes, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { typicalTicks } from '../../simulation/network/delay';
+import { type Impairment, impairmentsOf } from './impairments';
+import { NodeConditions } from './node-conditions';
+import { RingProgress } from './ring-progress';
+
+/**
+ * Links and disks count as healthy while this many round trips, each with a durable write, fit into
+ * the operation timeout. A write may try one round trip and then need the two phases of consensus.
+ * With contention, it first waits for those of another batch. Each may wait for an earlier fsync.
+ */
+const ROUND_TRIPS_PER_TIMEOUT = { uncontended: 7, contended: 12 };
+/** How many times faster they must be to leave time for a failover. */
+const FAILOVER_FACTOR = 3;
+/** The least time that a node gets to reconnect, and for the requests that it delayed to end. */
+const RECOVERY_TICKS = 10_000;
+/** The time that the nodes of a new cluster get to compare their clocks and features. */
+const FORMATION_TICKS = 1_000;
+
+/** The ticks from `from` through `until`. */
+export interface Period {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** Whether other requests use the same key at the same time. */
+export type Contention = keyof typeof ROUND_TRIPS_PER_TIMEOUT;
+
+/** Returns how many ticks faults may add to a round trip before its nodes count as impaired. */
+export function spareRoundTripTicks({ cluster: { store, storage }, network, disk }: Scenario, contention: Contention = 'contended'): number {
+  const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
+  const stored = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
+  const limit = (store?.operationTimeoutTicks ?? 0) / ROUND_TRIPS_PER_TIMEOUT[contention];
+  return Math.floor(limit - 2 * typicalTicks(network.delay) - stored);
+}
+
+export class ClusterHealth implements EventSink {
+  readonly kinds: readonly string[];
+  /** How long a host still counts as impaired after its fault has ended. */
+  readonly recoveryTicks: number;
+  private readonly conditions: NodeConditions;
+  private readonly progress: RingProgress;
+  private readonly states: Impairment[] = [];
+  private readonly current = new Map<Address, Impairment>();
+  /** The nodes that have lost their data at some time. */
+  private readonly rebuilt = new Set<Address>();
+  /** When each ring epoch was first adopted, and its rings once they are computed. */
+  private readonly epochs: { epoch: number; at: number; rings?: TokenRing[] }[] = [{ epoch: 1, at: 0 }];
+
+  constructor(private readonly scenario: Scenario) {
+    const { cluster, network } = scenario;
+    this.recoveryTicks = Math.max(RECOVERY_TICKS, 2 * cluster.store!.operationTimeoutTicks);
+    this.conditions = new NodeConditions(cluster);
+    this.progress = new RingProgress(cluster, this.conditions);
+    const own = ['joined', 'clientStarted', 'clientCrashed'];
+    this.kinds = [...new Set([...this.conditions.kinds, ...this.progress.kinds, ...own])];
+    const founders = startingNodes(cluster);
+    for (const node of allNodes(cluster.nodes))
+      this.setState(node, 0, founders.includes(node) ? 'starting' : 'down');
+    const { loss } = network;
+    if (loss !== undefined && loss.probability > 0) {
+      const cause = { id: 'network.loss', at: 0, link: { loss: loss.probability } };
+      const period = { from: loss.firstTick, until: loss.lastTick };
+      this.states.push({ hosts: 'all', ...period, cause: { ...cause, rule: cause } });
+    }
+  }
+
+  on(event: EventView): void {
+    const { kind, node, time } = event;
+    this.conditions.on(event);
+    this.progress.on(event);
+    if (kind === 'crashed' || kind === 'stopped' || kind === 'clientCrashed') this.setState(node, time, 'down');
+    else if (kind === 'paused') this.setState(node, time, 'paused');
+    else if (kind === 'resumed' || kind === 'clientStarted') this.setState(node, time);
+    else if (kind === 'rebuilt') this.rebuilt.add(node);
+    else if (kind === 'ringChanged') {
+      const { epoch } = event.data as RingChangedEvent;
+      if (epoch > this.epochs.at(-1)!.epoch) this.epochs.push({ epoch, at: time });
+    } else {
+      const state = this.current.get(node)?.cause;
+      const ready = hasWal(this.scenario.cluster.storage) ? 'recovered' : 'joined';
+      if (state === (kind === 'started' ? 'down' : kind === ready && 'starting')) this.setState(node, time);
+    }
+  }
+
+  /** Returns every impairment of the run so far. */
+  impairments({ plan }: RunRecord): Impairment[] {
+    return [...this.states, ...impairmentsOf(plan.faults, this.scenario)];
+  }
+
+  /** Returns the impairments that have not ended. */
+  lasting(run: RunRecord): Impairment[] {
+    return this.during(this.impairments(run), { from: Infinity, until: Infinity });
+  }
+
+  /** Returns the first tick, from `now` on, at which no fault that has ended excuses an error of a client. */
+  recoveredAt(run: RunRecord, now: number, client: Address): number {
+    const recent = this.during(this.impairments(run), { from: now, until: now });
+    const isHealthy = this.healthyDespite(recent);
+    if (this.mustServe(undefined, { from: now, until: now }, isHealthy) && isHealthy(client)) return now;
+    return Math.max(now, ...recent.map((each) => this.endOf(each) + 1).filter(Number.isFinite));
+  }
+
+  /** The tick from which an impairment no longer counts. */
+  endOf({ until, cause }: Impairment): number {
+    return until + (cause === 'starting' ? FORMATION_TICKS : this.recoveryTicks);
+  }
+
+  /** Selects the impairments that count during a period. Tolerable slowdowns do not. */
+  during(all: readonly Impairment[], { from, until }: Period, contention?: Contention): Impairment[] {
+    const active = all.filter((each) => each.from <= until && this.endOf(each) >= from);
+    const spareTicks = spareRoundTripTicks(this.scenario, contention);
+    const isSevere = ({ slowdown }: Impairment) => (slowdown?.ticks ?? Infinity) > spareTicks;
+    const worst = new Map<string, number>();
+    for (const { slowdown } of active.filter((each) => !isSevere(each)))
+      worst.set(slowdown!.of, Math.max(worst.get(slowdown!.of) ?? 0, slowdown!.ticks));
+    const total = [...worst.values()].reduce((sum, ticks) => sum + ticks, 0);
+    const severe = active.filter(isSevere);
+    return total * (severe.length === 0 ? 1 : FAILOVER_FACTOR) > spareTicks ? active : severe;
+  }
+
+  /**
+   * Returns a test for the hosts that some impairments leave healthy.
+   * @param event the ID of the event at which to take the nodes' conditions; the latest by default
+   */
+  healthyDespite(impairments: readonly Impairment[], event?: number): (host: Address) => boolean {
+    const { conditions, rebuilt, epochs } = this;
+    if (spareRoundTripTicks(this.scenario) < 0 || impairments.some(({ hosts }) => hosts === 'all'))
+      return () => false;
+    const impaired = new Set(impairments.flatMap(({ hosts }) => hosts as readonly Address[]));
+    // A rebuild, or the startup from an old backup, may wait for any other node. A node that has
+    // lost its data also rebuilds the ranges that it gains later.
+    const mayWait = (node: Address) =>
+      conditions.of(node, event).length > 0 || (rebuilt.has(node) && epochs.length > 1);
+    const hasImpairedNode = [...impaired].some((host) => !isClient(host));
+    return (host) => !impaired.has(host) && !(hasImpairedNode && mayWait(host));
+  }
+
+  /**
+   * Whether the cluster must serve a key during a period.
+   * @param key undefined for a scan, which needs every key
+   */
+  mustServe(key: string | undefined, period: Period, isHealthy: (node: Address) => boolean): boolean {
+    const { replicas, readQuorum } = this.scenario.cluster.store!;
+    return this.ringsDuring(period).every((ring) => {
+      const owners = ring.owners.map(({ address }) => address);
+      if (!isMajority(owners, isHealthy)) return false;
+      if (key !== undefined) return this.hasQuorum(ring.preferenceList(key, replicas), isHealthy);
+      const missing = owners.filter((owner) => !isHealthy(owner)).length;
+      return missing <= Math.max(0, Math.min(replicas, owners.length) - readQuorum);
+    });
+  }
+
+  /** Whether the healthy nodes can agree on a successor of an epoch's ring. */
+  canDecide(epoch: number, isHealthy: (node: Address) => boolean): boolean {
+    const { replicas, writeQuorum } = this.scenario.cluster.store!;
+    const owners = this.ringsOf(epoch)[0]!.owners.map(({ address }) => address);
+    if (owners.every(isHealthy)) return true;
+    const canVote = (node: Address) => isHealthy(node) && !this.conditions.hasLostVote(node);
+    return writeQuorum > 1 && writeQuorum < replicas && isMajority(owners, canVote);
+  }
+
+  /** Whether the healthy nodes can stream all token ranges that move in an epoch. */
+  canStream(epoch: number, isHealthy: (node: Address) => boolean): boolean {
+    const { replicas } = this.scenario.cluster.store!;
+    const [current, next] = this.ringsOf(epoch) as [TokenRing, TokenRing];
+    const moved = splitRanges(changedRanges(current, next, replicas), [current]);
+    return (
+      [...gainersOf(current, next, replicas)].every(isHealthy) &&
+      moved.every(({ last }) => this.hasQuorum(current.preferenceListAt(last, replicas), isHealthy))
+    );
+  }
+
+  private hasQuorum(replicas: TokenRing['owners'], isHealthy: (node: Address) => boolean): boolean {
+    const { readQuorum, writeQuorum } = this.scenario.cluster.store!;
+    const healthy = replicas.filter(({ address }) => isHealthy(address));
+    return healthy.length >= Math.min(Math.max(readQuorum, writeQuorum), replicas.length);
+  }
+
+  /** Returns the rings that a node may have used during a period. */
+  private ringsDuring({ from, until }: Period): TokenRing[] {
+    const { epochs, recoveryTicks } = this;
+    return epochs
+      .filter(({ at }, i) => at <= until && (epochs[i + 1]?.at ?? Infinity) + recoveryTicks >= from)
+      .flatMap(({ epoch }) => this.ringsOf(epoch));
+  }
+
+  /** Returns an epoch's ring, and the ring that follows its ring change, if it has one. */
+  private ringsOf(epoch: number): TokenRing[] {
+    const known = this.epochs.find((each) => each.epoch === epoch);
+    if (known?.rings !== undefined) return known.rings;
+    const { space, owners = [] } = ringPlan(this.scenario.cluster);
+    const version = epoch === 1 ? undefined : this.progress.versionAt(epoch);
+    const current = version?.current ?? ringOf(space, owners);
+    const rings = [current, version?.next ?? current];
+    if (known !== undefined) known.rings = rings;
+    return rings;
+  }
+
+  private setState(host: Address, time: number, cause?: Impairment['cause']): void {
+    const earlier = this.current.get(host);
+    if (earlier !== undefined) earlier.until = time;
+    this.current.delete(host);
+    if (cause === undefined) return;
+    const impairment = { hosts: [host], from: time, until: Infinity, cause };
+    this.current.set(host, impairment);
+    this.states.push(impairment);
+  }
+}
+
+function isMajority(nodes: readonly Address[], test: (node: Address) => boolean): boolean {
+  return 2 * nodes.filter(test).length > nodes.length;
+}
