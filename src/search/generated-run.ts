@@ -5,10 +5,16 @@
  */
 
 import { settleTicksOf } from '../analysis/checks/settle-time';
+import { ClusterHealth } from '../analysis/state/cluster-health';
 import type { Application } from '../experiment/application';
 import { type RunEvaluation, RunEvaluator } from '../experiment/run-evaluator';
+import { isBurstRequest } from '../experiment/workload/burst-runner';
+import { clientAddress } from '../node/base/address';
 import type { EventSink, EventView } from '../node/base/events';
-import type { Scenario } from '../scenario/model/scenario';
+import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
+import type { StoreAnsweredEvent } from '../node/messages/store-events';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isConvergenceCheck } from './convergence-checks';
 import { type Coverage, EventCoverage } from './coverage';
@@ -26,6 +32,13 @@ import { endingAt } from './shrink/times';
 const RETRIES = 10;
 /** Maximum number of keys that are read at the end of a run. */
 const FINAL_READS_MAX = 1000;
+/** The time over which the final requests of a client are spread. */
+const PROBE_TICKS = 100;
+/** How often, within their time limit, a run checks whether its final requests have ended. */
+const RESPONSE_POLLS = 50;
+
+/** A part of a run. It yields ticks as `direct` does, and returns the tick at which it ended. */
+type Phase = Generator<number, number, void>;
 
 export type SearchEvaluation = Pick<RunEvaluation, 'unmet' | 'expected'>;
 
@@ -40,7 +53,12 @@ export class GeneratedRun {
   private readonly kinds: GeneratedScenario['kinds'];
   private readonly evaluator: RunEvaluator;
   private readonly events: EventCoverage;
+  private readonly shape: GeneratedScenario['shape'];
+  /** Undefined unless the run checks availability. */
+  private readonly health: ClusterHealth | undefined;
   private readonly keys = new Set<string>();
+  /** The number of scripted operations and burst requests that have ended. */
+  private responses = 0;
 
   /** @param written the scenario without generated faults */
   constructor(
@@ -48,13 +66,25 @@ export class GeneratedRun {
     seed: string,
     options?: GenerateOptions,
   ) {
-    ({ scenario: this.scenario, kinds: this.kinds } = generate(written, seed, options));
+    ({
+      scenario: this.scenario,
+      kinds: this.kinds,
+      shape: this.shape,
+    } = generate(written, seed, options));
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
     const on = ({ data }: EventView) => {
       if (this.keys.size < FINAL_READS_MAX) this.keys.add((data as { readonly key: string }).key);
     };
-    this.sinks = [...this.evaluator.sinks, this.events, { kinds: ['invoked'], on }];
+    const isAvailable = this.scenario.expect.some(({ check }) => check === 'healthyQuorumServes');
+    this.health = isAvailable ? new ClusterHealth(this.scenario) : undefined;
+    this.sinks = [
+      ...this.evaluator.sinks,
+      ...(this.health === undefined ? [] : [this.health]),
+      this.events,
+      { kinds: ['invoked'], on },
+      { kinds: ['completed', 'answered', 'scanned'], on: this.onResponse.bind(this) },
+    ];
   }
 
   /**
@@ -66,9 +96,8 @@ export class GeneratedRun {
     const purgeTicks =
       (cluster.store?.graceTicks ?? 0) + RETRIES * (cluster.store?.offerRetryTicks ?? Infinity);
     const pollTicks = Math.ceil(Math.min(purgeTicks, settleTicksOf(this.scenario) / 4));
-    const readTicks = 2 * (cluster.store?.operationTimeoutTicks ?? 0) + 1;
+    const phases = [this.readAllKeys.bind(this), this.probe.bind(this)];
     let wasSettled = false;
-    let hasRead = false;
     let tick = this.written.durationTicks + pollTicks;
     while (tick < durationTicks) {
       yield tick;
@@ -78,8 +107,8 @@ export class GeneratedRun {
       const isQuiescent: boolean = isSettled && wasSettled;
       wasSettled = isSettled;
       if (!isQuiescent) tick += pollTicks;
-      else if (hasRead || !this.addFinalReads(application, tick)) break;
-      else [hasRead, tick] = [true, tick + readTicks];
+      else if (phases.length === 0 || this.keys.size === 0) break;
+      else for (const phase of phases.splice(0)) tick = yield* phase(application, tick);
     }
     const end = Math.min(tick, durationTicks);
     yield end;
@@ -96,11 +125,14 @@ export class GeneratedRun {
 
   /**
    * Reads every key that the run used. The reads wait until the cluster is quiescent, because read
-   * repair could otherwise hide replicas that never converge. Returns false if there are no keys.
+   * repair could otherwise hide replicas that never converge.
    */
-  private addFinalReads(application: Application, at: number): boolean {
-    const { workload } = this.scenario;
-    if ('course' in workload || this.keys.size === 0) return false;
+  private *readAllKeys(application: Application, at: number): Phase {
+    const { workload, cluster } = this.scenario;
+    if ('course' in workload) return at;
+    const isHealthy = this.health?.healthyDespite(this.health.lasting(application.run()));
+    const coordinator =
+      this.shape === 'liveness' ? startingNodes(cluster).find(isHealthy!) : undefined;
     const reads = [...this.keys].map((key, i): OperationStep => {
       return {
         id: `final read ${workload.operations.length + i + 1}`,
@@ -108,12 +140,66 @@ export class GeneratedRun {
         operation: 'read',
         key,
         value: '',
+        ...(coordinator === undefined ? {} : { coordinator }),
       };
     });
     for (const read of reads) application.addOperation(read);
     const operations = [...workload.operations, ...reads];
     this.scenario = { ...this.scenario, workload: { ...workload, operations } };
-    return true;
+    return yield* this.awaitResponses(
+      reads.length,
+      at,
+      2 * cluster.store!.operationTimeoutTicks + 1,
+    );
+  }
+
+  /**
+   * Makes the first client read, write and scan every key, once the faults that have ended no longer
+   * excuse any error.
+   */
+  private *probe(application: Application, now: number): Phase {
+    const { health, scenario } = this;
+    const { workload, faults, durationTicks } = scenario;
+    if (health === undefined || 'course' in workload || workload.clients === undefined) return now;
+    const client = clientAddress(1);
+    const at = health.recoveredAt(application.run(), now, client);
+    if (at >= durationTicks) return now;
+    const scan = (workload.clients.libraryCount ?? 0) > 0;
+    const keys = [...this.keys];
+    const step: FaultStep = {
+      id: `final requests ${faults.length + 1}`,
+      at,
+      burst: [client],
+      keys,
+      operations: ['read', 'put'],
+      overTicks: PROBE_TICKS,
+      scan,
+    };
+    application.addFault(step);
+    this.scenario = { ...scenario, faults: [...faults, step] };
+    return yield* this.awaitResponses(
+      2 * keys.length + Number(scan),
+      at,
+      PROBE_TICKS + CALL_TIMEOUT_TICKS + 1,
+    );
+  }
+
+  /** Runs until a number of final requests have ended, or for at most `limitTicks`. */
+  private *awaitResponses(count: number, from: number, limitTicks: number): Phase {
+    const awaited = this.responses + count;
+    const end = Math.min(from + limitTicks, this.scenario.durationTicks);
+    let tick = from;
+    while (tick < end && this.responses < awaited) {
+      tick = Math.min(end, tick + Math.ceil(limitTicks / RESPONSE_POLLS));
+      yield tick;
+    }
+    return tick;
+  }
+
+  private onResponse({ kind, data }: EventView): void {
+    const { client, request } = data as StoreAnsweredEvent;
+    if (kind === 'scanned' || (kind === 'completed' ? client === 0 : isBurstRequest(request)))
+      this.responses++;
   }
 
   /**

@@ -15,11 +15,14 @@ expect: [healthyQuorumServes]`);
 
 function eventsOf(faults: string, kinds: string[]): EventView[] {
   const events: EventView[] = [];
-  simulate(scenarioWith(faults), '1', [{ kinds, on: (event) => event.time >= 3000 && events.push({ ...event }) }]);
+  simulate(scenarioWith(faults), '1', [
+    { kinds, on: (event) => event.time >= 3000 && events.push({ ...event }) },
+  ]);
   return events;
 }
 
-const STOP = '{ at: 3s, burst: { clients: [c2] } }, { at: 3015ms, stop: { nodes: n2, restartAfter: 1s } }';
+const STOP =
+  '{ at: 3s, burst: { clients: [c2] } }, { at: 3015ms, stop: { nodes: n2, restartAfter: 1s } }';
 
 test('a node that is stopped answers its requests before it exits, and restarts after the exit', () => {
   const events = eventsOf(STOP, ['answered', 'stopped', 'started', 'left']);
@@ -35,7 +38,8 @@ test('the resolved plan of a stop and a burst replays the run', () => {
 });
 
 test('a burst spreads its operations over its keys and its duration', () => {
-  const burst = '{ at: 3s, burst: { clients: [c1], keys: [a, b], operations: [put, read], over: 1s, scan: true } }';
+  const burst =
+    '{ at: 3s, burst: { clients: [c1], keys: [a, b], operations: [put, read], over: 1s, scan: true } }';
   const events = eventsOf(burst, ['asked', 'scanned']);
   expect(events.filter(({ kind }) => kind === 'asked')).toMatchObject([
     { time: 3000, data: { operation: 'put', key: 'a' } },
@@ -44,7 +48,9 @@ test('a burst spreads its operations over its keys and its duration', () => {
     { time: 3750, data: { operation: 'read', key: 'b' } },
   ]);
   expect(events.filter(({ kind }) => kind === 'scanned')).toMatchObject([{ data: { error: '' } }]);
-  expect(runScenario(scenarioWith(burst)).expected[0]!.verdict.reason).toBe('7 requests were answered, and none failed');
+  expect(runScenario(scenarioWith(burst)).expected[0]!.verdict.reason).toBe(
+    '7 requests were answered, and none failed',
+  );
 });
 
 test.each([

@@ -8,7 +8,12 @@ import { type Address, isClient } from '../../node/base/address';
 import type { EventSink, EventView } from '../../node/base/events';
 import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
 import { ringOf } from '../../node/ring/placement/initial-ring';
-import { changedRanges, gainersOf, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
+import {
+  changedRanges,
+  gainersOf,
+  splitRanges,
+  type TokenRing,
+} from '../../node/ring/placement/token-ring';
 import { hasWal } from '../../node/storage/storage-options';
 import { allNodes, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -39,7 +44,10 @@ export interface Period {
 export type Contention = keyof typeof ROUND_TRIPS_PER_TIMEOUT;
 
 /** Returns how many ticks faults may add to a round trip before its nodes count as impaired. */
-export function spareRoundTripTicks({ cluster: { store, storage }, network, disk }: Scenario, contention: Contention = 'contended'): number {
+export function spareRoundTripTicks(
+  { cluster: { store, storage }, network, disk }: Scenario,
+  contention: Contention = 'contended',
+): number {
   const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
   const limit = (store?.operationTimeoutTicks ?? 0) / ROUND_TRIPS_PER_TIMEOUT[contention];
@@ -57,7 +65,9 @@ export class ClusterHealth implements EventSink {
   /** The nodes that have lost their data at some time. */
   private readonly rebuilt = new Set<Address>();
   /** When each ring epoch was first adopted, and its rings once they are computed. */
-  private readonly epochs: { epoch: number; at: number; rings?: TokenRing[] }[] = [{ epoch: 1, at: 0 }];
+  private readonly epochs: { epoch: number; at: number; rings?: TokenRing[] }[] = [
+    { epoch: 1, at: 0 },
+  ];
 
   constructor(private readonly scenario: Scenario) {
     const { cluster, network } = scenario;
@@ -81,7 +91,8 @@ export class ClusterHealth implements EventSink {
     const { kind, node, time } = event;
     this.conditions.on(event);
     this.progress.on(event);
-    if (kind === 'crashed' || kind === 'stopped' || kind === 'clientCrashed') this.setState(node, time, 'down');
+    if (kind === 'crashed' || kind === 'stopped' || kind === 'clientCrashed')
+      this.setState(node, time, 'down');
     else if (kind === 'paused') this.setState(node, time, 'paused');
     else if (kind === 'resumed' || kind === 'clientStarted') this.setState(node, time);
     else if (kind === 'rebuilt') this.rebuilt.add(node);
@@ -91,7 +102,8 @@ export class ClusterHealth implements EventSink {
     } else {
       const state = this.current.get(node)?.cause;
       const ready = hasWal(this.scenario.cluster.storage) ? 'recovered' : 'joined';
-      if (state === (kind === 'started' ? 'down' : kind === ready && 'starting')) this.setState(node, time);
+      if (state === (kind === 'started' ? 'down' : kind === ready && 'starting'))
+        this.setState(node, time);
     }
   }
 
@@ -109,7 +121,8 @@ export class ClusterHealth implements EventSink {
   recoveredAt(run: RunRecord, now: number, client: Address): number {
     const recent = this.during(this.impairments(run), { from: now, until: now });
     const isHealthy = this.healthyDespite(recent);
-    if (this.mustServe(undefined, { from: now, until: now }, isHealthy) && isHealthy(client)) return now;
+    if (this.mustServe(undefined, { from: now, until: now }, isHealthy) && isHealthy(client))
+      return now;
     return Math.max(now, ...recent.map((each) => this.endOf(each) + 1).filter(Number.isFinite));
   }
 
@@ -119,7 +132,11 @@ export class ClusterHealth implements EventSink {
   }
 
   /** Selects the impairments that count during a period. Tolerable slowdowns do not. */
-  during(all: readonly Impairment[], { from, until }: Period, contention?: Contention): Impairment[] {
+  during(
+    all: readonly Impairment[],
+    { from, until }: Period,
+    contention?: Contention,
+  ): Impairment[] {
     const active = all.filter((each) => each.from <= until && this.endOf(each) >= from);
     const spareTicks = spareRoundTripTicks(this.scenario, contention);
     const isSevere = ({ slowdown }: Impairment) => (slowdown?.ticks ?? Infinity) > spareTicks;
@@ -152,7 +169,11 @@ export class ClusterHealth implements EventSink {
    * Whether the cluster must serve a key during a period.
    * @param key undefined for a scan, which needs every key
    */
-  mustServe(key: string | undefined, period: Period, isHealthy: (node: Address) => boolean): boolean {
+  mustServe(
+    key: string | undefined,
+    period: Period,
+    isHealthy: (node: Address) => boolean,
+  ): boolean {
     const { replicas, readQuorum } = this.scenario.cluster.store!;
     return this.ringsDuring(period).every((ring) => {
       const owners = ring.owners.map(({ address }) => address);

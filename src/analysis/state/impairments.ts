@@ -48,8 +48,10 @@ class Timeline {
     else if ('heal' in step) this.onHeal(step);
     else if ('disk' in step) this.onDisk(step);
     else if ('clock' in step) this.onClock(step);
-    else if ('stop' in step) for (const node of listed(step.stop)) this.set(`boot ${node}`, step, [node]);
-    else if ('start' in step) for (const node of listed(step.start)) this.set(`boot ${node}`, step, []);
+    else if ('stop' in step)
+      for (const node of listed(step.stop)) this.set(`boot ${node}`, step, [node]);
+    else if ('start' in step)
+      for (const node of listed(step.start)) this.set(`boot ${node}`, step, []);
     else if ('lose' in step) this.disturb(step, [step.lose.from]);
     else if (isIncident(step) && 'clone' in step) this.disturb(step, listed(step.clone));
   }
@@ -59,7 +61,9 @@ class Timeline {
     const ends = [from, to].filter((end) => end !== undefined);
     const hosts = ends.length === 2 ? outsideLargest(ends) : ends[0] && listed(ends[0]);
     const isDelay = link.delay !== undefined && Object.keys(link).length === 1;
-    const slowdown = isDelay ? ({ of: 'link', ticks: 2 * typicalTicks(link.delay) } as const) : undefined;
+    const slowdown = isDelay
+      ? ({ of: 'link', ticks: 2 * typicalTicks(link.delay) } as const)
+      : undefined;
     this.set(`link ${step.id}`, step, hosts ?? 'all', slowdown);
   }
 
@@ -73,7 +77,8 @@ class Timeline {
     const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot } = step;
     for (const node of listed(step.disk)) {
       const set = (name: string, amount: number | undefined, slowdown?: Slowdown) => {
-        if (amount !== undefined) this.set(`${name} ${node}`, step, amount > 0 ? [node] : [], slowdown);
+        if (amount !== undefined)
+          this.set(`${name} ${node}`, step, amount > 0 ? [node] : [], slowdown);
       };
       // A durable write is an append and an fsync.
       set('slow', slowTicks, { of: 'slowTicks', ticks: 2 * (slowTicks ?? 0) });
@@ -92,7 +97,11 @@ class Timeline {
     const nodes = listed(step.clock).filter((node) => !isClient(node));
     for (const node of nodes) {
       const offset = this.offsetOf(node, at) + stepTicks;
-      this.clocks.set(node, { offset, driftPpm: driftPpm ?? this.clocks.get(node)?.driftPpm ?? 0, at });
+      this.clocks.set(node, {
+        offset,
+        driftPpm: driftPpm ?? this.clocks.get(node)?.driftPpm ?? 0,
+        at,
+      });
     }
     this.disturb(step, nodes);
     const all = Array.from({ length: this.cluster.nodes }, (_, i) => i + 1);
@@ -111,7 +120,12 @@ class Timeline {
   }
 
   /** Ends the impairment with this name, and begins a new one unless `hosts` is empty. */
-  private set(name: string, cause: ResolvedFault, hosts: Impairment['hosts'], slowdown?: Slowdown): void {
+  private set(
+    name: string,
+    cause: ResolvedFault,
+    hosts: Impairment['hosts'],
+    slowdown?: Slowdown,
+  ): void {
     const earlier = this.open.get(name);
     // Messages and disk operations that began before the end are still slow.
     if (earlier !== undefined) earlier.until = cause.at + (earlier.slowdown?.ticks ?? 0);

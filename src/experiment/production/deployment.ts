@@ -110,8 +110,8 @@ export class Deployment {
     };
     runOn(program.host, 0, 'sigterm', () => {
       program.stop(() => {
- kernel.at(kernel.now, 'faults', exit);
-});
+        kernel.at(kernel.now, 'faults', exit);
+      });
     });
   }
 

@@ -107,7 +107,11 @@ export class LibraryClient implements Program {
       const call = { kind: 'scan', from: 0, count: SCAN_COUNT } as const;
       client.submit(request, call, CALL_TIMEOUT_TICKS, ({ outcome, reason }) => {
         const error = outcome === 'ok' ? '' : reason || 'timeout';
-        const event: ScannedEvent = { kind: 'scanned', ticks: host.monotonicNow() - startedAt, error };
+        const event: ScannedEvent = {
+          kind: 'scanned',
+          ticks: host.monotonicNow() - startedAt,
+          error,
+        };
         host.record(event);
       });
     });

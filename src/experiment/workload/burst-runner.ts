@@ -23,11 +23,12 @@ export class BurstRunner {
 
   begin(burst: Faults['burst']): void {
     const { kernel } = this;
- const clients = burst.burst.filter((client) => kernel.isUp(client));
+    const clients = burst.burst.filter((client) => kernel.isUp(client));
     const { keys = ['hot'], operations = ['increment'], overTicks = 0 } = burst;
- const { count = keys.length * operations.length } = burst;
+    const { count = keys.length * operations.length } = burst;
     for (const client of clients) {
-      if (burst.scan === true) this.deployment.clients.get(client)!.scan(FIRST_REQUEST + ++this.sent);
+      if (burst.scan === true)
+        this.deployment.clients.get(client)!.scan(FIRST_REQUEST + ++this.sent);
       for (let i = 0; i < count; i++) {
         const operation = operations[Math.floor(i / keys.length) % operations.length]!;
         kernel.at(kernel.now + Math.floor((i * overTicks) / count), 'application', () => {

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../node/base/address';
 import type { LogOptions } from '../../node/storage/storage-options';
-import type { StoreOptions } from '../../node/store/store';
+import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';

@@ -39,7 +39,8 @@ export function requirePreset({ cluster, tickMicros, workload, faults }: Scenari
 
 function requireBurst(step: Faults['burst'] & StepName, workload: Scenario['workload']): void {
   const place = itemAt('faults', step.id);
-  const { count = 0, libraryCount = 0 } = ('clients' in workload ? workload.clients : undefined) ?? {};
+  const { count = 0, libraryCount = 0 } =
+    ('clients' in workload ? workload.clients : undefined) ?? {};
   if (step.keys?.length === 0 || step.operations?.length === 0)
     throw new InputError(place, '`keys` and `operations` cannot be empty');
   for (const key of step.keys ?? []) requireKeyAndValue(place, key, '');
@@ -48,6 +49,9 @@ function requireBurst(step: Faults['burst'] & StepName, workload: Scenario['work
     if (number < 1 || number > count)
       throw new InputError(place, `${nodeName(host)} is not a client; see \`workload.clients\``);
     if (step.scan === true && number > libraryCount)
-      throw new InputError(place, `${nodeName(host)} cannot scan; raise \`workload.libraryClients\``);
+      throw new InputError(
+        place,
+        `${nodeName(host)} cannot scan; raise \`workload.libraryClients\``,
+      );
   }
 }

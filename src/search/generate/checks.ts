@@ -3,6 +3,8 @@
 import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
+import { isConvergenceCheck } from '../convergence-checks';
+import type { RunShape } from './run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
@@ -20,6 +22,22 @@ export function checksOf(scenario: Scenario): Expectation[] {
   );
   const checks = [...own, ...added].filter((each) => isGuarantee(each, scenario));
   return [...goals, ...checks.map((each) => withLongerDeadline(each, scenario))];
+}
+
+/**
+ * Adds the availability check. A liveness run loses the checks that need every node to recover,
+ * and requires only the ring changes that its healthy nodes can finish.
+ */
+export function withAvailabilityChecks(
+  checks: readonly Expectation[],
+  shape: RunShape,
+): Expectation[] {
+  const kept = checks.flatMap((each): Expectation[] => {
+    if (each.check === 'healthyQuorumServes') return [];
+    if (shape !== 'liveness' || !isConvergenceCheck(each.check)) return [each];
+    return each.check === 'ringChangesFinish' ? [{ ...each, healthyOnly: true }] : [];
+  });
+  return [...kept, { check: 'healthyQuorumServes' }];
 }
 
 /** Returns the names of the scenario's checks that a search with generated faults does not evaluate. */

@@ -1,5 +1,6 @@
 /** The definition of a kind of generated fault, and helpers that several kinds share. */
 
+import type { Contention } from '../../analysis/state/cluster-health';
 import type { Address } from '../../node/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
@@ -10,12 +11,18 @@ import { oneOf, someOf } from './random-choice';
 export interface FaultTargets {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
+  /** The nodes whose fault never ends. `nodes` omits them, so that no other fault ends it. */
+  readonly outsiders: readonly Address[];
+  /** An outsider that may be removed from the ring. */
+  readonly removable: Address | undefined;
   /** The nodes whose disks a generated fault may wipe. */
   readonly wipeable: readonly Address[];
   /** The nodes that a generated fault may stop permanently. */
   readonly expendable: readonly Address[];
   /** The node that repeated faults concentrate on. */
   readonly victim: Address;
+  /** Returns a key with the given prefix, if possible one whose primary replica is `node`. */
+  readonly keyOn: (node: Address, prefix: string) => string;
   /** The address of a node that may be added to the cluster; undefined if none may be. */
   readonly newcomer: Address | undefined;
   /** A sample of the workload's keys. */
@@ -37,6 +44,12 @@ export interface FaultTargets {
   readonly spareOwners: number;
   /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
   readonly shortTicks: number;
+  /** The most that faults may add to a round trip without excusing errors; at least 1. */
+  readonly spareTicks: Readonly<Record<Contention, number>>;
+  /** The earliest tick at which a fault may start. */
+  readonly firstTick: number;
+  /** The tick by which every temporary fault must have ended. */
+  readonly lastTick: number;
 }
 
 /** The start tick and duration of one fault. */

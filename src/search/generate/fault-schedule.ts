@@ -14,11 +14,24 @@ import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { logUniform, oneOf } from './random-choice';
 import { RING_KINDS } from './ring-kinds';
+import type { RunShape } from './run-shape';
+import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
 import type { FaultClass } from '../fault-tolerance';
 
-const KINDS: FaultKinds = { ...BASIC_KINDS, ...RING_KINDS, ...INCIDENT_KINDS, ...MEMBERSHIP_KINDS };
+const KINDS: FaultKinds = {
+  ...BASIC_KINDS,
+  ...RING_KINDS,
+  ...INCIDENT_KINDS,
+  ...MEMBERSHIP_KINDS,
+  ...SERVING_KINDS,
+};
 /** The name of every kind of generated fault. */
-export const FAULT_KIND_NAMES = Object.keys(KINDS);
+export const FAULT_KIND_NAMES = Object.keys({
+  ...KINDS,
+  ...SINGLE_FAULTS,
+  ...SINGLE_FAULT_LOADS,
+  ...LASTING_FAULTS,
+});
 
 /** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
@@ -35,16 +48,13 @@ const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 export interface FaultSettings {
   /** Prepended to every step ID. */
   readonly prefix: string;
+  readonly shape: RunShape;
   readonly targets: FaultTargets;
   readonly classes: ReadonlySet<FaultClass>;
   /** Whether faults may start or restart nodes. */
   readonly mayStartNodes: boolean;
   /** Kinds that every run enables, because one of its checks has nothing to examine without them. */
   readonly required: readonly string[];
-  /** The earliest tick at which a fault may start. */
-  readonly firstTick: number;
-  /** The tick by which every temporary fault must have ended. */
-  readonly lastTick: number;
   /**
    * The base duration, in ticks, from which the lengths of faults and the gaps between them are
    * derived.
@@ -73,12 +83,14 @@ interface Period {
  * does not change the faults of another.
  */
 export function generateFaults(random: RandomRoot, settings: FaultSettings): GeneratedFaults {
-  const { targets, classes, required, mayStartNodes } = settings;
-  const focus = pickFocus(random.stream('search: focus'), targets, classes);
+  const { shape, targets, classes, mayStartNodes } = settings;
+  const { table, required } = kindsFor(random.stream('search: main fault'), settings);
+  const isSingle = shape === 'single fault';
+  const focus = isSingle ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
   const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
-  for (const [name, kind] of Object.entries(KINDS)) {
+  for (const [name, kind] of Object.entries(table)) {
     const { focuses = [], conflicts, faultClass, appliesTo } = kind;
     if (faultClass !== undefined && !classes.has(faultClass)) continue;
     if (appliesTo?.(targets) === false) continue;
@@ -89,7 +101,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     const periods = isEnabled ? periodsOf(draw, kind, role === 'main', settings) : [];
     const ids = periods.flatMap((period, i) => {
       const id = `${settings.prefix}${name} ${i + 1}`;
-      const since = periods[i - 1]?.at ?? settings.firstTick;
+      const since = periods[i - 1]?.at ?? targets.firstTick;
       const own = random.stream(`search: ${name} ${i + 1}`);
       const fault = kind.steps(own, { id, since, ...period }, targets);
       if (period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
@@ -98,8 +110,25 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     });
     kinds.set(name, ids);
   }
-  const last = blackout(random, settings);
+  const last = isSingle ? [] : blackout(random, settings);
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
+}
+
+/** Returns the kinds that a run of this shape may have, and those that it must have. */
+function kindsFor(
+  draw: Stream,
+  { shape, required }: FaultSettings,
+): { table: FaultKinds; required: readonly string[] } {
+  if (shape === 'recovery') return { table: KINDS, required };
+  const isSingle = shape === 'single fault';
+  const [name, kind] = oneOf(draw, Object.entries(isSingle ? SINGLE_FAULTS : LASTING_FAULTS));
+  // A distant node and a join matter most in combination with other load and faults.
+  const partner =
+    name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];
+  return {
+    table: { [name]: kind, ...(isSingle ? SINGLE_FAULT_LOADS : KINDS) },
+    required: [name, ...partner],
+  };
 }
 
 function startsNodes(step: FaultStep): boolean {
@@ -133,7 +162,7 @@ function periodsOf(
   isMain: boolean,
   settings: FaultSettings,
 ): Period[] {
-  const { firstTick, lastTick } = settings;
+  const { firstTick, lastTick } = settings.targets;
   const scaleTicks = kind.testsDetection === true ? settings.detectionTicks : settings.scaleTicks;
   if (kind.timing === 'once') {
     if (lastTick - firstTick < TICKS_MIN) return [];
@@ -176,9 +205,8 @@ function* consecutivePeriods(draw: Stream, scaleTicks: number): Generator<Period
 function blackout(random: RandomRoot, settings: FaultSettings): FaultStep[] {
   const {
     prefix,
-    targets: { nodes, hasLog },
+    targets: { nodes, hasLog, lastTick },
     classes,
-    lastTick,
     scaleTicks,
   } = settings;
   const draw = random.stream('search: blackout');

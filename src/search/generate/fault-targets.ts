@@ -1,8 +1,11 @@
 /** Determines which nodes, keys and messages the generated faults of a run can target. */
 
+import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
 import { hasWal } from '../../node/storage/storage-options';
 import { protocolOf } from '../../node/membership/protocols';
-import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import type { Address } from '../../node/base/address';
+import { ringOf } from '../../node/ring/placement/initial-ring';
+import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { clientsOf } from '../../scenario/parts/clients';
 import type { Script } from '../../scenario/parts/workload';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -22,12 +25,15 @@ const TARGETS_MAX = 500;
 const FIRST_WRITE_TICKS = 50;
 /** Maximum number of workload keys that faults target. */
 const KEYS_MAX = 20;
+/** The number of keys among which to look for one with a given primary replica. */
+const HOT_KEYS = 100;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 
 export function faultTargetsOf(
   scenario: Scenario,
   random: RandomRoot,
   { classes, lostDisks, lostNodes }: FaultTolerance,
+  window: Pick<FaultTargets, 'firstTick' | 'lastTick'>,
 ): FaultTargets {
   const { cluster, workload, faults, network } = scenario;
   const { store, membership } = cluster;
@@ -57,9 +63,12 @@ export function faultTargetsOf(
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
+    outsiders: [],
+    removable: undefined,
     wipeable: unreliable.slice(0, lostDisks),
     expendable: unreliable.slice(0, maxStopped).filter((node) => node !== introducer),
     victim: oneOf(random.stream('search: victim'), nodes),
+    keyOn: (node, prefix) => keyOn(node, prefix, cluster),
     newcomer: mayGrow ? cluster.nodes + 1 : undefined,
     keys: store === undefined ? [] : keys,
     membershipMessages: protocolOf(membership)
@@ -76,5 +85,40 @@ export function faultTargetsOf(
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
+    spareTicks: {
+      contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
+      uncontended: Math.max(1, spareRoundTripTicks(scenario, 'uncontended')),
+    },
+    ...window,
+  };
+}
+
+function keyOn(node: Address, prefix: string, cluster: Scenario['cluster']): string {
+  const { space, owners = [] } = ringPlan(cluster);
+  const ring = ringOf(space, owners);
+  const keys = Array.from({ length: HOT_KEYS }, (_, i) => `${prefix}${i + 1}`);
+  return keys.find((key) => ring.preferenceList(key, 1)[0]?.address === node) ?? keys[0]!;
+}
+
+/**
+ * Sets a minority aside for a fault that never ends. No other node may then lose its data or stop
+ * permanently.
+ */
+export function withOutsiders(targets: FaultTargets, random: RandomRoot): FaultTargets {
+  const draw = random.stream('search: outsiders');
+  const minority = Math.floor((targets.nodes.length - 1) / 2);
+  const outsiders = someOf(draw, targets.nodes, draw.below(4) === 0 ? minority : 1);
+  const nodes = targets.nodes.filter((node) => !outsiders.includes(node));
+  return {
+    ...targets,
+    nodes,
+    outsiders,
+    removable: targets.spareOwners > 0 ? outsiders[0] : undefined,
+    victim: oneOf(draw, nodes),
+    wipeable: [],
+    expendable: [],
+    // Removing a healthy owner would move keys to an outsider, and block all later ring changes.
+    spareOwners: 0,
+    survivesClockJumps: targets.survivesClockJumps && nodes.length > 3,
   };
 }

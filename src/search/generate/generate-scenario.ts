@@ -13,11 +13,12 @@ import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { RandomRoot } from '../../simulation/random';
 import { withGeneratedCache } from './cache';
-import { checksOf } from './checks';
+import { checksOf, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './clock-jump';
-import { withGeneratedWorkload } from './workload';
+import { promisesAvailability, type RunShape, runShapeOf } from './run-shape';
+import { withGeneratedWorkload, withLibraryClient } from './workload';
 import { type GeneratedFaults, generateFaults } from './fault-schedule';
-import { faultTargetsOf } from './fault-targets';
+import { faultTargetsOf, withOutsiders } from './fault-targets';
 import { maxClockSkew } from './clock-skew';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
@@ -38,6 +39,7 @@ export interface GenerateOptions {
 export interface GeneratedScenario {
   readonly scenario: Scenario;
   readonly kinds: GeneratedFaults['kinds'];
+  readonly shape: RunShape;
 }
 
 const BOOTSTRAP_TICKS = 2000;
@@ -62,8 +64,11 @@ export function generate(
   { beyond = false }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
-  const limited = exceedsTolerance(scenario) ? scenario : withVariedSettings(scenario, random);
-  const { steps, kinds } = faultsFor(scenario, limited, random, beyond);
+  const shape = beyond ? 'recovery' : runShapeOf(scenario, random);
+  const limited = exceedsTolerance(scenario)
+    ? scenario
+    : withVariedSettings(scenario, random, shape);
+  const { steps, kinds } = faultsFor(scenario, limited, random, beyond, shape);
   const joined = kinds.get('late join')?.length ? withNewcomer(limited) : limited;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const generated: Scenario = {
@@ -72,16 +77,29 @@ export function generate(
     durationTicks,
     workload: withTtls(joined.workload, steps, random),
     faults: [...scenario.faults, ...steps],
-    expect: checksOf(joined),
+    expect: keepsAvailability(scenario, joined)
+      ? withAvailabilityChecks(checksOf(joined), shape)
+      : checksOf(joined).filter(({ check }) => check !== 'healthyQuorumServes'),
     expectFailure: [],
     rubric: undefined,
   };
-  return { scenario: generated, kinds };
+  return { scenario: generated, kinds, shape };
 }
 
-function withVariedSettings(scenario: Scenario, random: RandomRoot): Scenario {
+/** Whether a run has the time limits with which the scenario's settings guarantee availability. */
+function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario): boolean {
+  const before = written.cluster.store;
+  return (
+    promisesAvailability(written) &&
+    store!.operationTimeoutTicks === before!.operationTimeoutTicks &&
+    store!.graceTicks === before!.graceTicks
+  );
+}
+
+function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
-  return withoutRepair(withSmallLimits(loaded, random, roundTripTicksOf(scenario)), random);
+  const served = shape === 'recovery' ? loaded : withLibraryClient(loaded);
+  return withoutRepair(withSmallLimits(served, random, roundTripTicksOf(scenario), shape), random);
 }
 
 /**
@@ -93,6 +111,7 @@ function faultsFor(
   limited: Scenario,
   random: RandomRoot,
   beyond: boolean,
+  shape: RunShape,
 ): GeneratedFaults {
   const { cluster, expect, durationTicks } = scenario;
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario);
@@ -101,22 +120,32 @@ function faultsFor(
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
   // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
   const disturbsBootstrap =
-    cluster.preset !== undefined && random.stream('search: bootstrap').below(8) === 0;
+    cluster.preset !== undefined &&
+    shape === 'recovery' &&
+    random.stream('search: bootstrap').below(8) === 0;
   const formedTick =
     cluster.preset === undefined ? startTick(scenario, nodes) + detectionTicks : BOOTSTRAP_TICKS;
   // Without an introducer, a node that has not joined yet never can.
   const waitsForCluster = cluster.preset === undefined ? !mayStartNodes : !disturbsBootstrap;
   const lostNodes = disturbsBootstrap && !beyond ? 0 : tolerance.lostNodes;
+  const targets = faultTargetsOf(
+    limited,
+    random,
+    { ...tolerance, lostNodes },
+    {
+      firstTick: waitsForCluster ? formedTick : 0,
+      // End the faults early, so that clients keep running afterward and can observe whether their
+      // writes survived.
+      lastTick: Math.floor(durationTicks * 0.75),
+    },
+  );
   return generateFaults(random, {
     prefix: prefixFor(scenario.faults),
-    targets: faultTargetsOf(limited, random, { ...tolerance, lostNodes }),
+    shape,
+    targets: shape === 'liveness' ? withOutsiders(targets, random) : targets,
     classes: tolerance.classes,
     mayStartNodes,
     required: expect.some(({ check }) => check === 'failedRemoved') ? ['permanent crash'] : [],
-    firstTick: waitsForCluster ? formedTick : 0,
-    // End the faults early, so that clients keep running afterward and can observe whether their
-    // writes survived.
-    lastTick: Math.floor(durationTicks * 0.75),
     scaleTicks: Math.min(detectionTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity)),
     detectionTicks,
   });

@@ -7,6 +7,7 @@ import { numberIn, withNumbers } from '../../scenario/parts/field-ranges';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { logUniform } from './random-choice';
+import type { RunShape } from './run-shape';
 
 /** How many consecutive failure detections a run should have time for. */
 const DETECTIONS = 8;
@@ -19,6 +20,8 @@ interface Limit {
   readonly min: Size;
   /** Upper bound of the generated value; the scenario's own value by default. */
   readonly max?: number;
+  /** Whether a lower value makes requests fail, so that runs that test availability keep it. */
+  readonly causesErrors?: true;
 }
 
 /**
@@ -29,11 +32,15 @@ const LIMITS: readonly Limit[] = [
   // Frequent snapshots let even a short run exercise WAL compaction and crashes during it.
   { field: ['cluster', 'storage', 'snapshotEvery'], min: 2, max: 60 },
   // A short timeout makes operations time out.
-  { field: ['cluster', 'store', 'operationTimeoutTicks'], min: { roundTrips: 2 } },
+  {
+    field: ['cluster', 'store', 'operationTimeoutTicks'],
+    min: { roundTrips: 2 },
+    causesErrors: true,
+  },
   // A short retry interval makes nodes send re-replicated records and hints more than once.
   { field: ['cluster', 'store', 'offerRetryTicks'], min: { roundTrips: 1 } },
   // A short grace period makes nodes purge tombstones while writes are in flight.
-  { field: ['cluster', 'store', 'graceTicks'], min: { roundTrips: 2 } },
+  { field: ['cluster', 'store', 'graceTicks'], min: { roundTrips: 2 }, causesErrors: true },
   // A short interval makes anti-entropy run while writes are in flight.
   { field: ['cluster', 'store', 'antiEntropy', 'everyTicks'], min: { roundTrips: 20 } },
   // A short hint window makes hints expire before a failed replica returns.
@@ -55,10 +62,13 @@ export function withSmallLimits(
   scenario: Scenario,
   random: RandomRoot,
   roundTripTicks: number,
+  shape: RunShape,
 ): Scenario {
   const sizeOf = (size: Size) =>
     typeof size === 'number' ? size : size.roundTrips * roundTripTicks;
-  const limited = LIMITS.reduce(
+  const limited = LIMITS.filter(
+    ({ causesErrors }) => shape === 'recovery' || causesErrors !== true,
+  ).reduce(
     (before, { field, min, max = Infinity }) => {
       const low = sizeOf(min);
       const high = Math.min(numberIn(scenario, field) ?? 0, max);

@@ -41,6 +41,16 @@ export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): S
   return { ...scenario, workload: { ...workload, clients } };
 }
 
+/** Makes the first client use the client library, unless some client already does. */
+export function withLibraryClient(scenario: Scenario): Scenario {
+  const { workload } = scenario;
+  if ('course' in workload || (workload.clients!.libraryCount ?? 0) > 0) return scenario;
+  return {
+    ...scenario,
+    workload: { ...workload, clients: { ...workload.clients!, libraryCount: 1 } },
+  };
+}
+
 /**
  * Returns clients for a store scenario that has none. Faults can easily make a few scripted
  * operations fail, which would leave the store checks nothing to examine.

@@ -138,7 +138,10 @@ function* fewerClients(trials: Trials): ShrinkStep<void> {
     return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
   };
   yield* trials.search(bisect(0, workload.clients.count), (count) =>
-    withClients(({ libraryCount = 0 }) => ({ count, ...(libraryCount > count && { libraryCount: count }) })),
+    withClients(({ libraryCount = 0 }) => ({
+      count,
+      ...(libraryCount > count && { libraryCount: count }),
+    })),
   );
   yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>
     withClients(({ keys }) => ({ keys: { ...keys, count } })),
@@ -160,8 +163,10 @@ function* smallerBursts(trials: Trials): ShrinkStep<void> {
       const { faults } = trials.smallest;
       return { ...trials.smallest, faults: faults.with(i, { ...faults[i]!, ...change }) };
     };
-    if (step.keys !== undefined) yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
-    if (step.count !== undefined) yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
+    if (step.keys !== undefined)
+      yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
+    if (step.count !== undefined)
+      yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
   }
 }
 

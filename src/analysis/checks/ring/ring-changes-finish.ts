@@ -98,7 +98,8 @@ export class RingChangesFinish implements EventSink {
     const decidedAt = this.lastChange + settleTicks + 1;
     const problems = this.problems(scope).map((problem) => ({ ...problem, decidedAt }));
     if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
-    if (scope !== undefined) return pass(CHECK, 'every ring change that the healthy nodes can finish has finished');
+    if (scope !== undefined)
+      return pass(CHECK, 'every ring change that the healthy nodes can finish has finished');
     return pass(CHECK, 'every ring change finished, and all live nodes have the newest ring');
   }
 

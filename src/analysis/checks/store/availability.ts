@@ -102,6 +102,9 @@ export class AvailabilityCheck implements EventSink {
   }
 }
 
-export function isAnswered({ outcome, reason }: Pick<StoreCompletedEvent, 'outcome' | 'reason'>): boolean {
+export function isAnswered({
+  outcome,
+  reason,
+}: Pick<StoreCompletedEvent, 'outcome' | 'reason'>): boolean {
   return outcome === 'ok' || (outcome === 'fail' && KEY_STATE_REASONS.includes(reason));
 }

@@ -83,11 +83,13 @@ export class HealthyQuorumServes implements EventSink {
     const violations = this.violations(run, now);
     const { answered, errors } = this;
     const evidence = violations.map(({ event }) => event);
-    if (violations.length > 0) return reportProblems(CHECK, 'fail', violations.map(describe), evidence);
+    if (violations.length > 0)
+      return reportProblems(CHECK, 'fail', violations.map(describe), evidence);
     if (errors.length === ERRORS_MAX)
       return reportProblems(CHECK, 'unknown', [`more than ${ERRORS_MAX} requests failed`], []);
     if (answered === 0) return nothingToCheck(CHECK, 'requests were answered');
-    const failed = errors.length === 0 ? 'none failed' : `${errors.length} failed without a healthy quorum`;
+    const failed =
+      errors.length === 0 ? 'none failed' : `${errors.length} failed without a healthy quorum`;
     return pass(CHECK, `${answered} requests were answered, and ${failed}`);
   }
 
@@ -103,13 +105,25 @@ export class HealthyQuorumServes implements EventSink {
     });
   }
 
-  private begin({ id, time }: EventView, data: StoreAnsweredEvent, node: Address | undefined): void {
+  private begin(
+    { id, time }: EventView,
+    data: StoreAnsweredEvent,
+    node: Address | undefined,
+  ): void {
     const { client, operation, key } = data;
     const what = operation === 'read' ? 'read' : 'write';
     const name = nameOf(data, node);
     this.expire(time);
     if (this.pending.has(name)) return;
-    this.pending.set(name, { client: clientAddress(client), node, what, key, from: time, start: id, event: id });
+    this.pending.set(name, {
+      client: clientAddress(client),
+      node,
+      what,
+      key,
+      from: time,
+      start: id,
+      event: id,
+    });
     const use = this.keys.get(key) ?? { count: 0, contendedAt: -1 };
     this.keys.set(key, use);
     if (++use.count > 1) use.contendedAt = time;
@@ -120,7 +134,8 @@ export class HealthyQuorumServes implements EventSink {
     const request = this.pending.get(nameOf(data, node));
     if (request === undefined) return;
     const { outcome, reason } = data;
-    const isShed = this.overloadedAt >= request.from && (outcome === 'fail' || request.what === 'read');
+    const isShed =
+      this.overloadedAt >= request.from && (outcome === 'fail' || request.what === 'read');
     if (isAnswered(data)) this.answered++;
     else if (!isShed && !LIMIT_REASONS.includes(reason)) {
       if (request.event === request.start) request.event = id;
@@ -131,7 +146,14 @@ export class HealthyQuorumServes implements EventSink {
 
   private onScanned({ id, node: client, time, data }: EventView): void {
     const { ticks, error } = data as ScannedEvent;
-    const scan = { client, node: undefined, what: 'scan', key: undefined, start: id, event: id } as const;
+    const scan = {
+      client,
+      node: undefined,
+      what: 'scan',
+      key: undefined,
+      start: id,
+      event: id,
+    } as const;
     if (error === '') this.answered++;
     else this.addError({ ...scan, from: time - ticks }, time, error);
   }

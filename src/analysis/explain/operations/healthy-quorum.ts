@@ -28,7 +28,9 @@ export function* healthyQuorumLines(scenario: Scenario): Passes<readonly string[
   const faults = [...new Set(recent.map((each) => describeImpairment(each, scenario)))];
   return [
     `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${joinWithAnd(healthy)} were healthy throughout.`,
-    faults.length === 0 ? 'No fault was active or had recently ended.' : 'Active and recent faults:',
+    faults.length === 0
+      ? 'No fault was active or had recently ended.'
+      : 'Active and recent faults:',
     ...faults.slice(-FAULTS_MAX),
   ]
     .flatMap(wrapLine)

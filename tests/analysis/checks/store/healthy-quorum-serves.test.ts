@@ -21,7 +21,10 @@ function verdictOf(faults: string, extra?: string): string {
 describe('if the client library fails every call on one key', () => {
   beforeEach(() => {
     const submit = Reflect.get(ClusterClient.prototype, 'submit');
-    jest.spyOn(ClusterClient.prototype, 'submit').mockImplementation(function (this: ClusterClient, ...call) {
+    jest.spyOn(ClusterClient.prototype, 'submit').mockImplementation(function (
+      this: ClusterClient,
+      ...call
+    ) {
       const [, what, , done] = call;
       if ('key' in what && what.key === 'bad') done(stepResult('unknown', 'stale'));
       else submit.apply(this, call);

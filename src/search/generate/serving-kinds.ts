@@ -1,0 +1,260 @@
+/** Generated faults and loads that test whether a production cluster keeps serving. */
+
+import type { Address } from '../../node/base/address';
+import type { Action, FaultStep } from '../../scenario/model/fault-plan';
+import type { Stream } from '../../simulation/random';
+import {
+  type FaultKind,
+  type FaultKinds,
+  type FaultTargets,
+  isolating,
+  someNodes,
+  type Span,
+} from './fault-kind';
+import { logUniform, oneOf, someOf } from './random-choice';
+
+/** A cluster accepts a step of most clocks as the new time. Steps above 10 s trip the clock guard. */
+const CLOCK_STEP_TICKS = { min: 1_000, max: 3_600_000 };
+/** More requests than a key's recent history or a client's concurrency limit can hold. */
+const BURST_REQUESTS = 150;
+const OVERLOAD_REQUESTS = 700;
+
+const WRITES = ['put', 'put', 'increment', 'increment', 'delete'] as const;
+
+const inProduction = ({ isProduction }: FaultTargets) => isProduction;
+
+const slowDisks: FaultKind = {
+  timing: 'once',
+  appliesTo: inProduction,
+  steps: (draw, { id, at }, { nodes, spareTicks, lastTick }) => [
+    {
+      id,
+      at,
+      disk: { nodes },
+      slowSyncTicks: oneOf(draw, [
+        spareTicks.uncontended,
+        spareTicks.contended,
+        Math.ceil(spareTicks.contended / 4),
+      ]),
+    },
+    { id: `${id} ends`, at: lastTick, disk: { nodes }, slowSyncTicks: 0 },
+  ],
+};
+
+const distantNode: FaultKind = {
+  faultClass: 'delays',
+  timing: 'once',
+  appliesTo: inProduction,
+  steps: (draw, span, { nodes, clients, spareTicks, firstTick, lastTick }) => {
+    const ticks = Math.ceil(spareTicks.contended / oneOf(draw, [2.1, 4, 8]));
+    // This is the node to which the last client sends its requests.
+    const node = nodes.at((clients.length - 1) % nodes.length)!;
+    const whole = { ...span, at: firstTick, ticks: lastTick - firstTick };
+    return slowLinks(whole, node, ticks, nodes);
+  },
+};
+
+const clockStepOnMost: FaultKind = {
+  faultClass: 'clocks',
+  timing: 'once',
+  // A jump needs a majority of correct clocks.
+  conflicts: () => ['clock jump'],
+  appliesTo: inProduction,
+  steps: clockStepSteps,
+};
+
+const clientDisconnect: FaultKind = {
+  appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
+  steps: (draw, { id, since, at }, { clients, shortTicks }) => {
+    const client = oneOf(draw, clients);
+    const trigger = { when: { kind: 'asked', node: client }, first: since, last: at, times: 1 };
+    const restartAfter = logUniform(draw, 1, Math.ceil(shortTicks / 8));
+    return [
+      { id, ...trigger, after: logUniform(draw, 1, 20), crash: { nodes: [client] }, restartAfter },
+    ];
+  },
+};
+
+/** The kinds that any run of a production cluster may have. */
+export const SERVING_KINDS: FaultKinds = {
+  'graceful stop': {
+    faultClass: 'outages',
+    appliesTo: inProduction,
+    steps: (draw, { id, at, ticks }, { nodes }) => [
+      { id, at, stop: someNodes(draw, nodes), restartAfter: ticks },
+    ],
+  },
+  'slow disks on every node': slowDisks,
+  'distant node': distantNode,
+  'clock step on most nodes': clockStepOnMost,
+  'client disconnect': clientDisconnect,
+};
+
+/** A single-fault run has one of these kinds. */
+export const SINGLE_FAULTS: FaultKinds = {
+  'single crash': single((node, ticks) => ({ crash: node, restartAfter: ticks })),
+  'single graceful stop': single((node, ticks) => ({ stop: node, restartAfter: ticks })),
+  'single pause': single((node, ticks) => ({ pause: node, for: ticks })),
+  'single slow link': {
+    timing: 'consecutive',
+    steps: (draw, span, { victim, shortTicks }) =>
+      slowLinks(span, victim, slowTicksOf(draw, shortTicks)),
+  },
+  'single slow disk': {
+    timing: 'consecutive',
+    steps: (draw, { id, at, ticks }, { victim, shortTicks }) => [
+      { id, at, disk: { nodes: [victim] }, slowSyncTicks: slowTicksOf(draw, shortTicks) },
+      { id: `${id} ends`, at: at + ticks, disk: { nodes: [victim] }, slowSyncTicks: 0 },
+    ],
+  },
+  'slow disks on every node': slowDisks,
+  'distant node': distantNode,
+  'clock step on most nodes': clockStepOnMost,
+  overload: {
+    timing: 'once',
+    steps: (draw, { id, at }, { clients }) => {
+      const keys = Array.from({ length: 16 }, (_, i) => `load${i + 1}`);
+      const overTicks = oneOf(draw, [0, 10]);
+      return [{ id, at, burst: [oneOf(draw, clients)], keys, count: OVERLOAD_REQUESTS, overTicks }];
+    },
+  },
+};
+
+/** The loads that a single-fault run may have besides its fault. */
+export const SINGLE_FAULT_LOADS: FaultKinds = {
+  'hot key burst': {
+    timing: 'once',
+    conflicts: () => ['overload'],
+    steps: (draw, { id, at }, { clients, victim, keyOn }) => {
+      // The last clients are those that use a single node each.
+      const burst = clients.slice(-3);
+      const operations = oneOf(draw, [['increment'], ['increment'], ['put']] as const);
+      return [
+        {
+          id,
+          at,
+          burst,
+          keys: [keyOn(victim, 'hot')],
+          operations,
+          count: BURST_REQUESTS,
+          overTicks: logUniform(draw, 50, 400),
+        },
+      ];
+    },
+  },
+  'client disconnect': clientDisconnect,
+};
+
+/** A liveness run has one of these kinds, on the nodes outside its healthy majority. */
+export const LASTING_FAULTS: FaultKinds = {
+  'lasting crash': lasting((_, { outsiders }) => ({ crash: { nodes: outsiders } })),
+  'lasting pause': lasting((_, { outsiders }) => ({ pause: { nodes: outsiders } })),
+  'lasting partition': lasting((draw, { outsiders, nodes }) => ({
+    partition: someOf(draw, [{ nodes: outsiders }, { nodes }], 2),
+    oneWay: draw.below(2) === 0,
+  })),
+  'lasting loss': lasting((draw, { outsiders }) => ({
+    link: { loss: oneOf(draw, [0.3, 0.6, 0.9]) },
+    [oneOf(draw, ['from', 'to'])]: { nodes: outsiders },
+  })),
+  'lasting slow link': lasting((draw, { outsiders, shortTicks }) => ({
+    link: { delay: { distribution: 'constant', ticks: slowTicksOf(draw, shortTicks) } },
+    [oneOf(draw, ['from', 'to'])]: { nodes: outsiders },
+  })),
+  'lasting slow disk': lasting((draw, { outsiders, shortTicks }) => ({
+    disk: { nodes: outsiders },
+    slowSyncTicks: shortTicks * oneOf(draw, [1, 1000]),
+  })),
+  'lasting full disk': lasting((_, { outsiders }) => ({ disk: { nodes: outsiders }, full: true })),
+};
+
+/** Repeats a fault on one node, each time while the clients write a key that it coordinates. */
+function single(actionOf: (node: { nodes: Address[] }, ticks: number) => Action): FaultKind {
+  return {
+    timing: 'consecutive',
+    steps: (draw, { id, at, ticks }, { victim, clients, keyOn }) => {
+      // Few writes per key keep the search for a linearization short.
+      const keys = [keyOn(victim, `at${at}-`)];
+      const writes = (name: string, start: number, overTicks: number): FaultStep => {
+        const operations = someOf(draw, WRITES, 2);
+        const burst = someOf(draw, clients, 3);
+        return { id: `${id} ${name}`, at: start, burst, keys, operations, overTicks };
+      };
+      const lead = Math.min(logUniform(draw, 2, 30), ticks - 1);
+      return [
+        writes('writes', at, 2 * lead),
+        { id, at: at + lead, ...actionOf({ nodes: [victim] }, ticks - lead) },
+        writes('later writes', at + lead, ticks),
+      ];
+    },
+  };
+}
+
+/** Starts a fault that never ends. In half of the runs, an operator then removes the node. */
+function lasting(actionOf: (draw: Stream, targets: FaultTargets) => Action): FaultKind {
+  return {
+    timing: 'once',
+    steps: (draw, { id, at, ticks }, targets) => {
+      const { removable, nodes } = targets;
+      const fault = { id, at, ...actionOf(draw, targets) };
+      if (removable === undefined || draw.below(2) === 0) return [fault];
+      return [
+        fault,
+        { id: `${id} remove`, at: at + ticks, removeOwner: removable, by: oneOf(draw, nodes) },
+      ];
+    },
+  };
+}
+
+/** Returns a delay between a fiftieth of the timeout and the whole of it. */
+function slowTicksOf(draw: Stream, timeoutTicks: number): number {
+  return logUniform(draw, Math.ceil(timeoutTicks / 50), timeoutTicks);
+}
+
+/** Delays a node's messages in both directions: those of some nodes, or by default all. */
+function slowLinks(
+  { id, at, ticks }: Span,
+  node: Address,
+  delayTicks: number,
+  nodes?: readonly Address[],
+): FaultStep[] {
+  const step = {
+    at,
+    link: { delay: { distribution: 'constant', ticks: delayTicks } as const },
+    for: ticks,
+  };
+  const [own, others] = isolating(node, nodes ?? []);
+  return [
+    { id, ...step, from: own!, ...(nodes && { to: others! }) },
+    { id: `${id} inbound`, ...step, ...(nodes && { from: others! }), to: own! },
+  ];
+}
+
+/** Steps most or all clocks, and corrects them just after a round of consensus has been cut short. */
+function clockStepSteps(
+  draw: Stream,
+  { id, at }: Span,
+  { nodes, clients, lastTick }: FaultTargets,
+): FaultStep[] {
+  const count = oneOf(draw, [nodes.length, Math.floor(nodes.length / 2) + 1]);
+  const clock = { nodes: someOf(draw, nodes, count) };
+  const stepTicks =
+    logUniform(draw, CLOCK_STEP_TICKS.min, CLOCK_STEP_TICKS.max) * oneOf(draw, [1, 1, -1]);
+  const end = draw.integer(at + 1, lastTick);
+  const last = Math.max(at, end - logUniform(draw, 20, 500));
+  const unfinished: FaultStep[] = [
+    {
+      id: `${id} lost accepts`,
+      at: last,
+      link: { loss: 1 },
+      messages: ['keyAccept'],
+      for: 2 * (end - last),
+    },
+    { id: `${id} writes`, at: last, burst: clients.slice(-1), keys: ['unfinished'] },
+  ];
+  return [
+    { id, at, clock, stepTicks },
+    ...(draw.below(4) > 0 && clients.length > 0 ? unfinished : []),
+    { id: `${id} ends`, at: end, clock, stepTicks: -stepTicks },
+  ];
+}
