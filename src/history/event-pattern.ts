@@ -8,6 +8,7 @@ import { nearestWord, suggestName } from '../common/nearest-word';
 import { nodeName, parseAddress } from '../node/base/address';
 import { ByteReader, ByteWriter, type Field } from '../node/base/fields';
 import type { Catalog } from '../node/base/message';
+import { storeBehind } from '../node/custom-store/attached-store';
 import type { Scenario } from '../scenario/model/scenario';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
@@ -49,7 +50,13 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
     if (!problems.includes(undefined)) throw new InputError(PLACE, `${name}: ${problems[0]!}`);
     return [name, isNode ? resolveNodes(name, value, context.scenario) : value];
   });
-  if (context.messages !== undefined) requireMessage(pattern, context.messages);
+  const { kinds, messages, scenario } = context;
+  if (messages !== undefined)
+    requireDeclared('message', pattern['type'], pattern['message'], messages);
+  const store = storeBehind(scenario?.cluster.customStore);
+  // `name` is also a field of other events.
+  if (store !== undefined && kinds.every((kind) => kind === 'storeEvent'))
+    requireDeclared('store event', pattern['name'], pattern['fields'], store.events.catalog);
   return Object.fromEntries(entries) as Pattern;
 }
 
@@ -113,20 +120,21 @@ function problemOf(value: unknown, type: Field<unknown>, isNode: boolean): strin
   }
 }
 
-function requireMessage({ type, message }: Pattern, messages: Catalog): void {
-  const all = messages.kinds().map(({ name }) => name);
-  if (typeof type === 'string' && !all.includes(type))
+/** Validates the name and the fields of a message, or of a custom store's event. */
+function requireDeclared(noun: string, name: unknown, fields: unknown, catalog: Catalog): void {
+  const all = catalog.kinds().map((kind) => kind.name);
+  if (typeof name === 'string' && !all.includes(name))
     throw new InputError(
       PLACE,
-      `unknown message type ${quoteInput(type)}, ${suggestName(type, all)}`,
+      `unknown ${noun} type ${quoteInput(name)}, ${suggestName(name, all)}`,
     );
-  if (!isObject(message) || isAsymmetric(message)) return;
-  const types = typeof type === 'string' ? [type] : all;
-  const known = types.flatMap((kind) => messages.kindOf({ kind }).fieldNames);
-  const unknown = Object.keys(message).find((name) => !known.includes(name));
+  if (!isObject(fields) || isAsymmetric(fields)) return;
+  const kinds = typeof name === 'string' ? [name] : all;
+  const known = kinds.flatMap((kind) => catalog.kindOf({ kind }).fieldNames);
+  const unknown = Object.keys(fields).find((field) => !known.includes(field));
   if (unknown === undefined) return;
   const hint = suggestName(unknown, [...new Set(known)]);
-  throw new InputError(PLACE, `message: no field ${quoteInput(unknown)}, ${hint}`);
+  throw new InputError(PLACE, `${noun}: no field ${quoteInput(unknown)}, ${hint}`);
 }
 
 function typeNameOf(value: unknown): string {

@@ -52,6 +52,17 @@ describe('events', () => {
     );
   });
 
+  test('can be filtered only by declared names and fields', () => {
+    const run = runScenario(cluster(IDLE, { store }));
+    const where = (name: string, fields: object) =>
+      run.events.where({ kind: 'storeEvent', name, fields });
+    const [first] = elections(run);
+    expect(where('elected', first!.fields)).toEqual([first]);
+    expect(() => where('electd', {})).toThrow('did you mean elected?');
+    expect(() => where('elected', { trm: 1 })).toThrow('did you mean term?');
+    expect(run).sometimes({ kind: 'elected' });
+  });
+
   test('are counted by `sometimes`', () => {
     const goals = [{ sometimes: { event: 'elected' } }, { sometimes: { event: 'committed' } }];
     const { expected } = runScenario(cluster({ ...IDLE, expect: goals }, { store }));
