@@ -8,7 +8,7 @@ import { describePermanentChange, sharedSettings } from '../node/cluster/shared-
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../common/input-error';
 import { lockDirectory } from './host/directory-lock';
-import { readStoredIdentity, rejectNestedCopy, resetDirectory } from './host/identity-file';
+import { readStoredIdentity, rejectNestedCopy, rejectOrphanedData, resetDirectory } from './host/identity-file';
 import type { SessionExit } from './host/machine-host';
 import { RocksTable } from './host/rocks-table';
 import { loadRocksDb, type RocksBinding } from './host/rocksdb';
@@ -136,7 +136,10 @@ export class RunningNode {
  */
 function loadIdentity({ id, directory, settings }: ServeOptions): StoredIdentity | undefined {
   const stored = readStoredIdentity(directory);
-  if (stored === undefined) rejectNestedCopy(directory, id);
+  if (stored === undefined) {
+    rejectOrphanedData(directory);
+    rejectNestedCopy(directory, id);
+  }
   if (stored === undefined || !('cluster' in stored)) return stored;
   if (stored.id !== id)
     throw new InputError(

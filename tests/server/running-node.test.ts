@@ -1,7 +1,8 @@
 /** A single node on a real socket and data directory. */
 
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, statSync } from 'node:fs';
 import { readSettings } from '../../src/server/config/settings';
+import { writeIdentity } from '../../src/server/host/identity-file';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { call } from '../support/node-client';
 import { RealNodes } from '../support/real-nodes';
@@ -46,10 +47,18 @@ test.each([
   expect(lines).toEqual(expect.arrayContaining(['storage_engine:log', 'loading:0', ...fields]));
 });
 
+test('only the owner can read the data directory and its files', async () => {
+  await nodes.start(1, { directory: a.here.at('data') });
+  await nodes.stop();
+  const paths = ['.', 'node.json', 'log', 'watermark'].map((name) => a.here.at('data', name));
+  expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600, 0o600, 0o600]);
+});
+
 test('startup fails on a locked directory, an unreadable directory or a port in use', async () => {
   await nodes.start(1);
   await expect(nodes.start(1)).rejects.toThrow('is locked by another process');
   mkdirSync(a.here.at('bad', 'log'), { recursive: true });
+  await writeIdentity(a.here.at('bad'), { id: 'node1', storageId: 1, rejoin: [] });
   await expect(nodes.start(1, { directory: a.here.at('bad') })).rejects.toThrow('cannot be read');
   const taken = { directory: a.here.at('other'), port: nodes.ports[0]! };
   await expect(nodes.start(1, taken)).rejects.toThrow('address already in use');

@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Identity } from '../../node/cluster/identity';
 import { TableSalvage } from '../../node/storage/lsm/table-salvage';
-import { applySalvage, countKeys, diagnose } from '../../node/storage/salvage';
+import { applySalvage, countKeys, diagnose, type NeededTable, type SalvagePlan } from '../../node/storage/salvage';
 import type { FileReport } from '../../node/storage/salvage-reader';
 import { readStoredRecords } from '../../node/storage/stored-records';
 import { TABLE } from '../../node/host/table';
@@ -12,7 +12,7 @@ import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
 import { PROGRAM } from '../process/program-name';
-import { readTable, withTable } from '../files/read-table';
+import { readTable, withDamagedTable } from '../files/read-table';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printLine, printProse } from '../terminal/terminal';
@@ -61,17 +61,18 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
     );
   }
   for (const report of plan.reports) printProse(`  ${describe(report)}`);
-  const { table: name, suffix } = plan;
-  if (name === undefined) await confirmAndWrite(directory, plan, yes);
+  for (const problem of otherLosses(plan)) printProse(`  ${problem}`);
+  const { table: needed, suffix } = plan;
+  const name = needed?.name;
+  if (needed === undefined || name === undefined) await confirmAndWrite(directory, plan, yes);
   else {
-    await withTable(directory, name, (table) => {
+    await withDamagedTable(directory, name, (table) => {
       if (table === undefined)
         throw new InputError(join(directory, name), 'too damaged to be opened; restore a backup');
       printLine(`Reading ${name}`);
       const records = new TableSalvage(table, plan.records);
       const keys = countKeys(records);
-      const share = `${Math.ceil(10_000 * records.skippedShare) / 100}% of the key space`;
-      printProse(`  ${name}: ${share} unreadable; other unreadable values: ${records.lostValues}`);
+      for (const line of describeTable(records, needed)) printProse(`  ${name}: ${line}`);
       return confirmAndWrite(directory, { records, keys, suffix }, yes);
     });
   }
@@ -116,6 +117,28 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
     'Start the node with its usual serve command to rebuild its data from the other replicas.',
     `If all other replicas are lost, fork this node into its own cluster first; see ${PROGRAM} fork --help`,
   ]);
+}
+
+/** Describes the losses that the reports of single files do not show. */
+function* otherLosses({ lostAtEnd, isLossUnknown, table, unused }: SalvagePlan): Generator<string> {
+  if (isLossUnknown) yield 'no snapshot or WAL has any keys, so an unknown number of writes is lost';
+  if (lostAtEnd > 0) yield `at least ${lostAtEnd} changes are missing at the end of the WAL`;
+  if (table !== undefined && table.name === undefined)
+    yield `the table is missing, so the first ${table.from} changes are lost`;
+  if (unused.length > 0) yield `not used, so keys that only they hold are lost: ${unused.join(', ')}`;
+}
+
+/** A table with damaged metadata can be fully readable and still lack data. */
+function* describeTable(records: TableSalvage, { from, to }: NeededTable): Generator<string> {
+  const { number, skippedShare, lostValues } = records;
+  if (number === undefined) yield 'its totals are unreadable, so more data may be missing';
+  else if (number < from) yield `incomplete; ${from - number} of its ${from} changes are lost`;
+  else if (to !== undefined && number > to)
+    yield 'does not match the WAL, so an unknown number of writes is lost';
+  const isComplete = number !== undefined && number >= from && number <= (to ?? number);
+  if (!isComplete && skippedShare + lostValues === 0) return;
+  const share = `${Math.ceil(10_000 * skippedShare) / 100}% of the key space`;
+  yield `${share} unreadable; other unreadable values: ${lostValues}`;
 }
 
 function describe({ file, readable, lost, unreadableBytes, isEndDamaged }: FileReport): string {

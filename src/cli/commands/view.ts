@@ -1,6 +1,5 @@
 /** `view`: writes the HTML viewer for a run and opens it in a browser. */
 
-import { chmodSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
@@ -9,6 +8,7 @@ import { detectEdits, type SavedRun } from '../../history/saved-run';
 import type { ViewerRun } from '../../page/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, collectPositionals } from './command';
+import { PRIVATE_FILE } from '../../server/host/file-modes';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
@@ -171,10 +171,9 @@ interface Page {
 }
 
 function writePage({ path, inputs, title, text, shouldOpen, isRecorded = false }: Page): number {
-  const page = new SingleOutputFile('--out', path, inputs);
+  const page = new SingleOutputFile('--out', path, inputs, isRecorded ? PRIVATE_FILE : undefined);
   printProse(escapeControlCharacters(title));
   page.write(text);
-  if (isRecorded) chmodSync(path, 0o600);
   const isOpened = shouldOpen && openInBrowser(path);
   const next = isOpened
     ? 'Opening the file in your browser.'

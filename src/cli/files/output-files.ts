@@ -49,6 +49,7 @@ export class OutputFiles {
    * @param flag the flag that named the directory, for error messages
    * @param inputs input files, which must not be overwritten
    * @param stale names of stale files to delete on commit
+   * @param mode the mode of the files, before the umask is applied
    * @throws InputError if the files cannot be written
    */
   constructor(
@@ -57,6 +58,7 @@ export class OutputFiles {
     private readonly flag = `--out ${directory}`,
     inputs: readonly string[] = [],
     stale: readonly string[] = [],
+    mode?: number,
   ) {
     this.stale = stale.map((name) => join(directory, name));
     onExit(discardUnfinished);
@@ -72,7 +74,7 @@ export class OutputFiles {
       removeLeftovers(directory, [...names, ...stale]);
       for (const name of names) {
         const temporary = temporaryPath(directory, name);
-        const descriptor = openSync(temporary, 'w');
+        const descriptor = openSync(temporary, 'w', mode);
         this.files.set(name, { path: join(directory, name), temporary, descriptor, buffered: '' });
       }
     });

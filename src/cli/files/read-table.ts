@@ -1,10 +1,13 @@
 /** Reads the table of a stopped node that uses `lsm` storage, without modifying its files. */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { readTableRecords } from '../../node/storage/lsm/stored-table-records';
 import type { StoredRecord } from '../../node/data/record';
 import { type Table, TABLE } from '../../node/host/table';
+import { linkWithNewMetadata } from '../../server/host/rocks-files';
 import { RocksTable } from '../../server/host/rocks-table';
 import { loadRocksDb } from '../../server/host/rocksdb';
 import { runDiskTask } from './run-disk-task';
@@ -16,7 +19,7 @@ class UnreadableRow extends Error {}
  * @param name the table's name in the data directory
  * @throws InputError if the disk fails
  */
-export async function withTable<T>(
+async function withTable<T>(
   directory: string,
   name: string,
   action: (table: Table | undefined) => Promise<T>,
@@ -30,6 +33,24 @@ export async function withTable<T>(
   } finally {
     await table.close();
   }
+}
+
+/** Like `withTable`, but also opens a table if only metadata that can be recreated is damaged. */
+export function withDamagedTable<T>(
+  directory: string,
+  name: string,
+  action: (table: Table | undefined) => Promise<T>,
+): Promise<T> {
+  return withTable(directory, name, async (table) => {
+    if (table !== undefined) return action(table);
+    const temporary = mkdtempSync(join(tmpdir(), 'ringsim-'));
+    try {
+      linkWithNewMetadata(await loadRocksDb(), join(directory, name), join(temporary, name));
+      return await withTable(temporary, name, action);
+    } finally {
+      rmSync(temporary, { recursive: true });
+    }
+  });
 }
 
 /** Visits the node's client keys. Returns the problem if its data cannot be read completely. */

@@ -10,15 +10,17 @@ export class SingleOutputFile {
   /**
    * Opens the file immediately, so that a bad path is reported before anything runs.
    * @param inputs input files, which must not be overwritten
+   * @param mode the mode of the file, before the umask is applied
    * @throws InputError if the file cannot be written
    */
   constructor(
     flag: string,
     readonly path: string,
     inputs: readonly string[],
+    mode?: number,
   ) {
     this.name = basename(path);
-    this.files = new OutputFiles(dirname(path), [this.name], `${flag} ${path}`, inputs);
+    this.files = new OutputFiles(dirname(path), [this.name], `${flag} ${path}`, inputs, [], mode);
   }
 
   /** Writes the entire content and commits the file. */

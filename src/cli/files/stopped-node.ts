@@ -14,10 +14,24 @@ export async function withStoppedNode<T>(
   // Validate the directory before locking it, because locking creates the directory if the path is
   // mistyped.
   await requireIdentity(directory);
+  return withLock(directory, async () => action(await requireIdentity(directory)));
+}
+
+/** Like `withStoppedNode`, but passes undefined if the directory has data and no `node.json`. */
+export async function withStoredData<T>(
+  directory: string,
+  action: (identity: Identity | undefined) => Promise<T>,
+): Promise<T> {
+  const { hasOrphanedData } = await import('../../server/host/identity-file.js');
+  if (hasOrphanedData(directory)) return withLock(directory, () => action(undefined));
+  return withStoppedNode(directory, action);
+}
+
+async function withLock<T>(directory: string, action: () => Promise<T>): Promise<T> {
   const { lockDirectory } = await import('../../server/host/directory-lock.js');
   const lock = await lockDirectory(directory);
   try {
-    return await action(await requireIdentity(directory));
+    return await action();
   } finally {
     lock.close();
   }

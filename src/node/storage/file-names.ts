@@ -23,5 +23,11 @@ export const NEW_WAL = 'log.new';
  */
 export const RECORD_FILES = ['snapshot', OLD_WAL, 'log'] as const;
 
+/** A sequence number that the WAL is known to have reached. */
+export const WATERMARK = 'watermark';
+
+/** The watermark moves last, so that it reveals an interrupted move of the other files. */
+export const STORAGE_FILES = [...RECORD_FILES, WATERMARK] as const;
+
 /** A damaged file is renamed by appending this string and the boot number. */
 export const DAMAGED = '.damaged-';

@@ -7,7 +7,7 @@
 import { TABLE } from '../host/table';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
-import { DAMAGED, RECORD_FILES } from './file-names';
+import { DAMAGED, RECORD_FILES, WATERMARK } from './file-names';
 import { WalReader } from './wal-reader';
 
 /**
@@ -53,6 +53,12 @@ export function tableOf(
   if (names.includes(TABLE) && generation.some((name) => !name.includes(DAMAGED))) return TABLE;
   const [latest] = incidentsOf(names.filter((name) => name.startsWith(TABLE + DAMAGED)));
   return latest && TABLE + latest.suffix;
+}
+
+/** Returns the name of a generation's watermark, which was renamed along with its last file. */
+export function watermarkOf(generation: readonly string[]): string {
+  const last = generation.at(-1)!;
+  return WATERMARK + last.slice(RECORD_FILES[positionOf(last)]!.length);
 }
 
 export function isSnapshot(name: string): boolean {

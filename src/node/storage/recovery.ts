@@ -8,6 +8,7 @@ import { FORMAT_VERSION } from './file-header';
 import { type LogFile, OLD_WAL } from './file-names';
 import type { WalEntry } from './wal-format';
 import { type FileDamage, Replay, type ReplayResult, type StoredFiles } from './replay';
+import { readWatermark } from './watermark';
 
 export interface RecoveredState extends ReplayResult {
   readonly records: HashTrie<StoredRecord>;
@@ -21,11 +22,13 @@ export interface NewerFormat {
   readonly version: number;
 }
 
-export function* openFiles(): DiskTask<StoredFiles> {
+/** @param hasWatermark whether to read the watermark too */
+export function* openFiles(hasWatermark = true): DiskTask<StoredFiles> {
   return {
     snapshot: yield* ChunkedFile.open('snapshot'),
     oldLog: yield* ChunkedFile.open(OLD_WAL),
     log: yield* ChunkedFile.open('log'),
+    watermark: hasWatermark ? yield* readWatermark() : 0,
   };
 }
 

@@ -15,6 +15,8 @@ export interface StoredFiles {
   /** The previous WAL file. It exists only if a compaction was interrupted. */
   readonly oldLog: ChunkedFile;
   readonly log: ChunkedFile;
+  /** A sequence number that the snapshot or the WAL must reach. */
+  readonly watermark: number;
 }
 
 /** The result of successfully replaying the snapshot and the WAL. */
@@ -60,17 +62,23 @@ export class Replay {
     return (yield* this.readSnapshot()) ?? (yield* this.runAfter(this.base));
   }
 
-  /** Ignores the snapshot, and replays only the changes after a sequence number. */
-  *runAfter(base: number): DiskTask<ReplayResult | FileDamage> {
+  /**
+   * Ignores the snapshot, and replays only the changes after a sequence number.
+   * @param checkpoint the sequence number up to which WAL files may have been deleted
+   */
+  *runAfter(base: number, checkpoint = base): DiskTask<ReplayResult | FileDamage> {
     this.base = this.last = base;
-    const { oldLog, log } = this.files;
+    const { oldLog, log, watermark } = this.files;
+    const oldReader = new WalReader(oldLog, this.isChecked);
     const reader = new WalReader(log, this.isChecked);
     const damage =
       // Treat a torn write in the old WAL as corruption, because that file was synced before the
       // current WAL was created.
-      (yield* this.replay(new WalReader(oldLog, this.isChecked), false)) ??
+      (yield* this.replay(oldReader, false)) ??
       (yield* this.replay(reader, true));
     if (damage !== undefined) return damage;
+    if (Math.max(checkpoint, oldReader.last ?? 0, reader.last ?? 0) < watermark)
+      return { file: 'log', offset: reader.end };
     const { last: number, changes } = this;
     const { end, last = number } = reader;
     // Discard a WAL that is older than the snapshot, because appending to it would leave a gap in

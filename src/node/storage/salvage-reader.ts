@@ -4,7 +4,7 @@ import { HashTrie } from '../base/hash-trie';
 import type { StoredRecord } from '../data/record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
-import { FORMAT_VERSION } from './file-header';
+import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';
 import { isSnapshot } from './generations';
 import type { WalEntry } from './wal-format';
 import { WalReader } from './wal-reader';
@@ -28,15 +28,29 @@ export class SalvageReader {
    * The sequence number of the last change read. Undefined if it is unknown because the snapshot's
    * trailer is damaged.
    */
-  private last: number | undefined = 0;
+  last: number | undefined = 0;
   /**
    * WAL entries up to this sequence number are skipped, because the snapshot includes them. It is 0
    * if the snapshot is missing or damaged.
    */
   private base = 0;
 
-  /** Whether a checkpoint of `lsm` storage leaves records to a table. A damaged one may do so. */
-  needsTable = false;
+  /** The sequence number in the checkpoint of `lsm` storage; 0 if there is none or it is damaged. */
+  checkpoint = 0;
+  /** The sequence number of the first entry in the WAL. */
+  private first: number | undefined;
+  /** Whether the snapshot is one of `log` storage, or an `lsm` checkpoint that precedes all changes. */
+  private isSelfContained = false;
+
+  /** The sequence number that a table must have reached to complete these files. */
+  get tableNumber(): number {
+    return this.checkpoint > 0 ? this.checkpoint : (this.first ?? 1) - 1;
+  }
+
+  /** Whether a table may hold records that these files lack. */
+  get needsTable(): boolean {
+    return this.checkpoint > 0 || (!this.isSelfContained && this.first !== 1);
+  }
 
   /**
    * Reads the valid entries of one file. Call it for a snapshot and then its WAL files, oldest
@@ -53,7 +67,8 @@ export class SalvageReader {
     });
     const lost = (trailer?.count ?? reader.last ?? 0) - counts.readable;
     this.last = trailer?.number;
-    this.needsTable = file.version !== FORMAT_VERSION && counts.readable === 0 && this.last !== 0;
+    this.isSelfContained = file.version === FORMAT_VERSION || counts.readable > 0 || this.last === 0;
+    if (file.version === TABLE_FORMAT_VERSION) this.checkpoint = this.last ?? 0;
     if (lost === 0) this.base = this.last ?? 0;
     return { file: file.name, ...counts, lost, isEndDamaged: trailer === undefined };
   }
@@ -62,6 +77,7 @@ export class SalvageReader {
     const reader = new WalReader(file, true);
     let lost = 0;
     const counts = yield* scan(reader, (entry) => {
+      this.first ??= entry.number;
       const { last = entry.number } = this;
       lost += Math.max(0, entry.number - last - 1);
       this.last = Math.max(last, entry.number);

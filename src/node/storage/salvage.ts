@@ -14,11 +14,12 @@ import {
   MARKER_INTACT,
 } from '../data/loss-marker';
 import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../data/record';
+import { TABLE } from '../host/table';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';
-import { generationsOf, nextSuffix, tableOf } from './generations';
-import { RECORD_FILES } from './file-names';
+import { generationsOf, nextSuffix, tableOf, watermarkOf } from './generations';
+import { DAMAGED, STORAGE_FILES, WATERMARK } from './file-names';
 import { findNewerFormat, openFiles, recoverRecords } from './recovery';
 import { type FileReport, SalvageReader } from './salvage-reader';
 import {
@@ -27,8 +28,19 @@ import {
   type SnapshotContent,
   writeSnapshot,
 } from './compaction';
+import { readWatermark } from './watermark';
 
 type Records = HashTrie<StoredRecord>;
+
+/** The table that holds the records of `lsm` storage that are not in the WAL. */
+export interface NeededTable {
+  /** Undefined if the table is missing. */
+  readonly name: string | undefined;
+  /** The sequence number that the table must have reached for the WAL to complete it. */
+  readonly from: number;
+  /** The last sequence number in the other files; undefined if it is unknown. */
+  readonly to: number | undefined;
+}
 
 export interface SalvagePlan {
   readonly kind: 'damaged';
@@ -36,8 +48,13 @@ export interface SalvagePlan {
   readonly records: Records;
   /** The number of client keys in `records` that have a value. */
   readonly keys: number;
-  /** With `lsm` storage, the name of the table that holds the records that are not in the WAL. */
-  readonly table: string | undefined;
+  /** The number of changes that are known to have followed the last readable one. */
+  readonly lostAtEnd: number;
+  /** Whether no snapshot or WAL with data was found, so that the extent of the loss is unknown. */
+  readonly isLossUnknown: boolean;
+  readonly table: NeededTable | undefined;
+  /** Files that were set aside as damaged and are not used, normally because they are obsolete. */
+  readonly unused: readonly string[];
   /**
    * The suffix with which the current snapshot and WAL files are renamed, so that salvage does not
    * overwrite them.
@@ -56,8 +73,11 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
   if (yield* isIntact()) return { kind: 'intact' };
   const records: Records = new HashTrie();
   const reports: FileReport[] = [];
-  let table: string | undefined;
-  for (const generation of yield* generationsOf(names)) {
+  let table: NeededTable | undefined;
+  let lostAtEnd = 0;
+  let isLossUnknown = true;
+  const generations = yield* generationsOf(names);
+  for (const generation of generations) {
     const reader = new SalvageReader();
     for (const name of generation) {
       const file = yield* ChunkedFile.open(name);
@@ -66,25 +86,40 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
         return { kind: 'newer', file: name };
       reports.push(yield* reader.read(file));
     }
-    const ownTable = reader.needsTable ? tableOf(generation, names) : undefined;
+    const { last, tableNumber } = reader;
+    lostAtEnd += Math.max(0, (yield* readWatermark(watermarkOf(generation))) - (last ?? Infinity));
+    const name = reader.needsTable ? tableOf(generation, names) : undefined;
+    const hasTable = name !== undefined || reader.checkpoint > 0;
     // Skip these files if they contain no client keys and were written while the node was missing
     // its data. A node creates such files when it starts empty after detecting damage.
-    const isEmpty = ownTable === undefined && countKeys(reader.records) === 0;
+    const isEmpty = !hasTable && countKeys(reader.records) === 0;
     if (isEmpty && !isDataComplete(reader.records.get(IDENTITY_KEY))) continue;
-    table ??= ownTable;
+    isLossUnknown = false;
+    if (hasTable) table ??= { name, from: tableNumber, to: last };
     for (const [key, record] of reader.records)
       records.set(key, mergeRecords(records.get(key), record));
     // Read older files only if the node was still rebuilding when it wrote these ones. Otherwise
     // the older files are obsolete, and merging them could resurrect deleted keys.
     if (reader.records.get(IDENTITY_KEY)?.value !== MARKER_DATA_MISSING) break;
   }
+  if (isLossUnknown) {
+    const name = tableOf(generations.length === 0 ? [TABLE] : [], names);
+    if (name !== undefined) table = { name, from: 0, to: undefined };
+  }
+  const used = [table?.name, ...reports.map(({ file }) => file)];
+  const unused = names.filter(
+    (name) => name.includes(DAMAGED) && !name.startsWith(WATERMARK) && !used.includes(name),
+  );
   records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });
   return {
     kind: 'damaged',
     reports,
     records,
     keys: countKeys(records),
+    lostAtEnd,
+    isLossUnknown,
     table,
+    unused,
     suffix: nextSuffix(names),
   };
 }
@@ -98,7 +133,7 @@ export function* applySalvage({
   records,
   suffix,
 }: Pick<SnapshotContent, 'records'> & Pick<SalvagePlan, 'suffix'>): DiskTask<boolean> {
-  const setAside = RECORD_FILES.flatMap((file): FileOperation[] => [
+  const setAside = STORAGE_FILES.flatMap((file): FileOperation[] => [
     { kind: 'rename', file, to: file + suffix },
     SYNC_DIRECTORY,
   ]);

@@ -50,15 +50,20 @@ export interface LsmOptions extends WalOptions {
 /** A node's storage engine and its settings. */
 export type StorageOptions = MemoryOptions | LogOptions | LsmOptions;
 
-/** Options of `lsm` storage that the runtime (simulator or server) sets, not a scenario. */
+/** Storage options that the runtime (simulator or server) sets, not a scenario. */
 export interface StorageRuntimeOptions {
-  /** The size of the record cache. The default is tiny, so that simulations exercise the table. */
+  /** The size of the `lsm` record cache. The default is tiny, so that simulations exercise the table. */
   readonly cacheBytes?: number;
   /**
-   * Whether recovery reads every key to record a `recalled` event for it; true by default. Only the
+   * Whether `lsm` recovery reads every key to record a `recalled` event for it; true by default. Only the
    * simulator's checks need these events.
    */
   readonly reportsRecovered?: boolean;
+  /**
+   * Whether storage guards against single files being deleted, truncated or restored while the node
+   * is down; false by default, because no simulated fault does that.
+   */
+  readonly guardsFiles?: boolean;
 }
 
 /** Whether a storage engine keeps a WAL in files. */

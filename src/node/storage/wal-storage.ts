@@ -11,16 +11,23 @@ import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { COMMIT_BYTES } from './disk-budget';
 import { DiskTaskRunner } from './disk-task-runner';
 import { SYNC_DIRECTORY } from './disk-task';
-import { encodeHeader } from './file-header';
-import { DAMAGED, OLD_WAL, RECORD_FILES } from './file-names';
+import { encodeHeader, HEADER_BYTES } from './file-header';
+import { OLD_WAL } from './file-names';
 import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
 import { rewriteWal } from './wal-rewrite';
 import { openFiles } from './recovery';
 import { ENTRIES_PER_BATCH, type FileDamage, type StoredFiles } from './replay';
+import { setAside } from './set-aside';
 import type { Storage, StorageListener, StorageToken } from './storage';
 import type { StorageEvent } from './storage-events';
 import type { WalOptions } from './storage-options';
 import type { Recovery, WalState } from './wal-state';
+import { WatermarkWriter } from './watermark';
+
+export interface WalStorageOptions extends WalOptions {
+  /** See `StorageRuntimeOptions`. */
+  readonly guardsFiles: boolean;
+}
 
 /** A change that has not been written to the WAL yet. */
 interface Change {
@@ -54,6 +61,7 @@ export type StateFactory<S> = (disk: DiskTaskRunner, onProgress: () => void) => 
 export class WalStorage<S extends WalState = WalState> implements Storage {
   readonly state: S;
   private readonly disk: DiskTaskRunner;
+  private readonly watermark: WatermarkWriter | undefined;
   /**
    * The sequence number of the last committed change. The next WAL entry has this number plus 1.
    */
@@ -97,18 +105,21 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
 
   constructor(
     private readonly host: Host,
-    private readonly options: WalOptions,
+    private readonly options: WalStorageOptions,
     private readonly listener: StorageListener,
     makeState: StateFactory<S>,
   ) {
     this.disk = new DiskTaskRunner(host);
+    // Without fsync, a power loss could leave the watermark ahead of the WAL.
+    if (options.guardsFiles && options.fsync !== 'never')
+      this.watermark = new WatermarkWriter(host, this.disk);
     this.state = makeState(this.disk, () => {
       this.flush();
     });
   }
 
   recover(): void {
-    this.disk.start(openFiles(), (files) => {
+    this.disk.start(openFiles(this.options.guardsFiles), (files) => {
       this.onOpened(files);
     });
   }
@@ -140,7 +151,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
         this.loadNextBatch();
         return true;
       default:
-        return this.disk.onTimer(kind);
+        return this.watermark?.onTimer(kind) === true || this.disk.onTimer(kind);
     }
   }
 
@@ -159,11 +170,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
   private setAside(damage: FileDamage): void {
     this.record({ kind: 'storageDamaged', ...damage });
-    const { boot } = this.host;
-    const renames = RECORD_FILES.map((file): FileOperation => {
-      return { kind: 'rename', file, to: `${file}${DAMAGED}${boot}` };
-    });
-    this.disk.run([...renames, SYNC_DIRECTORY], (ok) => {
+    this.disk.start(setAside(this.host.boot, this.options.guardsFiles), (ok) => {
       // If the rename failed, stop the node, because it must not append to the damaged WAL.
       if (!ok) this.host.abort();
       this.disk.start(this.state.startEmpty(), (empty) => {
@@ -194,6 +201,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     this.lastSequenceNumber = number;
     this.changes = changes;
     this.logBytes = logBytes;
+    if (logBytes > HEADER_BYTES) this.watermark?.advance(number, true);
     this.record({ kind: 'recovered', records: keys });
     this.unloaded = records;
     this.loadNextBatch();
@@ -290,6 +298,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     );
     this.lastSequenceNumber += entries.length;
     this.changes += entries.length;
+    this.watermark?.advance(this.lastSequenceNumber, this.logBytes <= HEADER_BYTES);
     this.logBytes += bytes;
     this.hasDirectoryEntry = true;
     this.failedRemovals = [];

@@ -18,14 +18,14 @@ export function makeStorage(
   options: StorageOptions,
   listener: StorageListener,
   space: KeySpace,
-  { cacheBytes = SIMULATED_CACHE_BYTES, reportsRecovered = true }: StorageRuntimeOptions = {},
+  { cacheBytes = SIMULATED_CACHE_BYTES, reportsRecovered = true, guardsFiles = false }: StorageRuntimeOptions = {},
 ): Storage {
   if (options.kind === 'memory') return new MemoryStorage(host, listener);
   if (options.kind === 'lsm')
-    return new LsmStorage(host, { ...options, space, cacheBytes, reportsRecovered }, listener);
+    return new LsmStorage(host, { ...options, space, cacheBytes, reportsRecovered, guardsFiles }, listener);
   return new WalStorage(
     host,
-    options,
+    { ...options, guardsFiles },
     listener,
     (_, onProgress) => new HeapState(options, onProgress),
   );

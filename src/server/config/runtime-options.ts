@@ -10,6 +10,7 @@ export function runtimeOptions({ store }: ClusterSettings): ReplicaRuntimeOption
     // Only the simulator's checks need the replaced values and the list of recovered keys.
     reportsReplaced: false,
     reportsRecovered: false,
+    guardsFiles: true,
     cacheBytes: Math.min(CACHE_BYTES_MAX, Math.ceil((store!.maxMemoryBytes ?? Infinity) / 2)),
   };
 }

@@ -8,6 +8,7 @@ import {
   closeSync,
   existsSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   openSync,
@@ -20,6 +21,7 @@ import {
 import { connect, createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { InputError } from '../../common/input-error';
+import { PRIVATE_DIRECTORY } from './file-modes';
 
 const LOCK = 'lock';
 /**
@@ -45,7 +47,7 @@ const CANNOT_SYNC: readonly (string | undefined)[] = [
  */
 export async function lockDirectory(directory: string): Promise<Server> {
   try {
-    mkdirSync(directory, { recursive: true });
+    mkdirSync(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
     // Sync the parents of any empty directory, not only of one created just now. An operator or a
     // crashed process may have created it without syncing.
     if (readdirSync(directory).length === 0) syncAncestors(realpathSync(directory));
@@ -91,6 +93,10 @@ function syncAncestors(directory: string): void {
 async function acquire(path: string): Promise<Server | undefined> {
   const lock = await listenOn(path);
   if (lock !== undefined || (await isListening(path))) return lock;
+  // Some backup tools restore a socket as an empty file.
+  const stats = lstatSync(path);
+  if (stats.isFile() && stats.size > 0)
+    throw new Error(`its file "${LOCK}" was not created by ringsim; move that file elsewhere`);
   unlinkSync(path);
   return listenOn(path);
 }

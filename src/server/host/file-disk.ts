@@ -26,6 +26,7 @@ import type {
   FileOperation,
 } from '../../node/host/host';
 import { isTableOperation } from '../../node/host/table';
+import { PRIVATE_FILE } from './file-modes';
 import type { RocksTable } from './rocks-table';
 
 /** Open flags for appending to a file without creating it. */
@@ -188,7 +189,7 @@ export class FileDisk implements Disk {
     const path = join(this.directory, operation.file);
     switch (operation.kind) {
       case 'writeFile':
-        writeFile(path, operation.bytes, done);
+        writeFile(path, operation.bytes, { mode: PRIVATE_FILE }, done);
         return;
       case 'writeAgain':
         callbackify(overwrite)(path, operation.bytes, operation.offset ?? 0, done);
@@ -216,7 +217,7 @@ export class FileDisk implements Disk {
       use(known);
       return;
     }
-    open(join(this.directory, file), flags, (error, fd) => {
+    open(join(this.directory, file), flags, PRIVATE_FILE, (error, fd) => {
       if (error !== null) {
         (flags === 'a' ? done : ignoringMissing(done))(error);
         return;

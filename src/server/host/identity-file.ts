@@ -4,18 +4,23 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { copyFile, mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Candidate, Identity, StoredIdentity } from '../../node/cluster/identity';
-import { RECORD_FILES } from '../../node/storage/file-names';
+import { STORAGE_FILES } from '../../node/storage/file-names';
 import { TABLE } from '../../node/host/table';
 import { InputError } from '../../common/input-error';
 import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
+import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 
 const FILE = 'node.json';
+const DATA_FILES = [TABLE, ...STORAGE_FILES];
 const FORMAT = 3;
 /**
  * The format until atomic operations are enabled. Releases that ignore promises can read only this
  * one, so a node can be downgraded for as long as that is safe.
  */
 const FORMAT_BEFORE_ATOMIC = 2;
+
+const RECOVERY_ADVICE =
+  'Restore it from a backup, or rejoin with an empty data directory. To export the keys instead, make sure that the directory has no node.json and run the dump command with --data-dir.';
 
 /**
  * Reads `node.json`, or returns undefined if it does not exist.
@@ -34,16 +39,32 @@ export function readStoredIdentity(directory: string): StoredIdentity | undefine
   }
   const { data } = (format === 1 ? legacyIdentitySchema : identitySchema).safeParse(json);
   if (data !== undefined) return data;
-  throw new InputError(
-    path,
-    'the file is damaged. Restore it from a backup, or rejoin with an empty data directory.',
-  );
+  throw new InputError(path, `the file is damaged. ${RECOVERY_ADVICE}`);
 }
 
 /** Reads the node's identity, or returns undefined if the directory belongs to no cluster yet. */
 export function readIdentity(directory: string): Identity | undefined {
   const stored = readStoredIdentity(directory);
   return stored !== undefined && 'cluster' in stored ? stored : undefined;
+}
+
+/** Whether the directory has data files but no `node.json`, which a node always writes first. */
+export function hasOrphanedData(directory: string): boolean {
+  const has = (name: string) => existsSync(join(directory, name));
+  return !has(FILE) && DATA_FILES.some(has);
+}
+
+/**
+ * Keeps a new node from adopting files of unknown origin. It would truncate those that it cannot
+ * read, and drop the keys that it does not own.
+ * @throws InputError if the directory has data files but no `node.json`
+ */
+export function rejectOrphanedData(directory: string): void {
+  if (!hasOrphanedData(directory)) return;
+  throw new InputError(
+    join(directory, FILE),
+    `the file is missing, but the directory has data files. ${RECOVERY_ADVICE}`,
+  );
 }
 
 /**
@@ -65,7 +86,8 @@ function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8').trim());
   } catch (error) {
-    throw new InputError(path, `cannot be read: ${(error as Error).message}`);
+    const advice = error instanceof SyntaxError ? `. ${RECOVERY_ADVICE}` : '';
+    throw new InputError(path, `cannot be read: ${(error as Error).message}${advice}`);
   }
 }
 
@@ -79,8 +101,8 @@ export async function writeIdentity(directory: string, identity: StoredIdentity)
     'cluster' in identity && identity.isAtomic === true ? FORMAT : FORMAT_BEFORE_ATOMIC;
   const text = `${JSON.stringify({ format, ...identity }, undefined, 2)}\n`;
   try {
-    await mkdir(directory, { recursive: true });
-    const file = await open(`${path}.new`, 'w');
+    await mkdir(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
+    const file = await open(`${path}.new`, 'w', PRIVATE_FILE);
     try {
       await file.writeFile(text);
       await file.sync();
@@ -102,9 +124,9 @@ export async function resetDirectory(directory: string, candidate: Candidate): P
   let count = 1;
   while (existsSync(join(directory, `set-aside-${count}`))) count++;
   const target = join(directory, `set-aside-${count}`);
-  await mkdir(target);
+  await mkdir(target, PRIVATE_DIRECTORY);
   await copyFile(join(directory, FILE), join(target, FILE));
-  for (const file of [TABLE, ...RECORD_FILES]) {
+  for (const file of DATA_FILES) {
     if (existsSync(join(directory, file))) await rename(join(directory, file), join(target, file));
   }
   await syncDirectory(target);

@@ -3,6 +3,7 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RECORDING_EXTENSION } from '../../recording/format/blocks';
+import { PRIVATE_DIRECTORY } from './file-modes';
 
 const SEQUENCE_DIGITS = 6;
 const ID_LENGTH_MAX = 200;
@@ -22,7 +23,7 @@ export class RecordingDirectory {
 
   /** Creates the directory if necessary, and returns the path for a new recording. */
   async nextPath(): Promise<string> {
-    await mkdir(this.path, { recursive: true, mode: 0o700 });
+    await mkdir(this.path, { recursive: true, mode: PRIVATE_DIRECTORY });
     const sequences = (await readdir(this.path))
       .flatMap((name) => {
         const sequence = Number(name.slice(this.prefix.length, -RECORDING_EXTENSION.length));

@@ -9,6 +9,7 @@ import type { NodeBoundary } from '../../node/cluster/boundary';
 import type { ClusterHost, ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import { valueBlock } from '../../recording/format/blocks';
 import { Recorder } from '../../recording/recorder';
+import { PRIVATE_FILE } from './file-modes';
 import { RecordingDirectory } from './recording-directory';
 
 const MIB = 1024 * 1024;
@@ -137,7 +138,7 @@ export class RecordingWriter {
   private async writeFile(): Promise<void> {
     try {
       const path = await this.directory.nextPath();
-      this.file = await open(path, 'wx', 0o600);
+      this.file = await open(path, 'wx', PRIVATE_FILE);
       this.options.onStart(path);
       await this.writeQueue(this.file);
     } catch (error) {

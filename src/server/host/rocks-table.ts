@@ -3,7 +3,7 @@
  * corrupt log without an error and silently lose writes, which the node's WAL detects.
  */
 
-import { existsSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DiskResult } from '../../node/host/host';
 import { DAMAGED } from '../../node/storage/file-names';
@@ -15,36 +15,20 @@ import {
   type TableOperation,
   type TableRow,
 } from '../../node/host/table';
+import { DamagedTable, diskFullCode, failureOf } from './rocks-errors';
+import { contradictsMetadata, hasDataFiles, openForReading, openForWriting } from './rocks-files';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 
-const MIB = 1024 * 1024;
-const OPTIONS = {
-  disableWAL: true,
-  encoding: 'binary',
-  keyEncoding: 'binary',
-  // There is only one writer. An optimistic commit could still fail if it overlaps a flush.
-  pessimistic: true,
-  // Larger than the WAL at a checkpoint, so that each checkpoint adds only one file to compact.
-  writeBufferSize: 24 * MIB,
-  maxWriteBufferNumber: 3,
-  maxWriteBufferSizeToMaintain: 1,
-  // One thread for flushes and one for compactions.
-  parallelismThreads: 2,
-  maxLogFileSize: MIB,
-};
+/**
+ * There is only one writer, but an optimistic commit must still be repeated if it overlaps the end
+ * of a flush.
+ */
+const TRANSACTION = { disableSnapshot: true, retryOnBusy: true, maxRetries: 100 };
 /** Resuming after a full disk blocks the node while RocksDB flushes, so it is rate-limited. */
 const RESUME_INTERVAL_MS = 1_000;
 
 /** RocksDB cannot resume after an error of this severity, which includes an exceeded quota. */
 const FATAL_SEVERITY = 3;
-
-const DAMAGE = /Corruption|No such file/;
-const DISK_FULL: readonly (readonly [RegExp, code: string])[] = [
-  // After the disk has been full once, RocksDB declines compactions that might not fit.
-  [/No space left|Compaction too large/i, 'ENOSPC'],
-  [/quota exceeded/i, 'EDQUOT'],
-  [/File too large/i, 'EFBIG'],
-];
 
 export interface EngineStatus {
   /** The total size of the table's files. */
@@ -52,7 +36,7 @@ export interface EngineStatus {
   readonly runningCompactions: number;
   /** An estimate of the bytes that compaction has yet to rewrite. */
   readonly pendingCompactionBytes: number;
-  /** Whether the engine is delaying writes until compaction catches up. */
+  /** Whether the engine is delaying writes or a checkpoint until compaction catches up. */
   readonly isStalled: boolean;
 }
 
@@ -60,6 +44,12 @@ export class RocksTable implements Table {
   private readonly path: string;
   private readonly readOnly: boolean;
   private database: RocksDatabase | undefined;
+  /**
+   * An existing table is opened for writing only when it is first changed. By then, recovery has
+   * compared it with the checkpoint, so the files that RocksDB deletes as obsolete are not needed.
+   */
+  private isWritable = false;
+  private pendingFlushes = 0;
   /** The latest batch. The binding would commit concurrent batches in any order. */
   private lastWrite: Promise<unknown> = Promise.resolve();
   /** The error that has stopped writes since the disk filled up, and when it last occurred. */
@@ -106,14 +96,14 @@ export class RocksTable implements Table {
   }
 
   setAside(): boolean {
-    const { database, path } = this;
+    const { database, path, isWritable } = this;
     const isClosed = this.tryToClose();
     let count = 1;
     while (existsSync(path + DAMAGED + String(count))) count++;
     try {
       renameSync(path, path + DAMAGED + String(count));
       // After a failed close, the binding rejects the path until the files there are deleted.
-      if (!isClosed) database!.destroy();
+      if (!isClosed && isWritable) database!.destroy();
       return true;
     } catch {
       return false;
@@ -125,11 +115,16 @@ export class RocksTable implements Table {
     const { database } = this;
     if (database === undefined) return undefined;
     const property = (name: string) => database.getDBIntProperty(`rocksdb.${name}`) ?? 0;
+    // A flush that would stall writes waits for compaction instead, and RocksDB does not report that.
+    const isFlushWaiting =
+      this.pendingFlushes > 0 &&
+      property('num-running-flushes') === 0 &&
+      property('num-running-compactions') + property('compaction-pending') > 0;
     return {
       diskBytes: this.diskBytes(),
       runningCompactions: property('num-running-compactions'),
       pendingCompactionBytes: property('estimate-pending-compaction-bytes'),
-      isStalled: database.isWriteStalled(),
+      isStalled: isFlushWaiting || database.isWriteStalled(),
     };
   }
 
@@ -154,6 +149,7 @@ export class RocksTable implements Table {
   private tryToClose(): boolean {
     const { database } = this;
     this.database = undefined;
+    this.isWritable = false;
     this.full = undefined;
     try {
       database?.close();
@@ -170,7 +166,7 @@ export class RocksTable implements Table {
     try {
       if (operation.kind === 'tableCompact' && !this.hasSpaceToCompact(operation.liveBytes))
         return { ok: false, reason: 'full', code: 'ENOSPC' };
-      if (full !== undefined) this.resume();
+      if (full !== undefined && this.isWritable) this.resume();
       this.full = undefined;
       await this.execute(operation);
       return { ok: true, entries: [] };
@@ -182,10 +178,9 @@ export class RocksTable implements Table {
   }
 
   private resultOf(error: unknown): DiskResult & { ok: false } {
-    const text = String(error);
-    const code = DISK_FULL.find(([pattern]) => pattern.test(text))?.[1];
+    const code = diskFullCode(error);
     if (code === undefined)
-      return { ok: false, reason: failureOf(error), code: text.replace(/^\w*Error: /, '') };
+      return { ok: false, reason: failureOf(error), code: String(error).replace(/^\w*Error: /, '') };
     const isFatal = (this.database?.getLastError()?.severity ?? 0) >= FATAL_SEVERITY;
     const advice = isFatal ? ', so writes resume only after a restart' : '';
     return { ok: false, reason: 'full', code: code + advice };
@@ -203,51 +198,62 @@ export class RocksTable implements Table {
   private async execute(operation: TableOperation): Promise<void> {
     switch (operation.kind) {
       case 'tableOpen':
-        this.database ??= this.open();
+        if (this.database === undefined) this.open();
         return;
       case 'tableWrite':
         return this.write(operation.changes);
       case 'tableFlush':
-        return this.database!.flush();
+        return this.flush();
       case 'tableCompact':
-        return this.database!.compact({ bottommost: true });
+        return this.writable().compact({ bottommost: true });
     }
   }
 
-  /** Opens the table and deletes blob files orphaned by a crash. RocksDB does not remove them. */
-  private open(): RocksDatabase {
-    const { path, readOnly } = this;
-    // List the files first, because a compaction may create new ones as soon as the table is open.
-    const names = !readOnly && existsSync(path) ? readdirSync(path) : [];
-    const database = this.binding.open(path, { ...OPTIONS, readOnly });
-    const listing = database.getDBProperty('rocksdb.sstables') ?? '';
-    const live = new Set(listing.match(/(?<=^blob_file_number: )\d+/gm)?.map(Number));
-    // Delete nothing unless the listing was understood.
-    if (live.size !== database.getDBIntProperty('rocksdb.num-blob-files')) return database;
-    for (const name of names)
-      if (/^\d+\.blob$/.test(name) && !live.has(parseInt(name, 10)))
-        rmSync(join(path, name), { force: true });
-    return database;
+  private open(): void {
+    const { binding, path, readOnly } = this;
+    if (!readOnly && !hasDataFiles(path)) {
+      this.writable();
+      return;
+    }
+    this.database = openForReading(binding, path);
+    if (readOnly || !contradictsMetadata(this.database, path)) return;
+    this.tryToClose();
+    throw new DamagedTable('the data files do not match the manifest');
+  }
+
+  /** If the disk is too full to open the table for writing, it stays open for reading. */
+  private writable(): RocksDatabase {
+    if (!this.isWritable) {
+      const reader = this.database;
+      this.database = openForWriting(this.binding, this.path);
+      this.isWritable = true;
+      reader?.close();
+    }
+    return this.database!;
+  }
+
+  private async flush(): Promise<void> {
+    this.pendingFlushes++;
+    try {
+      await this.writable().flush();
+    } finally {
+      this.pendingFlushes--;
+    }
   }
 
   private write(changes: readonly TableChange[]): Promise<void> {
-    return this.database!.transaction(
+    return this.writable().transaction(
       (batch) => {
         for (const [key, value] of changes) {
           if (value === undefined) batch.removeSync(bytesOf(key));
           else batch.putSync(bytesOf(key), value);
         }
       },
-      { disableSnapshot: true },
+      TRANSACTION,
     );
   }
 }
 
 function bytesOf(key: string): Buffer {
   return Buffer.from(key, 'latin1');
-}
-
-/** The binding reports most errors only as text. */
-function failureOf(error: unknown): TableFailure {
-  return DAMAGE.test(String(error)) ? 'damaged' : 'failed';
 }

@@ -4,7 +4,7 @@ import type { RecordedEvent } from '../../../src/node/base/message';
 import { murmur3 } from '../../../src/node/base/murmur3';
 import { makeStorage } from '../../../src/node/store/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
-import type { StorageOptions } from '../../../src/node/storage/storage-options';
+import type { StorageOptions, StorageRuntimeOptions } from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/data/record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
@@ -29,7 +29,7 @@ export class StorageMachine {
   readonly done: { readonly token: StorageToken; readonly ok: boolean }[] = [];
   storage!: Storage;
 
-  constructor(readonly options: StorageOptions) {
+  constructor(readonly options: StorageOptions & StorageRuntimeOptions) {
     this.boot();
   }
 
@@ -52,6 +52,7 @@ export class StorageMachine {
         done: (token, ok) => this.done.push({ token, ok }),
       },
       SPACE,
+      this.options,
     );
     this.storage.recover();
   }

@@ -11,6 +11,11 @@ describe('a WAL with fsync always', () => {
   describeConformance(LOG, true);
 });
 
+describe('a WAL with a watermark', () => {
+  const options = { ...LOG, guardsFiles: true };
+  describeConformance(options, true);
+});
+
 describe('a WAL with fsync batch', () => {
   describeConformance({ ...LOG, fsync: 'batch', batchRecords: 2, batchTicks: 5 }, true);
 });

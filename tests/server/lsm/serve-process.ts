@@ -22,6 +22,8 @@ export interface StartOptions {
   readonly join?: ServeProcess;
   readonly serveFlags?: readonly string[];
   readonly nodeFlags?: readonly string[];
+  /** A command that replaces itself with the node's process. */
+  readonly wrapper?: readonly string[];
 }
 
 export class ServeProcess {
@@ -41,6 +43,7 @@ export class ServeProcess {
     join: seed,
     nodeFlags = [],
     serveFlags = [],
+    wrapper = [],
   }: StartOptions): Promise<void> {
     this.port ||= await freePort();
     this.metricsPort ||= await freePort();
@@ -56,12 +59,8 @@ export class ServeProcess {
       ...(seed === undefined ? [] : ['--join', `${HOST}:${seed.port}`]),
     ];
     this.log = '';
-    this.child = spawn(process.execPath, [
-      ...nodeFlags,
-      APPLICATION,
-      'serve',
-      ...flags.map(String),
-    ]);
+    const [program, ...words] = [...wrapper, process.execPath, ...nodeFlags, APPLICATION, 'serve'];
+    this.child = spawn(program, [...words, ...flags.map(String)]);
     for (const output of [this.child.stdout!, this.child.stderr!])
       output.on('data', (text: Buffer) => (this.log += text.toString()));
   }

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConnectionError } from '../../../src/server/client/resp-client';
 import { APPLICATION } from '../../support/cli-program';
@@ -144,6 +144,22 @@ test.each([
     expect(await node.metric('ringsim_keys')).toBe(keys);
   },
 );
+
+test.each(['log', 'lsm'])('only the owner can read what a node with %s writes', async (kind) => {
+  const node = create();
+  const out = join(node.folder, 'dump.jsonl');
+  const wrapper = ['sh', '-c', 'umask 0 && exec "$@"', 'sh'];
+  const serveFlags = ['--record', join(node.folder, 'recordings')];
+  await node.start({ storage: `kind: ${kind}, snapshotEvery: 20`, wrapper, serveFlags });
+  await fill(node, 100, 4_000);
+  await node.kill('SIGTERM');
+  const dump = [process.execPath, APPLICATION, 'dump', '--data-dir', node.directory, '--out', out];
+  spawnSync('sh', [...wrapper.slice(1), ...dump]);
+  const names = readdirSync(node.folder, { recursive: true, encoding: 'utf8' });
+  expect(names).toEqual(expect.arrayContaining(['dump.jsonl', 'data/snapshot', 'data/node.json']));
+  const shared = names.filter((name) => (statSync(join(node.folder, name)).mode & 0o077) !== 0);
+  expect(shared.filter((name) => name !== 'config.yaml')).toEqual([]);
+});
 
 test('recordings replay without the table', async () => {
   const node = create();

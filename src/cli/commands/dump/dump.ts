@@ -6,9 +6,10 @@ import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
 import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
 import { isAlive, isExpired, type StoredRecord, visibleSiblings } from '../../../node/data/record';
+import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { withStoppedNode } from '../../files/stopped-node';
+import { withStoredData } from '../../files/stopped-node';
 import {
   readClientCredentials,
   withCredentialFlags,
@@ -58,7 +59,7 @@ export const dump = command({
       );
     }
     if (dataDir !== undefined)
-      return withStoppedNode(dataDir, (identity) => dumpNode(dataDir, identity, out));
+      return withStoredData(dataDir, (identity) => dumpNode(dataDir, identity, out));
     const node = { host, port: parsePort('--port', port!) };
     const cluster = await ClusterConnection.open(node, readClientCredentials(flags));
     return dumpCluster(cluster, out).finally(() => {
@@ -68,7 +69,7 @@ export const dump = command({
 });
 
 async function dumpCluster(cluster: ClusterConnection, out: string): Promise<number> {
-  const file = new SingleOutputFile('--out', out, []);
+  const file = new SingleOutputFile('--out', out, [], PRIVATE_FILE);
   printLine(`Dumping the cluster at ${cluster.address}`);
   return writeDump(file, 'cluster', async (write) => {
     const estimate = await cluster.estimateKeys();
@@ -86,9 +87,10 @@ async function dumpCluster(cluster: ClusterConnection, out: string): Promise<num
   });
 }
 
-function dumpNode(directory: string, { id, peers }: Identity, out: string): Promise<number> {
+function dumpNode(directory: string, identity: Identity | undefined, out: string): Promise<number> {
+  const { id = 'an unknown node', peers = [] } = identity ?? {};
   const inputs = readdirSync(directory).map((name) => join(directory, name));
-  const file = new SingleOutputFile('--out', out, inputs);
+  const file = new SingleOutputFile('--out', out, inputs, PRIVATE_FILE);
   printLine(`Dumping ${id} from ${directory}`);
   if (peers.some(({ hasLeft }) => hasLeft !== true))
     printProse(

@@ -3,6 +3,7 @@
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { openRecordings } from '../../../io/recording-files';
 import { formatCommand } from '../../files/scenario-file';
+import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { PROGRAM } from '../../process/program-name';
 import { printProse } from '../../terminal/terminal';
@@ -28,7 +29,7 @@ export async function explainRecordings(
   const history = await loadHistory(opened, paths);
   const tick = at === undefined ? undefined : parseMoment('--at', at, history);
   const inputs = opened.recordings.map(({ file }) => file.path);
-  const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
+  const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs, PRIVATE_FILE);
   const { scenario } = history;
   const request: ExplainRequest = {
     scenario: { ...scenario, expect: [{ check: 'linearizable' }] },

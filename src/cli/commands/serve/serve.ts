@@ -103,6 +103,8 @@ export const serve = command({
           resolve(1);
         },
       };
+      // RocksDB has no option for the mode of its files.
+      process.umask(0o077);
       const node = new RunningNode(options);
       running = node;
       const stop = () => {

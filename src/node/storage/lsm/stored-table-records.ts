@@ -31,10 +31,11 @@ export function* readTableRecords(
   const files = yield* openFiles();
   const records = new TableRecords(new BufferedTable(table, fail), NO_LOOKUPS);
   const { number = 0 } = records.rows.get(ROW.summary, summaryField) ?? {};
-  if (number < ((yield* readCheckpoint(files.snapshot)) ?? Infinity)) return 'damaged';
+  const checkpoint = (yield* readCheckpoint(files.snapshot)) ?? Infinity;
+  if (number < checkpoint) return 'damaged';
   const changes = new Map([[IDENTITY_KEY, records.get(IDENTITY_KEY)]]);
   const replay = new Replay(files, true, ({ key, record }) => changes.set(key, record));
-  if ('file' in (yield* replay.runAfter(number))) return 'damaged';
+  if ('file' in (yield* replay.runAfter(number, checkpoint))) return 'damaged';
   if (!isDataComplete(changes.get(IDENTITY_KEY))) return 'incomplete';
   for (const [key, record] of records.clientRecords()) if (!changes.has(key)) visit(key, record);
   for (const [key, record] of changes)

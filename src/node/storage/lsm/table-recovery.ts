@@ -61,7 +61,7 @@ export class TableRecovery {
       this.records.set(key, record);
       summary.number = number;
     });
-    return yield* this.withBatches(replay.runAfter(summary.number));
+    return yield* this.withBatches(replay.runAfter(summary.number, checkpoint));
   }
 
   /**

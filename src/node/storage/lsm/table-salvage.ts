@@ -15,6 +15,7 @@ import {
   TOKEN_WIDTH,
   unescapeKey,
 } from './row-format';
+import { summaryField } from './table-summary';
 
 const ROWS_PER_PAGE = 250;
 /** How much longer each jump over damage is. It limits how many readable rows are skipped. */
@@ -23,7 +24,7 @@ const JUMP_GROWTH = 1.1;
 export class TableSalvage implements Iterable<readonly [string, StoredRecord]> {
   /** The fraction of all tokens whose keys the latest iteration could not list. */
   skippedShare = 0;
-  /** The number of keys that the latest iteration listed, but whose values it could not read. */
+  /** A lower bound on the other records that the latest iteration could not read. */
   lostValues = 0;
 
   /** @param changes the records in the WAL, which replace those in the table */
@@ -34,11 +35,19 @@ export class TableSalvage implements Iterable<readonly [string, StoredRecord]> {
     },
   ) {}
 
+  /** The sequence number of the last change in the table; undefined if it is unreadable. */
+  get number(): number | undefined {
+    const row = this.table.get(ROW.summary);
+    if (row === undefined) return 0;
+    return typeof row === 'string' ? undefined : decodeRow(summaryField, row)?.number;
+  }
+
   /** Hints are left out, because a node without peers cannot deliver them. */
   *[Symbol.iterator](): Generator<readonly [string, StoredRecord], void> {
     this.skippedShare = this.lostValues = 0;
     yield* this.changes;
     const system = this.table.scan(ROW.system, endOf(ROW.system), Infinity);
+    if (typeof system === 'string') this.lostValues++;
     for (const row of typeof system === 'string' ? [] : system)
       yield* this.read(unescapeKey(row[0].slice(1)), row);
     for (const row of this.clientRows()) yield* this.read(splitRow(row[0], TOKEN_WIDTH).key, row);

@@ -13,9 +13,9 @@ import { TABLE_FORMAT_VERSION } from '../file-header';
 import { findNewerFormat, type NewerFormat, openFiles } from '../recovery';
 import type { FileDamage, StoredFiles } from '../replay';
 import type { StorageEvent } from '../storage-events';
-import type { WalOptions } from '../storage-options';
 import type { WalEntry } from '../wal-format';
 import type { Recovery, WalState } from '../wal-state';
+import type { WalStorageOptions } from '../wal-storage';
 import { BufferedTable } from './buffered-table';
 import { writeCheckpoint } from './checkpoint-file';
 import { TableRecords, type TableRecordsOptions } from './table-records';
@@ -34,7 +34,7 @@ const LOG_BYTES_MAX = 48 * MIB;
 /** The table is fully compacted once deletes have freed this much plus a quarter of the live data. */
 const FREED_BYTES_MIN = 4 * MIB;
 
-export interface TableStateOptions extends WalOptions, TableRecordsOptions {
+export interface TableStateOptions extends WalStorageOptions, TableRecordsOptions {
   readonly reportsRecovered: boolean;
 }
 
@@ -84,7 +84,7 @@ export class TableState implements WalState {
 
   *startEmpty(): DiskTask<Recovery> {
     this.records.clear();
-    const outcome = yield* this.recover(yield* openFiles());
+    const outcome = yield* this.recover(yield* openFiles(false));
     return 'file' in outcome ? this.host.abort() : outcome;
   }
 

@@ -62,7 +62,7 @@ test('rejects a damaged identity file', async () => {
   await store(a.here, 1, []);
   a.here.write('data/1/node.json', '{');
   const { code, stderr } = await runCli(a.here, 'cluster', '--port', String(await freePorts(3)));
-  expect(stderr).toMatch(/^data\/1\/node.json: cannot be read: .*JSON.*\n$/);
+  expect(stderr).toMatch(/^data\/1\/node.json: cannot be read: .*JSON.* Restore it .*\n$/);
   expect(code).toBe(2);
 });
 

@@ -1,0 +1,57 @@
+/**
+ * The watermark is a sequence number that the WAL is known to have reached. Without it, a WAL that
+ * was deleted or truncated would look like one that a crash interrupted, and the node would serve
+ * outdated data. Any earlier value is also correct, so the file is never synced, and is ignored if
+ * it is missing or corrupt.
+ */
+
+import type { Host, TimerKind } from '../host/host';
+import { ChunkedFile } from './chunked-file';
+import type { DiskTask } from './disk-task';
+import type { DiskTaskRunner } from './disk-task-runner';
+import { WATERMARK } from './file-names';
+import { encodeTrailer, openSnapshot } from './snapshot-format';
+
+const UPDATE: TimerKind = { name: 'watermark', layer: 'store' };
+const UPDATE_TICKS = 1_000;
+
+/** Returns 0 if there is no valid watermark. */
+export function* readWatermark(name = WATERMARK): DiskTask<number> {
+  return (yield* openSnapshot(yield* ChunkedFile.open(name), true)).trailer?.number ?? 0;
+}
+
+export class WatermarkWriter {
+  private durable = 0;
+  private isScheduled = false;
+
+  constructor(
+    private readonly host: Host,
+    private readonly disk: DiskTaskRunner,
+  ) {}
+
+  /**
+   * Notes that the WAL has been synced up to a sequence number.
+   * @param isNewFile whether the watermark does not cover the current WAL file yet
+   */
+  advance(number: number, isNewFile: boolean): void {
+    this.durable = number;
+    if (isNewFile) this.write();
+    else if (!this.isScheduled) {
+      this.isScheduled = true;
+      this.host.setTimer(UPDATE_TICKS, UPDATE);
+    }
+  }
+
+  /** Handles a timer event. Returns false if the timer belongs to another component. */
+  onTimer(kind: TimerKind): boolean {
+    if (kind !== UPDATE) return false;
+    this.isScheduled = false;
+    this.write();
+    return true;
+  }
+
+  private write(): void {
+    const bytes = encodeTrailer({ number: this.durable, count: 0 }, true);
+    this.disk.run([{ kind: 'writeFile', file: WATERMARK, bytes }], () => undefined);
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Opens the directory of a RocksDB database. Opening it for writing deletes every data file that its
+ * metadata does not list, so with damaged metadata, that would destroy data.
+ */
+
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { PRIVATE_DIRECTORY } from './file-modes';
+import { DamagedTable, isEnvironmental } from './rocks-errors';
+import type { RocksBinding, RocksDatabase } from './rocksdb';
+
+const MIB = 1024 * 1024;
+/**
+ * Transactions are optimistic. Pessimistic ones enable two-phase commit, with which RocksDB never
+ * accepts writes again after a compaction has run out of space.
+ */
+const OPTIONS = {
+  disableWAL: true,
+  encoding: 'binary',
+  keyEncoding: 'binary',
+  // Larger than the WAL at a checkpoint, so that each checkpoint adds only one file to compact.
+  writeBufferSize: 24 * MIB,
+  maxWriteBufferNumber: 3,
+  maxWriteBufferSizeToMaintain: 1,
+  // One thread for flushes and one for compactions.
+  parallelismThreads: 2,
+  maxLogFileSize: MIB,
+};
+
+const DATA_FILE = /^\d+\.(sst|blob)$/;
+const BLOB_FILE = /^\d+\.blob$/;
+const MANIFEST = /^MANIFEST-\d+$/;
+
+export function hasDataFiles(path: string): boolean {
+  return namesIn(path).some((name) => DATA_FILE.test(name));
+}
+
+/**
+ * Opens a database without modifying any of its files.
+ * @throws DamagedTable for every failure that the machine does not explain
+ */
+export function openForReading(binding: RocksBinding, path: string): RocksDatabase {
+  try {
+    return binding.open(path, { ...OPTIONS, readOnly: true });
+  } catch (error) {
+    throw isEnvironmental(error) ? error : new DamagedTable((error as Error).message);
+  }
+}
+
+/** Whether a blob file is missing or no data file is listed. RocksDB reports neither at startup. */
+export function contradictsMetadata(database: RocksDatabase, path: string): boolean {
+  const present = new Set(blobFilesIn(path).map((name) => parseInt(name, 10)));
+  const isBlobMissing = [...(liveBlobs(database) ?? [])].some((number) => !present.has(number));
+  return isBlobMissing || database.getDBIntProperty('rocksdb.live-sst-files-size') === 0;
+}
+
+/** Opens or creates a database, and deletes blob files orphaned by a crash, as RocksDB does not. */
+export function openForWriting(binding: RocksBinding, path: string): RocksDatabase {
+  mkdirSync(path, { recursive: true, mode: PRIVATE_DIRECTORY });
+  // List the files first, because a compaction may create new ones as soon as the table is open.
+  const blobs = blobFilesIn(path);
+  const database = binding.open(path, OPTIONS);
+  const live = liveBlobs(database);
+  for (const name of blobs)
+    if (live?.has(parseInt(name, 10)) === false) rmSync(join(path, name), { force: true });
+  return database;
+}
+
+/**
+ * Fills an empty directory with links to a database's data and manifests, and with new `CURRENT`
+ * and `OPTIONS` files, so that it can be read although those two are damaged or missing.
+ */
+export function linkWithNewMetadata(binding: RocksBinding, path: string, target: string): void {
+  binding.open(target, OPTIONS).close();
+  for (const name of readdirSync(target))
+    if (!name.startsWith('OPTIONS-')) rmSync(join(target, name), { recursive: true });
+  const names = namesIn(path).filter((name) => DATA_FILE.test(name) || MANIFEST.test(name));
+  for (const name of names) symlinkSync(resolve(path, name), join(target, name));
+  const manifests = names.filter((name) => MANIFEST.test(name));
+  const newest = manifests.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).at(-1);
+  if (newest !== undefined) writeFileSync(join(target, 'CURRENT'), `${newest}\n`);
+}
+
+/** The numbers of the blob files in use; undefined unless RocksDB's listing was understood. */
+function liveBlobs(database: RocksDatabase): Set<number> | undefined {
+  const listing = database.getDBProperty('rocksdb.sstables') ?? '';
+  const live = new Set(listing.match(/(?<=^blob_file_number: )\d+/gm)?.map(Number));
+  return live.size === database.getDBIntProperty('rocksdb.num-blob-files') ? live : undefined;
+}
+
+function blobFilesIn(path: string): string[] {
+  return namesIn(path).filter((name) => BLOB_FILE.test(name));
+}
+
+function namesIn(path: string): string[] {
+  return existsSync(path) ? readdirSync(path) : [];
+}
