@@ -8,7 +8,12 @@ import { describePermanentChange, sharedSettings } from '../node/cluster/shared-
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../common/input-error';
 import { lockDirectory } from './host/directory-lock';
-import { readStoredIdentity, rejectNestedCopy, rejectOrphanedData, resetDirectory } from './host/identity-file';
+import {
+  readStoredIdentity,
+  rejectNestedCopy,
+  rejectOrphanedData,
+  resetDirectory,
+} from './host/identity-file';
 import type { SessionExit } from './host/machine-host';
 import { RocksTable } from './host/rocks-table';
 import { loadRocksDb, type RocksBinding } from './host/rocksdb';

@@ -56,7 +56,7 @@ const FILES: readonly Row[] = [
 ];
 const TABLE_FILES: readonly Row[] = [
   ['table', { missing: 'rebuilds' }],
-  ['table/CURRENT', always('rebuilds')],
+  ['table/CURRENT', { ...always('rebuilds'), missing: 'serves' }],
   ['table/MANIFEST-*', HOLDS_DATA],
   ['table/OPTIONS-*', always('rebuilds')],
   ['table/*.sst', HOLDS_DATA],
@@ -180,14 +180,21 @@ export function describeDamage(engine: Engine, size: number): void {
   });
 
   async function expectSalvage(directory: string, isMetadata: boolean): Promise<void> {
-    const { code, stdout, stderr } = await runCli(a.here, 'salvage', '--data-dir', directory, '--yes');
+    const { code, stdout, stderr } = await runCli(
+      a.here,
+      'salvage',
+      '--data-dir',
+      directory,
+      '--yes',
+    );
     if (code !== 0 && !isMetadata) {
       expect(stderr).toContain('too damaged to be opened; restore a backup');
       return;
     }
     const keys = Number(/Keys that can be recovered: (\d+)/.exec(stdout)?.[1]);
     const [report] = stdout.split('Keys that can be recovered');
-    const loss = /lost|missing|bytes damaged|of at least|(?<![\d.])(?!0%)[\d.]+%|values: [1-9]| (\d+) of (?!\1 )/;
+    const loss =
+      /lost|missing|bytes damaged|of at least|(?<![\d.])(?!0%)[\d.]+%|values: [1-9]| (\d+) of (?!\1 )/;
     if (isMetadata) expect(keys).toBe(KEYS.length);
     else if (keys < KEYS.length) expect(report).toMatch(loss);
     await cluster.start(a.here.path);
@@ -229,7 +236,13 @@ export function describeDamage(engine: Engine, size: number): void {
     if (needsSalvage) await until(() => node.healthProblem()?.includes('salvage') === true);
     else {
       // Wait for the restart that follows damage found by a read.
-      await until(() => outcome === 'serves' || fs.readdirSync(directory).some((name) => /^(snapshot|log|watermark)\.damaged-/.test(name)));
+      await until(
+        () =>
+          outcome === 'serves' ||
+          fs
+            .readdirSync(directory)
+            .some((name) => /^(snapshot|log|watermark)\.damaged-/.test(name)),
+      );
       await cluster.untilHealthy();
       expect(await cluster.send('MGET', ...KEYS)).toEqual(VALUES);
     }

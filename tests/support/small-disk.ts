@@ -28,7 +28,13 @@ export class SmallDisk {
   static async mount(mountPoint: string): Promise<SmallDisk> {
     mkdirSync(mountPoint);
     // The namespace lasts until the input of `cat` ends.
-    const holder = spawn('unshare', [...UNSHARE, 'sh', '-c', `${MOUNT} && echo && cat`, mountPoint]);
+    const holder = spawn('unshare', [
+      ...UNSHARE,
+      'sh',
+      '-c',
+      `${MOUNT} && echo && cat`,
+      mountPoint,
+    ]);
     await once(holder.stdout, 'data');
     return new SmallDisk(holder, mountPoint);
   }

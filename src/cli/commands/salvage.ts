@@ -4,7 +4,13 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Identity } from '../../node/cluster/identity';
 import { TableSalvage } from '../../node/storage/lsm/table-salvage';
-import { applySalvage, countKeys, diagnose, type NeededTable, type SalvagePlan } from '../../node/storage/salvage';
+import {
+  applySalvage,
+  countKeys,
+  diagnose,
+  type NeededTable,
+  type SalvagePlan,
+} from '../../node/storage/salvage';
 import type { FileReport } from '../../node/storage/salvage-reader';
 import { readStoredRecords } from '../../node/storage/stored-records';
 import { TABLE } from '../../node/host/table';
@@ -121,11 +127,13 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
 
 /** Describes the losses that the reports of single files do not show. */
 function* otherLosses({ lostAtEnd, isLossUnknown, table, unused }: SalvagePlan): Generator<string> {
-  if (isLossUnknown) yield 'no snapshot or WAL has any keys, so an unknown number of writes is lost';
+  if (isLossUnknown)
+    yield 'no snapshot or WAL has any keys, so an unknown number of writes is lost';
   if (lostAtEnd > 0) yield `at least ${lostAtEnd} changes are missing at the end of the WAL`;
   if (table !== undefined && table.name === undefined)
     yield `the table is missing, so the first ${table.from} changes are lost`;
-  if (unused.length > 0) yield `not used, so keys that only they hold are lost: ${unused.join(', ')}`;
+  if (unused.length > 0)
+    yield `not used, so keys that only they hold are lost: ${unused.join(', ')}`;
 }
 
 /** A table with damaged metadata can be fully readable and still lack data. */

@@ -74,8 +74,7 @@ export class Replay {
     const damage =
       // Treat a torn write in the old WAL as corruption, because that file was synced before the
       // current WAL was created.
-      (yield* this.replay(oldReader, false)) ??
-      (yield* this.replay(reader, true));
+      (yield* this.replay(oldReader, false)) ?? (yield* this.replay(reader, true));
     if (damage !== undefined) return damage;
     if (Math.max(checkpoint, oldReader.last ?? 0, reader.last ?? 0) < watermark)
       return { file: 'log', offset: reader.end };

@@ -67,7 +67,8 @@ export class SalvageReader {
     });
     const lost = (trailer?.count ?? reader.last ?? 0) - counts.readable;
     this.last = trailer?.number;
-    this.isSelfContained = file.version === FORMAT_VERSION || counts.readable > 0 || this.last === 0;
+    this.isSelfContained =
+      file.version === FORMAT_VERSION || counts.readable > 0 || this.last === 0;
     if (file.version === TABLE_FORMAT_VERSION) this.checkpoint = this.last ?? 0;
     if (lost === 0) this.base = this.last ?? 0;
     return { file: file.name, ...counts, lost, isEndDamaged: trailer === undefined };

@@ -18,11 +18,19 @@ export function makeStorage(
   options: StorageOptions,
   listener: StorageListener,
   space: KeySpace,
-  { cacheBytes = SIMULATED_CACHE_BYTES, reportsRecovered = true, guardsFiles = false }: StorageRuntimeOptions = {},
+  {
+    cacheBytes = SIMULATED_CACHE_BYTES,
+    reportsRecovered = true,
+    guardsFiles = false,
+  }: StorageRuntimeOptions = {},
 ): Storage {
   if (options.kind === 'memory') return new MemoryStorage(host, listener);
   if (options.kind === 'lsm')
-    return new LsmStorage(host, { ...options, space, cacheBytes, reportsRecovered, guardsFiles }, listener);
+    return new LsmStorage(
+      host,
+      { ...options, space, cacheBytes, reportsRecovered, guardsFiles },
+      listener,
+    );
   return new WalStorage(
     host,
     { ...options, guardsFiles },

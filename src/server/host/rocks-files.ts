@@ -3,9 +3,17 @@
  * metadata does not list, so with damaged metadata, that would destroy data.
  */
 
-import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
-import { PRIVATE_DIRECTORY } from './file-modes';
+import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 import { DamagedTable, isEnvironmental } from './rocks-errors';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 
@@ -33,6 +41,19 @@ const MANIFEST = /^MANIFEST-\d+$/;
 
 export function hasDataFiles(path: string): boolean {
   return namesIn(path).some((name) => DATA_FILE.test(name));
+}
+
+/**
+ * Recreates a missing `CURRENT` file, which only names the manifest, if there is just one manifest.
+ * Should that one be outdated, recovery finds the table behind its checkpoint.
+ */
+export function restoreCurrent(path: string): void {
+  const names = namesIn(path);
+  const [manifest, ...others] = names.filter((name) => MANIFEST.test(name));
+  if (names.includes('CURRENT') || manifest === undefined || others.length > 0) return;
+  const temporary = join(path, 'CURRENT.new');
+  writeFileSync(temporary, `${manifest}\n`, { mode: PRIVATE_FILE, flush: true });
+  renameSync(temporary, join(path, 'CURRENT'));
 }
 
 /**

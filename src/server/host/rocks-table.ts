@@ -16,7 +16,13 @@ import {
   type TableRow,
 } from '../../node/host/table';
 import { DamagedTable, diskFullCode, failureOf } from './rocks-errors';
-import { contradictsMetadata, hasDataFiles, openForReading, openForWriting } from './rocks-files';
+import {
+  contradictsMetadata,
+  hasDataFiles,
+  openForReading,
+  openForWriting,
+  restoreCurrent,
+} from './rocks-files';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 
 /**
@@ -180,7 +186,11 @@ export class RocksTable implements Table {
   private resultOf(error: unknown): DiskResult & { ok: false } {
     const code = diskFullCode(error);
     if (code === undefined)
-      return { ok: false, reason: failureOf(error), code: String(error).replace(/^\w*Error: /, '') };
+      return {
+        ok: false,
+        reason: failureOf(error),
+        code: String(error).replace(/^\w*Error: /, ''),
+      };
     const isFatal = (this.database?.getLastError()?.severity ?? 0) >= FATAL_SEVERITY;
     const advice = isFatal ? ', so writes resume only after a restart' : '';
     return { ok: false, reason: 'full', code: code + advice };
@@ -215,6 +225,7 @@ export class RocksTable implements Table {
       this.writable();
       return;
     }
+    if (!readOnly) restoreCurrent(path);
     this.database = openForReading(binding, path);
     if (readOnly || !contradictsMetadata(this.database, path)) return;
     this.tryToClose();
@@ -242,15 +253,12 @@ export class RocksTable implements Table {
   }
 
   private write(changes: readonly TableChange[]): Promise<void> {
-    return this.writable().transaction(
-      (batch) => {
-        for (const [key, value] of changes) {
-          if (value === undefined) batch.removeSync(bytesOf(key));
-          else batch.putSync(bytesOf(key), value);
-        }
-      },
-      TRANSACTION,
-    );
+    return this.writable().transaction((batch) => {
+      for (const [key, value] of changes) {
+        if (value === undefined) batch.removeSync(bytesOf(key));
+        else batch.putSync(bytesOf(key), value);
+      }
+    }, TRANSACTION);
   }
 }
 

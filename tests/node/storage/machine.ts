@@ -4,7 +4,10 @@ import type { RecordedEvent } from '../../../src/node/base/message';
 import { murmur3 } from '../../../src/node/base/murmur3';
 import { makeStorage } from '../../../src/node/store/make-storage';
 import type { Storage, StorageToken } from '../../../src/node/storage/storage';
-import type { StorageOptions, StorageRuntimeOptions } from '../../../src/node/storage/storage-options';
+import type {
+  StorageOptions,
+  StorageRuntimeOptions,
+} from '../../../src/node/storage/storage-options';
 import type { StoredRecord } from '../../../src/node/data/record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';

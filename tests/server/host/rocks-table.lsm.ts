@@ -3,7 +3,17 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, cpSync, openSync, readFileSync, renameSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  cpSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RocksTable } from '../../../src/server/host/rocks-table';
@@ -51,136 +61,151 @@ afterAll(() => {
 });
 
 describe('the table', () => {
-afterEach(() => {
-  jest.restoreAllMocks();
-  return subject.table.close();
-});
+  afterEach(() => {
+    jest.restoreAllMocks();
+    return subject.table.close();
+  });
 
-describeTableContract(() => (subject = new RocksSubject()));
+  describeTableContract(() => (subject = new RocksSubject()));
 
-test('the first change to a table deletes the blob file of an interrupted compaction', async () => {
-  const value = new Uint8Array(8_192);
-  await subject.perform({ kind: 'tableWrite', changes: [['key', value]] });
-  await subject.perform({ kind: 'tableFlush' });
-  await subject.crash();
-  const path = join(subject.directory, 'table');
-  const blobs = () => readdirSync(path).filter((name) => name.endsWith('.blob'));
-  const live = blobs();
-  writeFileSync(join(path, '000090.blob'), 'unfinished');
-  await subject.perform({ kind: 'tableOpen' });
-  await subject.perform({ kind: 'tableFlush' });
-  expect(live).toHaveLength(1);
-  expect(blobs()).toEqual(live);
-  expect(subject.table.get('key')).toHaveLength(value.length);
-});
+  test('the first change to a table deletes the blob file of an interrupted compaction', async () => {
+    const value = new Uint8Array(8_192);
+    await subject.perform({ kind: 'tableWrite', changes: [['key', value]] });
+    await subject.perform({ kind: 'tableFlush' });
+    await subject.crash();
+    const path = join(subject.directory, 'table');
+    const blobs = () => readdirSync(path).filter((name) => name.endsWith('.blob'));
+    const live = blobs();
+    writeFileSync(join(path, '000090.blob'), 'unfinished');
+    await subject.perform({ kind: 'tableOpen' });
+    await subject.perform({ kind: 'tableFlush' });
+    expect(live).toHaveLength(1);
+    expect(blobs()).toEqual(live);
+    expect(subject.table.get('key')).toHaveLength(value.length);
+  });
 
-test('a scan does not keep the files of deleted rows', async () => {
-  await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
-  await subject.perform({ kind: 'tableFlush' });
-  expect(subject.table.scan('a', 'z', 10)).toHaveLength(1);
-  await subject.perform({ kind: 'tableWrite', changes: [['key', undefined]] });
-  await subject.perform({ kind: 'tableCompact', liveBytes: 0 });
-  expect(tableFiles(subject.directory)).toEqual([]);
-});
+  test('a scan does not keep the files of deleted rows', async () => {
+    await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
+    await subject.perform({ kind: 'tableFlush' });
+    expect(subject.table.scan('a', 'z', 10)).toHaveLength(1);
+    await subject.perform({ kind: 'tableWrite', changes: [['key', undefined]] });
+    await subject.perform({ kind: 'tableCompact', liveBytes: 0 });
+    expect(tableFiles(subject.directory)).toEqual([]);
+  });
 
-async function writeAndFlush(key: string, bytes: number): Promise<string> {
-  const value = randomBytes(bytes);
-  // The first and last rows make all files overlap, so that RocksDB has to merge them.
-  const rows = [[key, value], [' ', value.subarray(0, 1)], ['~', value.subarray(0, 1)]] as const;
-  await subject.perform({ kind: 'tableWrite', changes: rows });
-  return subject.perform({ kind: 'tableFlush' });
-}
-
-function pathsOf(pattern: RegExp): string[] {
-  const path = join(subject.directory, 'table');
-  return readdirSync(path).flatMap((name) => (pattern.test(name) ? [join(path, name)] : []));
-}
-
-test('opening a table changes no file, wherever its manifest was truncated', async () => {
-  for (const key of 'abc') await writeAndFlush(key, 4_000);
-  await subject.crash();
-  const [manifest] = pathsOf(/^MANIFEST/) as [string];
-  const bytes = readFileSync(manifest);
-  const outcomes = new Set<unknown>();
-  for (let size = 0; size < bytes.length; size += 16) {
-    writeFileSync(manifest, bytes.subarray(0, size));
-    const before = pathsOf(/./);
-    const opened = await subject.perform({ kind: 'tableOpen' });
-    outcomes.add(opened === 'ok' ? subject.table.scan('a', 'z', 9).length : opened);
-    await subject.table.close();
-    expect(pathsOf(/./)).toEqual(before);
+  async function writeAndFlush(key: string, bytes: number): Promise<string> {
+    const value = randomBytes(bytes);
+    // The first and last rows make all files overlap, so that RocksDB has to merge them.
+    const rows = [
+      [key, value],
+      [' ', value.subarray(0, 1)],
+      ['~', value.subarray(0, 1)],
+    ] as const;
+    await subject.perform({ kind: 'tableWrite', changes: rows });
+    return subject.perform({ kind: 'tableFlush' });
   }
-  // A table never opens as empty, which recovery would take for a new one.
-  expect([...outcomes]).toEqual(['damaged', 1, 2, 3]);
-});
 
-test('a table that another process has locked is not damaged', async () => {
-  await writeAndFlush('key', 9);
-  await subject.crash();
-  const script = `const { RocksDatabase } = require('@harperfast/rocksdb-js');
+  function pathsOf(pattern: RegExp): string[] {
+    const path = join(subject.directory, 'table');
+    return readdirSync(path).flatMap((name) => (pattern.test(name) ? [join(path, name)] : []));
+  }
+
+  test('opening a table changes no file, wherever its manifest was truncated', async () => {
+    for (const key of 'abc') await writeAndFlush(key, 4_000);
+    await subject.crash();
+    const [manifest] = pathsOf(/^MANIFEST/) as [string];
+    const bytes = readFileSync(manifest);
+    const outcomes = new Set<unknown>();
+    for (let size = 0; size < bytes.length; size += 16) {
+      writeFileSync(manifest, bytes.subarray(0, size));
+      const before = pathsOf(/./);
+      const opened = await subject.perform({ kind: 'tableOpen' });
+      outcomes.add(opened === 'ok' ? subject.table.scan('a', 'z', 9).length : opened);
+      await subject.table.close();
+      expect(pathsOf(/./)).toEqual(before);
+    }
+    // A table never opens as empty, which recovery would take for a new one.
+    expect([...outcomes]).toEqual(['damaged', 1, 2, 3]);
+  });
+
+  test('a table without CURRENT and with several manifests is damaged, and is left unchanged', async () => {
+    await writeAndFlush('key', 4_000);
+    await subject.crash();
+    for (const path of pathsOf(/^CURRENT$|\.log$/)) rmSync(path);
+    writeFileSync(join(subject.directory, 'table', 'MANIFEST-000099'), '');
+    const before = pathsOf(/./);
+    expect(await subject.perform({ kind: 'tableOpen' })).toBe('damaged');
+    expect(pathsOf(/./)).toEqual(before);
+  });
+
+  test('a table that another process has locked is not damaged', async () => {
+    await writeAndFlush('key', 9);
+    await subject.crash();
+    const script = `const { RocksDatabase } = require('@harperfast/rocksdb-js');
     const database = RocksDatabase.open(process.argv[1]);
     console.log();
     process.stdin.resume().on('end', () => database.close());`;
-  const other = spawn(process.execPath, ['-e', script, join(subject.directory, 'table')]);
-  await once(other.stdout, 'data');
-  await subject.perform({ kind: 'tableOpen' });
-  const result = await subject.perform({ kind: 'tableFlush' });
-  other.stdin.end();
-  await once(other, 'close');
-  expect(result).toBe('failed');
-});
+    const other = spawn(process.execPath, ['-e', script, join(subject.directory, 'table')]);
+    await once(other.stdout, 'data');
+    await subject.perform({ kind: 'tableOpen' });
+    const result = await subject.perform({ kind: 'tableFlush' });
+    other.stdin.end();
+    await once(other, 'close');
+    expect(result).toBe('failed');
+  });
 
-test('batches succeed while flushes complete', async () => {
-  const changes = Array.from({ length: 500 }, (_, i) => [`key${i}`, randomBytes(9)] as const);
-  const results: Promise<string>[] = [];
-  for (let i = 0; i < 60; i++) {
-    results.push(subject.perform({ kind: 'tableFlush' }));
-    results.push(subject.perform({ kind: 'tableWrite', changes }));
-    await results.at(-1);
-  }
-  expect(new Set(await Promise.all(results))).toEqual(new Set(['ok']));
-});
+  test('batches succeed while flushes complete', async () => {
+    const changes = Array.from({ length: 500 }, (_, i) => [`key${i}`, randomBytes(9)] as const);
+    const results: Promise<string>[] = [];
+    for (let i = 0; i < 60; i++) {
+      results.push(subject.perform({ kind: 'tableFlush' }));
+      results.push(subject.perform({ kind: 'tableWrite', changes }));
+      await results.at(-1);
+    }
+    expect(new Set(await Promise.all(results))).toEqual(new Set(['ok']));
+  });
 
-test('a flush that waits for compaction counts as a stall', async () => {
-  await writeAndFlush('key', 4_000);
-  await subject.crash();
-  await subject.perform({ kind: 'tableOpen' });
-  await subject.perform({ kind: 'tableFlush' });
-  // Compaction rewrites the oldest blob files. It blocks when it opens a pipe instead.
-  const [blob] = pathsOf(/blob$/) as [string];
-  renameSync(blob, `${blob}.moved`);
-  execFileSync('mkfifo', [blob]);
-  let flushes = 0;
-  const writing = (async () => {
-    while ((await writeAndFlush(`key${flushes}`, 4_000)) === 'ok') flushes++;
-  })();
-  const level0Files = () => tableFiles(subject.directory).length;
-  await until(() => level0Files() >= 19 && subject.table.status()!.isStalled);
-  const pipe = openSync(blob, 'r+');
-  await writing;
-  closeSync(pipe);
-  expect(subject.table.status()!.isStalled).toBe(false);
-});
+  test('a flush that waits for compaction counts as a stall', async () => {
+    await writeAndFlush('key', 4_000);
+    await subject.crash();
+    await subject.perform({ kind: 'tableOpen' });
+    await subject.perform({ kind: 'tableFlush' });
+    // Compaction rewrites the oldest blob files. It blocks when it opens a pipe instead.
+    const [blob] = pathsOf(/blob$/) as [string];
+    renameSync(blob, `${blob}.moved`);
+    execFileSync('mkfifo', [blob]);
+    let flushes = 0;
+    const writing = (async () => {
+      while ((await writeAndFlush(`key${flushes}`, 4_000)) === 'ok') flushes++;
+    })();
+    const level0Files = () => tableFiles(subject.directory).length;
+    await until(() => level0Files() >= 19 && subject.table.status()!.isStalled);
+    const pipe = openSync(blob, 'r+');
+    await writing;
+    closeSync(pipe);
+    expect(subject.table.status()!.isStalled).toBe(false);
+    expect(subject.table.setAside()).toBe(true);
+  });
 
-test('a compaction starts only if the disk has space for the live rows', async () => {
-  await writeAndFlush('key', 5_000);
-  jest
-    .spyOn(jest.requireActual<{ statfsSync(): unknown }>('node:fs'), 'statfsSync')
-    .mockReturnValue({ bavail: 2, bsize: 1_000 });
-  expect(await subject.perform({ kind: 'tableCompact', liveBytes: 3_000 })).toBe('full');
-  expect(await subject.perform({ kind: 'tableCompact', liveBytes: 1_000 })).toBe('ok');
-});
+  test('a compaction starts only if the disk has space for the live rows', async () => {
+    await writeAndFlush('key', 5_000);
+    jest
+      .spyOn(jest.requireActual<{ statfsSync(): unknown }>('node:fs'), 'statfsSync')
+      .mockReturnValue({ bavail: 2, bsize: 1_000 });
+    expect(await subject.perform({ kind: 'tableCompact', liveBytes: 3_000 })).toBe('full');
+    expect(await subject.perform({ kind: 'tableCompact', liveBytes: 1_000 })).toBe('ok');
+  });
 
-test('a missing table file counts as damage, and the other files are kept', async () => {
-  await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
-  await subject.perform({ kind: 'tableFlush' });
-  await subject.crash();
-  rmSync(tableFiles(subject.directory)[0]!);
-  expect(await subject.perform({ kind: 'tableOpen' })).toBe('damaged');
-  expect(subject.table.setAside()).toBe(true);
-  expect(await subject.perform({ kind: 'tableOpen' })).toBe('ok');
-  expect(readdirSync(join(subject.directory, 'table.damaged-1'))).toContain('CURRENT');
-});
+  test('a missing table file counts as damage, and the other files are kept', async () => {
+    await subject.perform({ kind: 'tableWrite', changes: [['key', new Uint8Array(9)]] });
+    await subject.perform({ kind: 'tableFlush' });
+    await subject.crash();
+    rmSync(tableFiles(subject.directory)[0]!);
+    expect(await subject.perform({ kind: 'tableOpen' })).toBe('damaged');
+    expect(subject.table.setAside()).toBe(true);
+    expect(await subject.perform({ kind: 'tableOpen' })).toBe('ok');
+    expect(readdirSync(join(subject.directory, 'table.damaged-1'))).toContain('CURRENT');
+  });
 });
 
 describe.each([1, 3])('lsm storage in a cluster of %i', (size) => {

@@ -82,31 +82,37 @@ async function expectWritesToResume(directory: string): Promise<void> {
     await expectWritesToResume(disk.path);
   });
 
-  test.each(['log', 'lsm'])('%s serves reads, and resumes writes once there is space', async (kind) => {
-    await node.start(options(disk.wrapper, kind));
-    await write(CHECKPOINT - 100, LARGE);
-    // The WAL has room to reach the next checkpoint, but that checkpoint does not fit.
-    disk.leaveFree(MIB);
-    await node.until(async () => (await write(100, LARGE)) > 0);
-    expect(node.log).toContain('the disk is full');
-    await expectAcknowledged();
-    disk.leaveFree(PLENTY);
-    await expectWritesToResume(disk.path);
-  });
+  test.each(['log', 'lsm'])(
+    '%s serves reads, and resumes writes once there is space',
+    async (kind) => {
+      await node.start(options(disk.wrapper, kind));
+      await write(CHECKPOINT - 100, LARGE);
+      // The WAL has room to reach the next checkpoint, but that checkpoint does not fit.
+      disk.leaveFree(MIB);
+      await node.until(async () => (await write(100, LARGE)) > 0);
+      expect(node.log).toContain('the disk is full');
+      await expectAcknowledged();
+      disk.leaveFree(PLENTY);
+      await expectWritesToResume(disk.path);
+    },
+  );
 
-  test.each(['log', 'lsm'])('%s restarted on the full disk resumes once there is space', async (kind) => {
-    await node.start(options(disk.wrapper, kind));
-    await writeTwoCheckpoints(disk.path);
-    await write(CHECKPOINT / 2, LARGE);
-    await node.kill();
-    // Enough for node.json.
-    disk.leaveFree(16_384);
-    await node.spawn(options(disk.wrapper, kind));
-    await node.until(() => node.log.includes('the disk is full'));
-    disk.leaveFree(PLENTY);
-    await node.until(() => node.log.includes('is ready for clients'));
-    await expectWritesToResume(disk.path);
-  });
+  test.each(['log', 'lsm'])(
+    '%s restarted on the full disk resumes once there is space',
+    async (kind) => {
+      await node.start(options(disk.wrapper, kind));
+      await writeTwoCheckpoints(disk.path);
+      await write(CHECKPOINT / 2, LARGE);
+      await node.kill();
+      // Enough for node.json.
+      disk.leaveFree(16_384);
+      await node.spawn(options(disk.wrapper, kind));
+      await node.until(() => node.log.includes('the disk is full'));
+      disk.leaveFree(PLENTY);
+      await node.until(() => node.log.includes('is ready for clients'));
+      await expectWritesToResume(disk.path);
+    },
+  );
 });
 
 test('after a compaction exceeds the file size limit, the log asks for a restart', async () => {

@@ -152,6 +152,7 @@ test.each(['log', 'lsm'])('only the owner can read what a node with %s writes', 
   const serveFlags = ['--record', join(node.folder, 'recordings')];
   await node.start({ storage: `kind: ${kind}, snapshotEvery: 20`, wrapper, serveFlags });
   await fill(node, 100, 4_000);
+  await node.until(() => readdirSync(node.directory).includes('snapshot'));
   await node.kill('SIGTERM');
   const dump = [process.execPath, APPLICATION, 'dump', '--data-dir', node.directory, '--out', out];
   spawnSync('sh', [...wrapper.slice(1), ...dump]);

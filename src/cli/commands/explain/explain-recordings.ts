@@ -29,7 +29,8 @@ export async function explainRecordings(
   const history = await loadHistory(opened, paths);
   const tick = at === undefined ? undefined : parseMoment('--at', at, history);
   const inputs = opened.recordings.map(({ file }) => file.path);
-  const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs, PRIVATE_FILE);
+  const picture =
+    svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs, PRIVATE_FILE);
   const { scenario } = history;
   const request: ExplainRequest = {
     scenario: { ...scenario, expect: [{ check: 'linearizable' }] },
