@@ -10,6 +10,7 @@ import { CLUSTER_BUGS } from './cluster-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
+import { RAFT_BUGS } from './raft-bugs';
 import { VECTOR_BUGS } from './vector-bugs';
 
 const KEEP_FAILED_REMOVALS =
@@ -23,6 +24,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...MEMBERSHIP_BUGS,
   ...CONSENSUS_BUGS,
   ...ATOMIC_BUGS,
+  ...RAFT_BUGS,
   {
     name: 'early tombstone ack',
     effect:

@@ -11,6 +11,9 @@ import {
 } from '../../../src/search/failure-signature';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { runGenerated } from '../run-generated';
+import { compileModule } from '../../../src/io/compile-module';
+import { evaluateModule } from '../../../src/page/compiled-module';
+import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = 10;
 const SEEDS_MAX = 1_000;
@@ -31,8 +34,9 @@ interface Search {
   failure?: FailureSignature | undefined;
 }
 
-const [file = ''] = process.argv.slice(2);
-const { scenarioFor } = readYaml(file, readFileSync(file));
+const [file = '', storeFile] = process.argv.slice(2);
+const store = storeFile && evaluateModule(compileModule(storeFile, 'node'))();
+const { scenarioFor } = readYaml(file, readFileSync(file), [], createPlugins({ store }));
 
 function failureWith(seed: string): FailureSignature | undefined {
   try {

@@ -1,10 +1,10 @@
 /**
  * `make search-planted`: plants each bug in the node code in turn and measures how quickly a search
- * finds it. Set `BUG='stale purge schedule'` to run only one bug.
+ * finds it. Set `BUG=raft` to run only the bugs whose names start with that text.
  */
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { PLANTED_BUGS } from './bugs';
@@ -13,16 +13,21 @@ import type { PlantedBug } from './planted-bug';
 
 const HERE = 'tests/search/planted';
 const PROGRAM = 'dist/planted.js';
+/** The patched copy of a custom store, which `--store` can load afterward. */
+const STORE = 'dist/planted-store.ts';
 
-function planted({ name, file, right, wrong }: PlantedBug): Plugin {
-  const path = resolve('src/node', file);
+function patchedSource({ file, right, wrong }: PlantedBug): string {
+  return readFileSync(resolve('src/node', file), 'utf8').replace(right, () => wrong);
+}
+
+function planted(bug: PlantedBug): Plugin {
+  const path = resolve('src/node', bug.file);
   return {
-    name,
+    name: bug.name,
     setup: (building) => {
       building.onLoad({ filter: /\.ts$/ }, (loaded) => {
         if (loaded.path !== path) return undefined;
-        const contents = readFileSync(path, 'utf8').replace(right, () => wrong);
-        return { contents, loader: 'ts' };
+        return { contents: patchedSource(bug), loader: 'ts' };
       });
     },
   };
@@ -33,13 +38,17 @@ async function searchesFor(bug: PlantedBug): Promise<SearchResult> {
     entryPoints: [join(HERE, 'find.ts')],
     bundle: true,
     platform: 'node',
-    external: ['yaml', 'zod'],
+    external: ['yaml', 'zod', 'esbuild'],
     alias: { crypto: './src/simulation/no-entropy.ts' },
     tsconfigRaw: { compilerOptions: { strict: true } },
     plugins: [planted(bug)],
     outfile: PROGRAM,
   });
   const args = [PROGRAM, bug.scenario ?? join(HERE, 'store.yaml')];
+  if (bug.isStore === true) {
+    writeFileSync(STORE, patchedSource(bug));
+    args.push(STORE);
+  }
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
   return JSON.parse(stdout) as SearchResult;
@@ -52,7 +61,7 @@ function printRow(name: string, seeds: string, cpu: string, checks: readonly str
 
 async function main(): Promise<void> {
   const wanted = process.env['BUG'];
-  const bugs = PLANTED_BUGS.filter(({ name }) => wanted === undefined || name === wanted);
+  const bugs = PLANTED_BUGS.filter(({ name }) => wanted === undefined || name.startsWith(wanted));
   if (bugs.length === 0) {
     const names = PLANTED_BUGS.map(({ name }) => `'${name}'`).join(', ');
     console.error(`Unknown planted bug '${wanted}'. Valid names: ${names}.`);

@@ -10,4 +10,6 @@ export interface PlantedBug {
   readonly wrong: string;
   /** The scenario to search, relative to the project root; `store.yaml` by default. */
   readonly scenario?: string;
+  /** Whether `file` is a custom store, which the scenario runs. */
+  readonly isStore?: true;
 }
