@@ -118,8 +118,9 @@ class Raft implements StoreNode<Message> {
   }
 
   inspect() {
-    const { term, leader, isLeader, commitIndex, log } = this;
-    return { term, leader, isLeader, commitIndex, log };
+    const { term, leader, isLeader, commitIndex, log, host } = this;
+    const matchIndex = isLeader ? Object.fromEntries(this.matchIndex) : {};
+    return { self: host.self, term, leader, isLeader, commitIndex, matchIndex, log };
   }
 
   private get isLeader(): boolean {
@@ -320,6 +321,10 @@ export default keyValueStore({
   invariants: {
     oneLeaderPerTerm: forAllPairs(
       (a, b) => a.term !== b.term || (a.leader ?? b.leader) === (b.leader ?? a.leader),
+    ),
+    acknowledgedEntriesSurvive: forAllPairs(
+      (leader, { self, term, log }) =>
+        leader.term !== term || log.length >= (leader.matchIndex[self] ?? 0),
     ),
     leaderHasCommittedEntries: forAllPairs(
       (leader, { term, log, commitIndex }) =>

@@ -39,6 +39,8 @@ export type {
   StoreResult,
 } from './node/custom-store/store-api';
 export type { WithOptional } from './node/custom-store/field-types';
+export type { TicksOrDuration } from './scenario/parts/ticks';
+export type { CrashOptions, PartitionHandle } from './experiment/simulation';
 export type { StoreReference } from './node/custom-store/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {

@@ -21,6 +21,9 @@ import type { OperationStep } from '../scenario/parts/workload';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
+import { validateScenario } from '../scenario/builder/cluster';
+import type { Action } from '../scenario/model/fault-plan';
+import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for running a scenario. */
 export interface SimulationOptions {
@@ -36,9 +39,26 @@ export interface OperationHandle {
   readonly id: string;
 }
 
+/** Refers to a partition that was made from code. */
+export interface PartitionHandle {
+  /** The `id` of the fault step in the run's plan. */
+  readonly id: string;
+}
+
+/** Options for `Simulation.crash`. */
+export interface CrashOptions {
+  /**
+   * Simulates a power failure, which loses all unsynced data (`lost`) or keeps a random prefix of it
+   * (`torn`). By default, only the process crashes.
+   */
+  readonly unsynced?: 'lost' | 'torn';
+}
+
+type NodeState = 'up' | 'down' | 'paused';
+
 /**
  * A simulation that the caller advances step by step. It is paused just before tick `now`, and
- * operations and crashes requested through it take effect in that tick.
+ * operations and faults requested through it take effect in that tick.
  */
 export class Simulation implements Observation {
   readonly scenario: Scenario;
@@ -55,8 +75,10 @@ export class Simulation implements Observation {
    * the scenario.
    */
   private readonly ownQuorums: OperationQuorum[];
-  /** Nodes scheduled to crash in the current tick. */
-  private readonly crashedNow = new Set<Address>();
+  /** The states that nodes will have after the faults requested for the current tick. */
+  private readonly nextStates = new Map<Address, NodeState>();
+  /** The IDs of the partitions that were made from code and have not been healed. */
+  private readonly partitions = new Set<string>();
   private tick = 0;
   private steps = 0;
 
@@ -105,19 +127,20 @@ export class Simulation implements Observation {
   }
 
   /**
-   * Runs all ticks before `tick`, so that the next request takes effect in that tick.
-   * @param tick from `now` to the scenario's `durationTicks`
+   * Runs all ticks before `time`, so that the next request takes effect in that tick.
+   * @param time a tick, or a time since the start such as `'2s'`; from `now` to the end of the run
    * @throws InputError if the tick is out of range
    */
-  runUntil(tick: number): this {
-    const { durationTicks } = this.scenario;
+  runUntil(time: TicksOrDuration): this {
+    const { durationTicks, tickMicros } = this.scenario;
+    const tick = ticksOf('runUntil', time, tickMicros);
     if (!(Number.isInteger(tick) && tick >= this.tick && tick <= durationTicks)) {
       const allowed = `an integer from ${this.tick} (now) to ${durationTicks} (the end)`;
       throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
     }
     this.application.advanceTo(tick);
     for (const warning of this.application.takeWarnings()) console.warn(warning);
-    if (tick > this.tick) this.crashedNow.clear();
+    if (tick > this.tick) this.nextStates.clear();
     this.tick = tick;
     return this;
   }
@@ -128,9 +151,13 @@ export class Simulation implements Observation {
    * @throws InputError if there is no such node
    */
   node(name: string): SimulatedNode {
-    return new SimulatedNode(this.addressOf(name), this.scenario, this.application, (step) =>
-      this.addOperation(step),
-    );
+    const address = this.addressOf(name);
+    return new SimulatedNode(address, this.scenario, this.application, (step) => {
+      const isStarting = (this.nextStates.get(address) ?? 'down') !== 'down';
+      if (!isStarting && !this.application.simulation.isUp(address))
+        throw new InputError(step.operation, `${nodeName(address)} is down`);
+      return this.addOperation(step);
+    });
   }
 
   /**
@@ -138,17 +165,83 @@ export class Simulation implements Observation {
    * not its client operations.
    * @throws InputError if the node does not exist or is down, or the run has ended
    */
-  crash(name: string): void;
-  crash(name: string, extra?: unknown): void {
-    rejectExtraArgument('crash', extra, 'it takes one node; use a fault step for other options');
-    const node = this.addressOf(name);
-    this.requireNotEnded('crash');
-    const isCrashing = this.crashedNow.has(node);
-    if (isCrashing || !this.application.simulation.isUp(node)) {
-      throw new InputError('crash', `${nodeName(node)} is down at tick ${this.tick}`);
-    }
-    this.crashedNow.add(node);
-    this.application.addFault({ id: this.nextId(), at: this.tick, crash: { nodes: [node] } });
+  crash(name: string, options?: CrashOptions): void {
+    const node = this.nodeIn('crash', name, ['up', 'paused']);
+    // `names.forEach(sim.crash, sim)` passes an index.
+    const given = typeof options === 'number' ? {} : (options ?? {});
+    requireKnownOptions('crash', given, ['unsynced']);
+    this.addFault({ crash: { nodes: [node] }, ...given });
+    this.nextStates.set(node, 'down');
+  }
+
+  /**
+   * Starts a node in the current tick, crashing it first if it is running. It keeps its disk, unless
+   * `wipe` is set.
+   * @throws InputError if the node does not exist, or the run has ended
+   */
+  restart(name: string, options: { readonly wipe?: boolean } = {}): void {
+    const node = this.nodeIn('restart', name, ['up', 'paused', 'down']);
+    requireKnownOptions('restart', options, ['wipe']);
+    const crash = this.stateOf(node) === 'down' ? [] : [{ crash: { nodes: [node] } }];
+    this.addFault(...crash, { start: { nodes: [node] }, ...options });
+    this.nextStates.set(node, 'up');
+  }
+
+  /**
+   * Pauses a node in the current tick. Its messages, timers and operations wait for `resume`.
+   * @throws InputError if the node does not exist, is down or is paused, or the run has ended
+   */
+  pause(name: string): void;
+  pause(name: string, extra?: unknown): void {
+    rejectExtraArgument('pause', extra, 'it takes one node; call resume to end the pause');
+    const node = this.nodeIn('pause', name, ['up']);
+    this.addFault({ pause: { nodes: [node] } });
+    this.nextStates.set(node, 'paused');
+  }
+
+  /**
+   * Resumes a paused node in the current tick.
+   * @throws InputError if the node does not exist or is not paused, or the run has ended
+   */
+  resume(name: string): void;
+  resume(name: string, extra?: unknown): void {
+    rejectExtraArgument('resume', extra, 'it takes one node');
+    const node = this.nodeIn('resume', name, ['paused']);
+    this.addFault({ resume: { nodes: [node] } });
+    this.nextStates.set(node, 'up');
+  }
+
+  /**
+   * Drops all messages between groups of nodes, from the current tick until `heal`. Nodes that are in
+   * no group are unaffected. With `oneWay`, it drops only the messages that the first group sends.
+   * @param groups two or more disjoint groups, such as `[['n1'], ['n2', 'n3']]`
+   * @throws InputError if the groups are invalid, or the run has ended
+   */
+  partition(
+    groups: readonly (readonly string[])[],
+    options: { readonly oneWay?: boolean } = {},
+  ): PartitionHandle {
+    this.requireNotEnded('partition');
+    const isGroup = (group: unknown) => Array.isArray(group) && group.length > 0;
+    if (!isGroup(groups) || !groups.every(isGroup))
+      throw new InputError('partition', "expected groups of nodes, such as [['n1'], ['n2', 'n3']]");
+    requireKnownOptions('partition', options, ['oneWay']);
+    const partition = groups.map((group) => ({ nodes: group.map((name) => this.addressOf(name)) }));
+    const id = this.addFault({ partition, ...options });
+    this.partitions.add(id);
+    return { id };
+  }
+
+  /**
+   * Ends a partition in the current tick. By default, it ends all those that `partition` has made.
+   * @throws InputError if there is no such partition, or the run has ended
+   */
+  heal(partition?: PartitionHandle): void {
+    this.requireNotEnded('heal');
+    const ids = [...this.partitions].filter((id) => partition === undefined || id === partition.id);
+    if (ids.length === 0) throw new InputError('heal', `no such partition at tick ${this.tick}`);
+    this.addFault(...ids.map((heal) => ({ heal })));
+    for (const id of ids) this.partitions.delete(id);
   }
 
   record(): RunRecord {
@@ -163,6 +256,30 @@ export class Simulation implements Observation {
     const measures = this.measuring.finish(this.application.sentByKind());
     const grade = this.grader?.grade();
     return new Run(record, this.events, verdicts, expected, grade, measures, this.idleSteps);
+  }
+
+  /** Schedules all of the actions for the current tick, or none. Returns the ID of the last. */
+  private addFault(...actions: Action[]): string {
+    const faults = actions.map((action) => ({ id: this.nextId(), at: this.tick, ...action }));
+    validateScenario({ ...this.scenario, faults });
+    for (const step of faults) this.application.addFault(step);
+    return faults.at(-1)!.id;
+  }
+
+  private stateOf(node: Address): NodeState {
+    const { simulation } = this.application;
+    const running = simulation.isPaused(node) ? 'paused' : 'up';
+    return this.nextStates.get(node) ?? (simulation.isUp(node) ? running : 'down');
+  }
+
+  /** Returns a node's address, if the node is in a state that allows the call. */
+  private nodeIn(call: string, name: string, allowed: readonly NodeState[]): Address {
+    const node = this.addressOf(name);
+    this.requireNotEnded(call);
+    const state = this.stateOf(node);
+    if (allowed.includes(state)) return node;
+    const problem = state === 'up' ? 'not paused' : state;
+    throw new InputError(call, `${nodeName(node)} is ${problem} at tick ${this.tick}`);
   }
 
   private addOperation(step: Omit<Step, 'id' | 'at'>): OperationHandle {
@@ -314,7 +431,6 @@ export class SimulatedNode {
     if (cluster.store === undefined) {
       throw new InputError(operation, 'the scenario has no store; set store: true');
     }
-    if (!this.isUp) throw new InputError(operation, `${this.name} is down`);
     requireKnownOptions(operation, settings, ['quorum', 'ttlTicks']);
     const { quorum, ttlTicks } = settings;
     const own = {

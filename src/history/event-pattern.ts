@@ -57,6 +57,8 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
   // `name` is also a field of other events.
   if (store !== undefined && kinds.every((kind) => kind === 'storeEvent'))
     requireDeclared('store event', pattern['name'], pattern['fields'], store.events.catalog);
+  if (store !== undefined && kinds.every((kind) => kind === 'invariantViolated'))
+    requireInvariant(pattern['name'], Object.keys(store.invariants ?? {}));
   return Object.fromEntries(entries) as Pattern;
 }
 
@@ -135,6 +137,11 @@ function requireDeclared(noun: string, name: unknown, fields: unknown, catalog: 
   if (unknown === undefined) return;
   const hint = suggestName(unknown, [...new Set(known)]);
   throw new InputError(PLACE, `${noun}: no field ${quoteInput(unknown)}, ${hint}`);
+}
+
+function requireInvariant(name: unknown, known: readonly string[]): void {
+  if (typeof name !== 'string' || known.includes(name)) return;
+  throw new InputError(PLACE, `unknown invariant ${quoteInput(name)}, ${suggestName(name, known)}`);
 }
 
 function typeNameOf(value: unknown): string {

@@ -13,6 +13,7 @@ import {
 import { containsPattern, type Pattern, resolvePattern } from './event-pattern';
 import { omitUndefined } from '../common/omit-undefined';
 import type { Scenario } from '../scenario/model/scenario';
+import { storeBehind } from '../node/custom-store/attached-store';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -235,6 +236,9 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? kind);
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return kinds;
+    const store = storeBehind(this.scenario?.cluster.customStore);
+    if (store?.events.names.includes(missing) === true)
+      throw new InputError('events', `select it with { kind: 'storeEvent', name: '${missing}' }`);
     const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }

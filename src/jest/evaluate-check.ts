@@ -13,6 +13,12 @@ import { type EventSink, RENAMED_EVENTS } from '../node/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
+import { ticksOf } from '../scenario/parts/ticks';
+
+/** Returns the name that scenario files use for a time parameter. Other names stay as they are. */
+function fileKeyOf(field: string): string {
+  return field === 'firstTick' ? 'from' : field === 'lastTick' ? 'to' : field.replace(/Ticks$/, '');
+}
 
 /** Returns the check with a matcher's parameters. Throws if they are invalid for the run. */
 export function expectationOf(
@@ -20,9 +26,18 @@ export function expectationOf(
   parameters: object,
   { scenario, events }: ObservedRun,
 ): Expectation {
-  requireOptions(parameters, Object.keys(checks[check]));
-  object(checks[check])(parameters, check);
-  const expectation = { check, ...parameters } as Expectation;
+  const fields = Object.keys(checks[check]);
+  const fieldsByKey = new Map(fields.map((field) => [field, field]));
+  for (const field of fields) fieldsByKey.set(fileKeyOf(field), field);
+  requireOptions(parameters, [...fieldsByKey.keys()]);
+  const inTicks: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(parameters as Readonly<Record<string, unknown>>)) {
+    const field = fieldsByKey.get(key)!;
+    if (field in inTicks) throw new TypeError(`give either ${field} or ${fileKeyOf(field)}`);
+    inTicks[field] = key === field ? value : ticksOf(`${check}.${key}`, value, scenario.tickMicros);
+  }
+  object(checks[check])(inTicks, check);
+  const expectation = { check, ...inTicks } as Expectation;
   requireExpectation(check, expectation, scenario);
   // The name of a custom store's event is not an event kind.
   if (expectation.check === 'sometimes' && scenario.cluster.customStore === undefined) {

@@ -12,12 +12,13 @@ import {
   names,
   type ObservedRun,
   requireRun,
-  requireNumber,
+  ticksWithin,
   requireOptions,
 } from './observation';
 import { checkObservers, type By, formatNodeTimes } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { findCheckToExplain } from './evaluate-check';
+import type { TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
@@ -28,11 +29,11 @@ export interface Observers {
    */
   readonly by?: By;
   /**
-   * Maximum number of ticks that an observer may take to see the change. For a join, the time is
+   * Maximum time that an observer may take to see the change. For a join, the time is
    * measured from when both the observer and the joining node have started. For a removal, it is
    * measured from the node's failure.
    */
-  readonly within?: number;
+  readonly within?: TicksOrDuration;
 }
 
 export function toHaveJoined(
@@ -62,7 +63,7 @@ function checkAllJoined(run: ObservedRun, observers: Observers): MatcherFinding 
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
-    expected: `every started node to have joined the view of every other node${formatTimeLimit(observers.within, run)}`,
+    expected: `every started node to have joined the view of every other node${formatTimeLimit(ticksWithin(observers.within, run), run)}`,
     received:
       bad.length === 0
         ? ['all nodes joined']
@@ -73,10 +74,10 @@ function checkAllJoined(run: ObservedRun, observers: Observers): MatcherFinding 
 function checkJoined(
   run: ObservedRun,
   node: string,
-  { by, within }: Observers,
+  { by, within: limit }: Observers,
   isNot: boolean,
 ): MatcherFinding {
-  requireNumber(within, 'within', 0);
+  const within = ticksWithin(limit, run);
   const subject = addressOf(node, run);
   const name = nodeName(subject);
   const joining = run.events.replayInto(new JoinTracker(subject));
@@ -121,8 +122,8 @@ export function toHaveRemoved(
 ): MatcherResult {
   const run = requireRun(received, 'toHaveRemoved');
   requireOptions(observers, ['by', 'within']);
-  const { by, within } = observers;
-  requireNumber(within, 'within', 0);
+  const { by } = observers;
+  const within = ticksWithin(observers.within, run);
   const subject = addressOf(node, run);
   const removal = run.events.replayInto(new RemovalTracker(subject));
   const { failedAt, observers: all, removedAt } = removal;

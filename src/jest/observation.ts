@@ -5,6 +5,7 @@ import type { Observation } from '../experiment/run';
 import { type Address, nodeName, parseAddress } from '../node/base/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
+import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** The simulation run that a matcher inspects. It may be finished or still in progress. */
 export interface ObservedRun extends Observation {
@@ -77,6 +78,16 @@ export function requireNumber(value: number | undefined, name: string, min: numb
   // JSON.stringify would print NaN and Infinity as null.
   const actual = typeof value === 'number' ? value : JSON.stringify(value);
   throw new TypeError(`${name} must be an integer of at least ${min}, but got ${actual}`);
+}
+
+/** Validates a matcher's `within` option, and returns it in ticks. */
+export function ticksWithin(
+  within: TicksOrDuration | undefined,
+  { scenario }: ObservedRun,
+): number | undefined {
+  const ticks = ticksOf('within', within, scenario.tickMicros);
+  requireNumber(ticks, 'within', 0);
+  return ticks;
 }
 
 /** Identifies a run by name, seed and current time: `read, seed 7, tick 700`. */

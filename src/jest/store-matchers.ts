@@ -18,9 +18,11 @@ import {
   requireRun,
   requireNumber,
   requireOptions,
+  ticksWithin,
 } from './observation';
 import { isEmpty, buildResult } from './result';
 import { notApplicable } from '../analysis/checks/applicability';
+import type { TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for `toReplicate`. */
 export interface Replication {
@@ -30,10 +32,10 @@ export interface Replication {
    */
   readonly copies?: number;
   /**
-   * The longest period, in ticks, for which the key may be under-replicated after its first
+   * The longest period for which the key may be under-replicated after its first
    * acknowledged write. By default, only the state at the current tick is checked.
    */
-  readonly within?: number;
+  readonly within?: TicksOrDuration;
 }
 
 export function toReplicate(
@@ -50,9 +52,9 @@ export function toReplicate(
     throw new TypeError(`key must be a string, but got ${JSON.stringify(key)}`);
   requireOptions(replication, ['copies', 'within']);
   const { cluster } = run.scenario;
-  const { copies: wanted = cluster.store?.replicas ?? 3, within } = replication;
+  const { copies: wanted = cluster.store?.replicas ?? 3 } = replication;
   requireNumber(wanted, 'copies', 1);
-  requireNumber(within, 'within', 0);
+  const within = ticksWithin(replication.within, run);
   const copies = run.events.replayInto(new ReplicaTracker(wanted, ringPlan(cluster)));
   const state = copies.keys.get(key);
   const holders = copies.holders(key);

@@ -10,12 +10,27 @@ import type { Observers } from './membership-matchers';
 import type { ExpectedOutcome, Replication } from './store-matchers';
 import type { OperationHandle } from '../experiment/simulation';
 import type { CheckOptions } from '../scenario/generated/validators';
+import type { TicksOrDuration } from '../scenario/parts/ticks';
 
-/** One matcher per scenario check, with the same name and parameters. Times are in ticks. */
+/** The name that scenario files use for a time parameter. */
+export type TimeKey<K> = K extends `${infer Name}Ticks`
+  ? Name
+  : K extends 'firstTick'
+    ? 'from'
+    : K extends 'lastTick'
+      ? 'to'
+      : K;
+
+/** A check's parameters, with times either in ticks (`withinTicks: 50`) or as in a file (`within: '1s'`). */
+export type CheckParameters<T> =
+  | T
+  | { [K in keyof T as TimeKey<K>]: K extends TimeKey<K> ? T[K] : TicksOrDuration };
+
+/** One matcher per scenario check, with the same name and parameters. */
 export type CheckMatchers<R> = {
   [K in keyof CheckOptions]: object extends CheckOptions[K]
-    ? (parameters?: CheckOptions[K]) => R
-    : (parameters: CheckOptions[K]) => R;
+    ? (parameters?: CheckParameters<CheckOptions[K]>) => R
+    : (parameters: CheckParameters<CheckOptions[K]>) => R;
 };
 
 /**

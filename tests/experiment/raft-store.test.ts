@@ -61,6 +61,11 @@ describe('events', () => {
     expect(() => where('electd', {})).toThrow('did you mean elected?');
     expect(() => where('elected', { trm: 1 })).toThrow('did you mean term?');
     expect(run).sometimes({ kind: 'elected' });
+    expect(() => run.events.where({ kind: 'invariantViolated', name: 'x' })).toThrow('unknown');
+    expect(run).toHaveEventsInOrder([{ kind: 'storeEvent', name: 'elected', fields: { term: 1 } }]);
+    expect(() => {
+      expect(run).not.toHaveEventsInOrder([{ kind: 'elected' }]);
+    }).toThrow("select it with { kind: 'storeEvent', name: 'elected' }");
   });
 
   test('are counted by `sometimes`', () => {

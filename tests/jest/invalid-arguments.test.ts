@@ -153,7 +153,7 @@ test.each<[() => unknown, string]>([
   ],
   [() => cluster({ nodes: 3, expect: [{ check: 'sometimes', kind: 'x' }] }), 'unknown event "x"'],
   [() => withExtra(cluster({ nodes: 3 }).at('1s'), 'crash', 'n1'), 'too many arguments'],
-  [() => withExtra(simulation(STORE).runUntil(9), 'crash', 'n1'), 'too many arguments'],
+  [() => withExtra(simulation(STORE).runUntil(9), 'crash', 'n1'), 'unknown option'],
   [() => withExtra(simulation(STORE).runUntil(9).node('n1'), 'increment', 'k', 1), 'too many'],
   [
     () =>

@@ -389,10 +389,10 @@ test.each(['n6', 'n0', 'N1', '', '1', 'n01', 'all', 4])('rejects the unknown nod
 });
 
 const INVALID_OPTIONS: [object, RegExp][] = [
-  ...[NaN, -1, 0.5, Infinity, '5', null].map((within): [object, RegExp] => {
+  ...[NaN, -1, 0.5, Infinity, null].map((within): [object, RegExp] => {
     return [
       { within },
-      /^within must be an integer of at least 0, but got (?:NaN|-1|0\.5|Infinity|"5"|null)$/,
+      /^within must be an integer of at least 0, but got (?:NaN|-1|0\.5|Infinity|null)$/,
     ];
   }),
   [{ by: [] }, /^by must be "all", "any" or node names, but got an empty array$/],
