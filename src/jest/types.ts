@@ -23,8 +23,7 @@ export type TimeKey<K> = K extends `${infer Name}Ticks`
 
 /** A check's parameters, with times either in ticks (`withinTicks: 50`) or as in a file (`within: '1s'`). */
 export type CheckParameters<T> =
-  | T
-  | { [K in keyof T as TimeKey<K>]: K extends TimeKey<K> ? T[K] : TicksOrDuration };
+  T | { [K in keyof T as TimeKey<K>]: K extends TimeKey<K> ? T[K] : TicksOrDuration };
 
 /** One matcher per scenario check, with the same name and parameters. */
 export type CheckMatchers<R> = {
