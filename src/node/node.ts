@@ -28,7 +28,7 @@ import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
 import type { StoredRecord, Version } from './data/record';
 import type { ReplicaRuntimeOptions } from './replica/replica';
-import type { AtomicStore } from './requests/linearizable/atomic-store';
+import type { AtomicStore } from './requests/linearizable/linearizable-engine';
 import { atomicEvents, atomicMessages } from './requests/linearizable/messages';
 import { storeEvents } from './messages/store-events';
 import { type Operation, type OperationOptions, storeMessages } from './messages/store-messages';

@@ -8,7 +8,7 @@ import type { DiskResult, DiskToken, Host, TimerKind } from './host/host';
 import type { Operation, OperationResponse, StoreMessage } from './messages/store-messages';
 import type { ReplicaRuntimeOptions } from './replica/replica';
 import { Coordinator } from './requests/eventual/coordinator';
-import { AtomicStore } from './requests/linearizable/atomic-store';
+import { AtomicStore } from './requests/linearizable/linearizable-engine';
 import type { AtomicMessage } from './requests/linearizable/messages';
 import { QuorumCalls } from './requests/quorum-call';
 import type { RequestContext } from './requests/request-context';

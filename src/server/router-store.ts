@@ -3,7 +3,7 @@
  * cluster-wide key scan.
  */
 
-import type { ClientRequest, RoutedResult } from '../node/requests/request-router';
+import type { ClientRequest, RoutedResult } from '../node/requests/eventual/eventual-engine';
 import type { Change } from '../node/data/change';
 import type { ChangeResponse } from '../node/requests/linearizable/messages';
 import type { StoredRecord } from '../node/data/record';

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/client';
-import { RequestRouter } from '../../src/node/requests/request-router';
+import { RequestRouter } from '../../src/node/requests/eventual/eventual-engine';
 import { failure } from '../../src/node/requests/linearizable/messages';
 import { NO_VERSION } from '../../src/node/data/record';
 import { ROOT } from '../support/cli-program';

@@ -3,7 +3,7 @@ import { loadRecording } from '../../src/io/load-recording';
 import { ClockGuard } from '../../src/node/clock/clock-guard';
 import type { Host } from '../../src/node/host/host';
 import { Node } from '../../src/node/node';
-import { RequestRouter } from '../../src/node/requests/request-router';
+import { RequestRouter } from '../../src/node/requests/eventual/eventual-engine';
 import { MAGIC } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { patchMethod } from '../support/patch-method';

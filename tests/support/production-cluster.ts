@@ -5,7 +5,7 @@ import type { Address } from '../../src/node/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/base/events';
-import type { RoutedResult } from '../../src/node/requests/request-router';
+import type { RoutedResult } from '../../src/node/requests/eventual/eventual-engine';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import type { ScenarioWords } from '../../src/scenario/fluent/input-types';

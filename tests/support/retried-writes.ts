@@ -1,5 +1,5 @@
 import type { Address } from '../../src/node/base/address';
-import type { ClientWrite, WriteResult } from '../../src/node/requests/eventual/blind-writes';
+import type { ClientWrite, WriteResult } from '../../src/node/requests/eventual/planned-writes';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import { RandomRoot } from '../../src/simulation/random';
 import { ProductionCluster } from './production-cluster';

@@ -14,7 +14,7 @@ import { firstCacheRequestOf } from '../../node/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/base/contact';
 import type { Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
-import { changeOfOperation, endOfChange } from '../../node/requests/linearizable/operations';
+import { changeOfOperation, endOfChange } from '../../node/requests/operations';
 import type { Operation } from '../../node/messages/store-messages';
 import type { ScannedEvent } from '../../node/cluster/cluster-events';
 import { type ActionTimer, runOn } from './action-timer';

@@ -6,10 +6,10 @@
 import type { ClientRequestMessage, NodeReplyMessage } from '../messages/client-messages';
 import type { RequirePlain } from '../base/plain-data';
 import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
-import type { ClientWrite, TimestampedWrite, WriteResult } from '../requests/eventual/blind-writes';
+import type { ClientWrite, TimestampedWrite, WriteResult } from '../requests/eventual/planned-writes';
 import type { KeyPage } from '../requests/cluster-scan';
 import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
-import type { ChangeRequest, ClientRequest, RoutedResult } from '../requests/request-router';
+import type { ChangeRequest, ClientRequest, RoutedResult } from '../requests/eventual/eventual-engine';
 import type { ChangeResponse } from '../requests/linearizable/messages';
 import type { ActiveNode } from './active-node';
 

@@ -2,7 +2,7 @@
 
 import type { NodeInput } from '../../node/cluster/boundary';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { RoutedResult } from '../../node/requests/request-router';
+import type { RoutedResult } from '../../node/requests/eventual/eventual-engine';
 import { changeOf, digestOfChange } from '../../node/data/change';
 import { siblingFieldsOf } from '../../node/messages/store-events';
 import type { OperationResponse, Reason } from '../../node/messages/store-messages';

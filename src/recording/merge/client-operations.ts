@@ -2,7 +2,7 @@
 
 import { isInternalClient } from '../../history/internal-client';
 import type { ClientReply } from '../../node/messages/client-messages';
-import { FIRST_ROUTER_ID } from '../../node/requests/request-router';
+import { FIRST_ROUTER_ID } from '../../node/requests/eventual/eventual-engine';
 import type { Message } from '../../node/base/message';
 import type { ChangeResult } from '../../node/data/change';
 import type { ChangeResponse, KeyResponse } from '../../node/requests/linearizable/messages';

@@ -1,6 +1,6 @@
 /** The `KVStore` service. */
 
-import type { ClientWrite } from '../../node/requests/eventual/blind-writes';
+import type { ClientWrite } from '../../node/requests/eventual/planned-writes';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from '../context-token';
 import { bytesRead } from '../key-value-store';
 import { atomicMethods } from './atomic-methods';

@@ -3,7 +3,7 @@
 import type { handleUnaryCall, Server } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { ChangeRequest } from '../../node/requests/request-router';
+import type { ChangeRequest } from '../../node/requests/eventual/eventual-engine';
 import type { ChangeResponse } from '../../node/requests/linearizable/messages';
 import type { ClientServices } from '../client-services';
 import type { OperationName } from '../metrics/instrumented-store';

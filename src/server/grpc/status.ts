@@ -4,7 +4,7 @@
  */
 
 import { status } from '@grpc/grpc-js';
-import type { WriteResult } from '../../node/requests/eventual/blind-writes';
+import type { WriteResult } from '../../node/requests/eventual/planned-writes';
 import { isPreconditionFailure, withAdvice } from '../resp/commands/error-replies';
 
 export class CallError extends Error {

@@ -1,7 +1,7 @@
 import type {
   TimestampedWrite,
   WriteResult,
-} from '../../../src/node/requests/eventual/blind-writes';
+} from '../../../src/node/requests/eventual/planned-writes';
 import { type ChangesRequest, localChanges } from '../../../src/node/requests/local-changes';
 import { ExpiringTable } from '../../../src/node/replica/expiring-table';
 import { ProductionCluster } from '../../support/production-cluster';

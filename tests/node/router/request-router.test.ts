@@ -1,4 +1,4 @@
-import { RequestRouter, type RoutedResult } from '../../../src/node/requests/request-router';
+import { RequestRouter, type RoutedResult } from '../../../src/node/requests/eventual/eventual-engine';
 import { operationOptions } from '../../../src/node/messages/operation-options';
 import { NO_VERSION } from '../../../src/node/data/record';
 import type {

@@ -7,7 +7,7 @@ import type { Node } from '../../node';
 import { murmur3 } from '../../base/murmur3';
 import type { RingSettings } from '../../ring/placement/ring-settings';
 import type { ClusterScan } from '../../requests/cluster-scan';
-import type { ClientRequest, RequestRouter, RoutedResult } from '../../requests/request-router';
+import type { ClientRequest, RequestRouter, RoutedResult } from '../../requests/eventual/eventual-engine';
 import { changeOf } from '../../data/change';
 import type { RequestId } from '../../messages/store-messages';
 import { blindWriteOptions, operationOptions } from '../../messages/operation-options';

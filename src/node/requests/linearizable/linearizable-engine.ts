@@ -10,12 +10,12 @@ import type { TimerKind } from '../../host/host';
 import { isSameVersion } from '../../data/record';
 import { Acceptor } from './acceptor';
 import { Attempts, requestIdOf } from '../attempts';
-import { CommandRouter } from './command-router';
+import { CommandRouter } from '../forwarder';
 import type { RequestContext } from '../request-context';
 import { FastPath } from './fast-path';
 import { KeyQueue, type QueueContext } from './key-queue';
 import type { AcceptorReply, ChangeResponse, KeyCommand } from './messages';
-import { Operations } from './operations';
+import { Operations } from '../operations';
 
 const SWEEP: TimerKind = { name: 'consensusSweep', layer: 'store' };
 const DELAY: TimerKind = { name: 'consensusBackoff', layer: 'store' };

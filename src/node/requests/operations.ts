@@ -1,19 +1,19 @@
 /** Executes the store's named operations, such as `put` and `increment`, as commands. */
 
-import type { StoreEvent } from '../../messages/store-events';
+import type { StoreEvent } from '../messages/store-events';
 import {
   isAtomicOperation,
   type OperationName,
   type OperationResponse,
-} from '../../messages/store-messages';
-import type { Operation, OperationOptions, Reason, RequestId } from '../../messages/store-messages';
-import { operationOptions, withExpected } from '../../messages/operation-options';
-import { NO_VERSION } from '../../data/record';
-import { Attempts, requestIdOf } from '../attempts';
-import { type Change, changeOf, type ChangeResult } from '../../data/change';
-import type { CommandRequest, CommandRouter } from './command-router';
-import type { AtomicContext } from './context';
-import { type ChangeResponse, failure } from './messages';
+} from '../messages/store-messages';
+import type { Operation, OperationOptions, Reason, RequestId } from '../messages/store-messages';
+import { operationOptions, withExpected } from '../messages/operation-options';
+import { NO_VERSION } from '../data/record';
+import { Attempts, requestIdOf } from './attempts';
+import { type Change, changeOf, type ChangeResult } from '../data/change';
+import type { CommandRequest, CommandRouter } from './forwarder';
+import type { AtomicContext } from './linearizable/context';
+import { type ChangeResponse, failure } from './linearizable/messages';
 
 export interface OperationRequest extends Pick<Operation, 'operation' | 'key' | 'value'> {
   /** When the written value expires, on the wall clock. */

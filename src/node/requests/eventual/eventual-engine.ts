@@ -1,16 +1,16 @@
 /** Routes client requests to coordinators, with retries and failover. */
 
-import type { Address } from '../base/address';
-import { firstRequestOf } from '../messages/request-numbers';
-import { DelayedActions } from '../host/delayed-actions';
-import type { Host, TimerKind } from '../host/host';
-import type { Node } from '../node';
-import { type Change, digestOfChange } from '../data/change';
-import { type ChangeResponse, failure } from './linearizable/messages';
-import { RequestMap } from '../messages/request-map';
-import type { ClockOptions } from '../clock/hybrid-clock';
-import { asRetry, withContext } from '../messages/operation-options';
-import { NO_VERSION, type StoredRecord, type Version } from '../data/record';
+import type { Address } from '../../base/address';
+import { firstRequestOf } from '../../messages/request-numbers';
+import { DelayedActions } from '../../host/delayed-actions';
+import type { Host, TimerKind } from '../../host/host';
+import type { Node } from '../../node';
+import { type Change, digestOfChange } from '../../data/change';
+import { type ChangeResponse, failure } from '../linearizable/messages';
+import { RequestMap } from '../../messages/request-map';
+import type { ClockOptions } from '../../clock/hybrid-clock';
+import { asRetry, withContext } from '../../messages/operation-options';
+import { NO_VERSION, type StoredRecord, type Version } from '../../data/record';
 import type {
   OperationResponse,
   Operation,
@@ -18,7 +18,7 @@ import type {
   OperationOptions,
   Reason,
   RequestId,
-} from '../messages/store-messages';
+} from '../../messages/store-messages';
 
 export interface ClientRequest {
   readonly operation: OperationName;

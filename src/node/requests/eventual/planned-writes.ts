@@ -19,7 +19,7 @@ import {
 import { isPastGrace, type TombstoneGraceOptions } from '../../replica/expiry';
 import type { Deduplicator } from './deduplicator';
 import type { WritePlan } from './dedupe-messages';
-import type { RequestRouter, RoutedResult } from '../request-router';
+import type { RequestRouter, RoutedResult } from './eventual-engine';
 
 interface Write {
   readonly operation: 'put' | 'delete';

@@ -4,15 +4,15 @@
  * on that, so after a timeout the command is sent to the next replica with the same stamp.
  */
 
-import type { Address } from '../../base/address';
-import { laterVersion, isAlive, NO_VERSION, type Version } from '../../data/record';
-import { RequestMap } from '../../messages/request-map';
-import { applyChange, type Entry } from '../../data/apply-change';
-import { requestIdOf } from '../attempts';
-import { type Change, changeOf } from '../../data/change';
-import type { AtomicContext } from './context';
-import { type FastPath, needsRound } from './fast-path';
-import { type ChangeResponse, failure, type KeyCommand, type KeyResponse } from './messages';
+import type { Address } from '../base/address';
+import { laterVersion, isAlive, NO_VERSION, type Version } from '../data/record';
+import { RequestMap } from '../messages/request-map';
+import { applyChange, type Entry } from '../data/apply-change';
+import { requestIdOf } from './attempts';
+import { type Change, changeOf } from '../data/change';
+import type { AtomicContext } from './linearizable/context';
+import { type FastPath, needsRound } from './linearizable/fast-path';
+import { type ChangeResponse, failure, type KeyCommand, type KeyResponse } from './linearizable/messages';
 
 export interface CommandRequest extends Pick<KeyCommand, 'type' | 'key' | 'change'> {
   /** Set only if the client keeps a stamp for its own retries. */
