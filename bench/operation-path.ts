@@ -25,7 +25,7 @@ function runOperations(world: StoreWorld, operation: OperationName, count: numbe
       key: `key ${i % KEYS}`,
       value: operation === 'read' ? '' : `value ${request}`,
     };
-    world.stores.get(1 + (i % NODES))!.onOperation(asked);
+    world.stores.get(1 + (i % NODES))!.dispatcher.onOperation(asked);
     if (i % AT_ONCE === AT_ONCE - 1) while (!world.isQuiet) world.step();
   }
 }

@@ -29,6 +29,7 @@ import type {
   Siblings,
   WriteOptions,
 } from './types';
+import { changeCommand, deleteCommand, putCommand, readCommand } from '../node/requests/command';
 
 const PAGE_KEYS = 1_000;
 
@@ -52,8 +53,8 @@ export class PromiseClient implements Client {
 
   async getBytes(key: string, options?: CallOptions): Promise<Buffer | undefined> {
     checkOptions('get', options, CALL_OPTIONS);
-    const { outcome, value } = await this.call({ kind: 'read', key: checkKey(key) }, options);
-    return outcome === 'ok' ? Buffer.from(value, 'latin1') : undefined;
+    const { existed, previous } = await this.call(readCommand(checkKey(key)), options);
+    return existed ? Buffer.from(previous, 'latin1') : undefined;
   }
 
   async getSiblings(key: string, options?: CallOptions): Promise<Siblings<string>> {
@@ -63,7 +64,7 @@ export class PromiseClient implements Client {
 
   async getSiblingBytes(key: string, options?: CallOptions): Promise<Siblings<Buffer>> {
     checkOptions('getSiblings', options, CALL_OPTIONS);
-    const { siblings } = await this.call({ kind: 'read', key: checkKey(key) }, options);
+    const { siblings } = await this.call(readCommand(checkKey(key)), options);
     if (siblings === undefined) throw rejectionOf('no vector clocks', false);
     const values = siblings.values.map(({ value }) => Buffer.from(value, 'latin1'));
     return { values, context: encodeContext(key, siblings.context) };
@@ -73,17 +74,13 @@ export class PromiseClient implements Client {
     checkOptions('put', options, ['ttlMs', 'context', ...CALL_OPTIONS]);
     const ttlTicks = checkTtl(options?.ttlMs);
     const context = parseContext(checkKey(key), options?.context);
-    await this.call(
-      { kind: 'put', key, value: encodeValue(value), ttlTicks, expiresAt: 0, context },
-      options,
-    );
+    await this.call(putCommand(key, encodeValue(value), ttlTicks, 'after', context), options);
   }
 
   async delete(key: string, options?: WriteOptions): Promise<boolean> {
     checkOptions('delete', options, ['context', ...CALL_OPTIONS]);
     const context = parseContext(checkKey(key), options?.context);
-    const { outcome } = await this.call({ kind: 'delete', key, context }, options);
-    return outcome === 'ok';
+    return (await this.call(deleteCommand(key, context), options)).existed;
   }
 
   async compareAndSet(
@@ -118,9 +115,9 @@ export class PromiseClient implements Client {
     checkOptions('scan', options, CALL_OPTIONS);
     let from = 0;
     do {
-      const page = await this.call({ kind: 'scan', from, count: PAGE_KEYS }, options);
-      yield* page.keys;
-      from = page.number;
+      const { page } = await this.call({ operation: 'scan', from, count: PAGE_KEYS }, options);
+      yield* page!.keys;
+      from = page!.next;
     } while (from !== 0);
   }
 
@@ -134,7 +131,7 @@ export class PromiseClient implements Client {
   }
 
   private async change(key: string, change: Change, options?: CallOptions): Promise<ChangeResult> {
-    return (await this.call({ kind: 'change', key: checkKey(key), change }, options)).changed!;
+    return await this.call(changeCommand(checkKey(key), change), options);
   }
 
   private call(call: ClientCall, options: CallOptions | undefined): Promise<CallResult> {
@@ -146,7 +143,7 @@ export class PromiseClient implements Client {
     return new Promise((resolve, reject) => {
       const request = this.host.submit(call, timeoutMs, (result) => {
         if (signal !== undefined) this.release(signal, request);
-        if (result.outcome === 'ok' || result.outcome === 'missing') resolve(result);
+        if (result.outcome === 'ok') resolve(result);
         else reject(this.errorOf(result, signal, timeoutMs));
       });
       requests?.add(request);
@@ -186,7 +183,7 @@ export class PromiseClient implements Client {
         'INVALID_ARGUMENT',
         'cache cannot be used with replication.clock: vector',
       );
-    if (isAbandoned !== true) return rejectionOf(reason, mayBeApplied);
+    if (!isAbandoned) return rejectionOf(reason, mayBeApplied);
     const causes = [...(reason === '' ? [] : [reason]), ...this.problems.list()].join('; ');
     const message = `timed out after ${timeoutMs} ms${causes === '' ? '' : `: ${causes}`}`;
     return (

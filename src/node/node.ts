@@ -23,20 +23,16 @@ import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
 import type { StorageOptions } from './storage/storage-options';
-import type { LocalKeyPage, StoreStatus } from './store/store';
+import type { StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
 import type { StoredRecord, Version } from './data/record';
 import type { ReplicaRuntimeOptions } from './replica/replica';
-import type { AtomicStore } from './requests/linearizable/linearizable-engine';
 import { atomicEvents, atomicMessages } from './requests/linearizable/messages';
 import { storeEvents } from './messages/store-events';
-import { type Operation, type OperationOptions, storeMessages } from './messages/store-messages';
+import { type Operation, storeMessages } from './messages/store-messages';
 import { ReplicatedStore } from './replicated-store';
 import type { Repairs } from './store/repairs';
-import { compareVersions, NO_VERSION } from './data/record';
-import { operationOptions } from './messages/operation-options';
-import { isTooFarAhead } from './clock/hybrid-clock';
 
 /** A node's status, as shown to operators. */
 export interface NodeStatus {
@@ -148,6 +144,7 @@ export class Node implements Program {
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,
         clock: this.clockGuard,
+        isCheckingClock: () => this.clockGuard?.currentState() === 'unchecked',
         storage: options.storage,
         rules: settings,
         recovered: (kept, hasForgotten) => {
@@ -173,11 +170,6 @@ export class Node implements Program {
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
-  }
-
-  /** The store's linearizable operations; undefined unless `StoreOptions.atomic` is set. */
-  get atomic(): AtomicStore | undefined {
-    return this.store?.atomic;
   }
 
   start(): void {
@@ -209,7 +201,7 @@ export class Node implements Program {
   }
 
   onCommand(command: Message): void {
-    if (command.kind === 'operation') this.store?.onOperation(command as Operation);
+    if (command.kind === 'operation') this.store?.dispatcher.onOperation(command as Operation);
     else this.ring?.onCommand(command);
   }
 
@@ -240,21 +232,6 @@ export class Node implements Program {
     return this.ring!.current;
   }
 
-  /** Whether this node may serve a request that carries this ring tag; see `Store.servesRing`. */
-  servesRing(tag: number): boolean {
-    return this.store!.store.guard.servesRing(tag);
-  }
-
-  /** Exchanges ring versions with a peer, which updates the node that is behind. */
-  syncRingWith(peer: Address): void {
-    this.ring!.syncWith(peer);
-  }
-
-  /** Returns a page of about `count` keys stored on this node, starting at a ring position. */
-  keysFrom(token: number, count: number): LocalKeyPage {
-    return this.store!.store.keysFrom(token, count);
-  }
-
   /** Returns a key's record on this node, which may be a tombstone or an expired value. */
   recordOf(key: string): StoredRecord | undefined {
     return this.store!.store.replica.get(key);
@@ -263,57 +240,6 @@ export class Node implements Program {
   /** Returns the first `count` replicas of a key in the current ring. */
   replicasOf(key: string, count: number): Address[] {
     return this.ring!.current.preferenceList(key, count).map(({ address }) => address);
-  }
-
-  /**
-   * The preferred coordinator for writes to a key: its first replica that is up. With a single
-   * coordinator, all replicas receive concurrent writes in the same order, so a write is not
-   * accepted by some and rejected as stale by others.
-   */
-  writerOf(key: string): Address {
-    const { self } = this.host;
-    const replicas = this.ring!.current.preferenceList(key, this.store!.context.options.replicas);
-    const isUp = (node: Address) => node === self || this.isUp(node);
-    return replicas.find(({ address }) => isUp(address))?.address ?? self;
-  }
-
-  /**
-   * Assigns the version and TTL of a client's write. If clock checks are enabled, the version
-   * exceeds the key's locally stored version, even if that one has a timestamp in the future.
-   * @param expiresAt when the value expires, on the wall clock
-   * @param above if an earlier attempt was rejected as stale, the conflicting version
-   */
-  writeOptions(key: string, expiresAt: number | undefined, above = NO_VERSION): OperationOptions {
-    const stored =
-      this.store!.context.options.clockGuard === true
-        ? this.store!.store.replica.get(key)?.version
-        : undefined;
-    const isNewer = stored !== undefined && compareVersions(stored, above) > 0;
-    const version = this.store!.store.clock.stamp(isNewer ? stored : above);
-    if (expiresAt === undefined) return operationOptions({ version })!;
-    const ttlTicks = Math.max(1, expiresAt - version.timestamp);
-    const options = operationOptions({ version, ttlTicks })!;
-    // Older releases cannot decode an absolute expiry time, so send one only when necessary: when
-    // the timestamp is too far in the future to compute the expiry from a TTL.
-    const isAhead = isTooFarAhead(
-      version,
-      this.store!.context.options,
-      this.store!.store.clock.wall.now(),
-    );
-    return isAhead ? { ...options, seenLogical: 0, expiresAt: Math.max(1, expiresAt) } : options;
-  }
-
-  /**
-   * Whether this node trusts its wall clock enough to timestamp writes. If not, client writes must
-   * be rejected.
-   */
-  canStamp(): boolean {
-    return this.clockGuard?.isTrusted() ?? true;
-  }
-
-  /** Whether the node has yet to complete its first clock offset check against its peers. */
-  isCheckingClock(): boolean {
-    return this.clockGuard?.currentState() === 'unchecked';
   }
 
   /** Whether the failure detector considers a node up. */

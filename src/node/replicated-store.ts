@@ -1,15 +1,20 @@
 /** The key-value store of one node: its data, its request path, and the handler of each message. */
 
-import { type Address, isClient } from './base/address';
+import type { Address } from './base/address';
 import { dispatchTable } from './base/handlers';
 import type { Message } from './base/message';
 import { conflictResolutionOf } from './conflicts/make-resolution';
+import { DelayedActions } from './host/delayed-actions';
+import { FIRST_ROUTER_ID, firstRequestOf } from './messages/request-numbers';
 import type { DiskResult, DiskToken, Host, TimerKind } from './host/host';
-import type { Operation, OperationResponse, StoreMessage } from './messages/store-messages';
+import type { StoreMessage } from './messages/store-messages';
 import type { ReplicaRuntimeOptions } from './replica/replica';
-import { Coordinator } from './requests/eventual/coordinator';
-import { AtomicStore } from './requests/linearizable/linearizable-engine';
-import type { AtomicMessage } from './requests/linearizable/messages';
+import { Dispatcher } from './requests/dispatcher';
+import type { DedupeMessage } from './requests/eventual/dedupe-messages';
+import { EventualEngine } from './requests/eventual/eventual-engine';
+import { Forwarder } from './requests/forwarder';
+import { LinearizableEngine } from './requests/linearizable/linearizable-engine';
+import type { AcceptorReply, AtomicMessage } from './requests/linearizable/messages';
 import { QuorumCalls } from './requests/quorum-call';
 import type { RequestContext } from './requests/request-context';
 import { WriteBack } from './requests/write-back';
@@ -18,13 +23,19 @@ import { Store, type StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
 
+const DELAY: TimerKind = { name: 'requestTimer', layer: 'store' };
+const SWEEPS_PER_TIMEOUT = 20;
+
 export class ReplicatedStore {
   readonly store: Store;
   readonly context: RequestContext;
   readonly calls: QuorumCalls;
-  readonly coordinator: Coordinator;
+  readonly dispatcher: Dispatcher;
+  readonly forwarder: Forwarder;
   /** Undefined unless `StoreOptions.atomic` is set. */
-  readonly atomic: AtomicStore | undefined;
+  readonly linearizable: LinearizableEngine | undefined;
+  readonly eventual: EventualEngine;
+  private readonly delayed: DelayedActions;
 
   constructor(
     host: Host,
@@ -55,9 +66,29 @@ export class ReplicatedStore {
       view.isUp(node) && (dependencies.isConnected?.(node) ?? true);
     this.store = store;
     this.calls = calls;
-    this.context = { ...view, host, options, store, replica, clock, calls, writeBack, isReachable };
-    this.coordinator = new Coordinator(this.context, host.send.bind(host));
-    if (options.atomic === true) this.atomic = new AtomicStore(this.context);
+    this.delayed = new DelayedActions(host, DELAY);
+    let nextRequest = firstRequestOf(host.boot);
+    const context: RequestContext = {
+      ...view,
+      host,
+      options,
+      store,
+      replica,
+      clock,
+      calls,
+      writeBack,
+      isReachable,
+      isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
+      sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
+      nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),
+      after: this.delayed.after.bind(this.delayed),
+    };
+    this.context = context;
+    this.forwarder = new Forwarder(context);
+    this.eventual = new EventualEngine(context, this.forwarder);
+    if (options.atomic === true)
+      this.linearizable = new LinearizableEngine(context, this.forwarder);
+    this.dispatcher = new Dispatcher(context, this);
   }
 
   start(): void {
@@ -66,17 +97,7 @@ export class ReplicatedStore {
 
   onRing(version: RingVersion): void {
     this.store.onRing(version);
-    this.atomic?.onRing();
-  }
-
-  /** @param requester the recipient of the response; undefined if submitted on this node */
-  onOperation(operation: Operation, requester?: Address): void {
-    const operations = this.atomic?.operations;
-    // Another node forwards an operation only while it does not use consensus yet.
-    const isForwarded = requester !== undefined && !isClient(requester);
-    if (!isForwarded && operations?.handles(operation) === true)
-      operations.onOperation(operation, requester);
-    else this.coordinator.onOperation(operation, requester);
+    this.linearizable?.coordinator.onRing();
   }
 
   /** Returns false if the message is not one of the store's. */
@@ -88,7 +109,8 @@ export class ReplicatedStore {
   onTimer(kind: TimerKind, data: number): boolean {
     return (
       this.calls.onTimer(kind, data) ||
-      this.atomic?.onTimer(kind, data) === true ||
+      this.delayed.onTimer(kind, data) ||
+      this.eventual.planned.deduplicator.onTimer(kind, data) ||
       this.store.onTimer(kind, data)
     );
   }
@@ -112,39 +134,47 @@ export class ReplicatedStore {
   }
 }
 
-const dispatch = dispatchTable<
-  ReplicatedStore,
-  Exclude<StoreMessage, OperationResponse> | AtomicMessage
->({
+const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | DedupeMessage>({
   // Per-key consensus.
-  keyCommand: ({ atomic }, from, command) => atomic?.onCommand(from, command),
-  keyResponse: ({ atomic }, from, response) => atomic?.router.onResponse(from, response),
-  keyPrepare: ({ atomic }, from, prepare) => atomic?.acceptor.onPrepare(from, prepare),
-  keyAccept: ({ atomic }, from, accept) => atomic?.acceptor.onAccept(from, accept),
-  keyLearn: ({ atomic }, _, { receipts }) => atomic?.acceptor.onLearn(receipts),
-  keyPromise: ({ atomic }, from, reply) => atomic?.onReply(from, reply),
-  keyAccepted: ({ atomic }, from, reply) => atomic?.onReply(from, reply),
-  keyRefusal: ({ atomic }, from, reply) => atomic?.onReply(from, reply),
+  keyCommand: ({ linearizable }, from, command) =>
+    linearizable?.coordinator.onCommand(from, command),
+  keyResponse: ({ linearizable }, from, response) => linearizable?.onResponse(from, response),
+  keyPrepare: ({ linearizable }, from, prepare) =>
+    linearizable?.coordinator.acceptor.onPrepare(from, prepare),
+  keyAccept: ({ linearizable }, from, accept) =>
+    linearizable?.coordinator.acceptor.onAccept(from, accept),
+  keyLearn: ({ linearizable }, _, { receipts }) =>
+    linearizable?.coordinator.acceptor.onLearn(receipts),
+  keyPromise: onAcceptorReply,
+  keyAccepted: onAcceptorReply,
+  keyRefusal: onAcceptorReply,
 
   // Quorum reads and writes.
   replicaRequest: ({ store }, from, request) => store.onRequest(from, request),
   replicaReply: ({ calls }, from, reply) => calls.onReply(from, reply),
 
   // The eventual engine.
-  operation: (node, from, operation) => node.onOperation(operation, from),
+  operation: ({ dispatcher }, from, operation) => dispatcher.onOperation(operation, from),
+  answer: ({ eventual }, from, answer) => eventual.onAnswer(from, answer),
   siblingsRequest: ({ store }, from, request) => store.onPreparationRequest(from, request),
   dotRequest: ({ store }, from, request) => store.onPreparationRequest(from, request),
-  siblingsReply: ({ coordinator }, from, reply) => coordinator.onPreparationReply(from, reply),
-  dotReply: ({ coordinator }, from, reply) => coordinator.onPreparationReply(from, reply),
+  siblingsReply: ({ eventual }, from, reply) =>
+    eventual.coordinator.onPreparationReply(from, reply),
+  dotReply: ({ eventual }, from, reply) => eventual.coordinator.onPreparationReply(from, reply),
+  dedupePrepare: onDedupeMessage,
+  dedupePromise: onDedupeMessage,
+  dedupeAccept: onDedupeMessage,
+  dedupeAccepted: onDedupeMessage,
+  dedupeRejected: onDedupeMessage,
 
   // Repair and streaming.
   offer: ({ store: { repairs, guard } }, from, { entries }) =>
     repairs.stabilizer.onOffer(from, guard.filterOwnedBy(entries, from)),
   want: ({ store }, from, { keys }) => store.repairs.stabilizer.onWant(from, keys),
   copy: ({ store }, from, { key, record }) => store.onCopy(from, key, record),
-  held: ({ store: { repairs }, coordinator }, from, { entries, mayHavePromised }) => {
+  held: ({ store: { repairs }, eventual }, from, { entries, mayHavePromised }) => {
     repairs.stabilizer.onHeld(from, entries);
-    coordinator.repairs.onHeld(from, entries, mayHavePromised);
+    eventual.coordinator.repairs.onHeld(from, entries, mayHavePromised);
     repairs.hints?.onHeld(from, entries);
     repairs.tombstones.onHeld(from, entries);
   },
@@ -162,3 +192,11 @@ const dispatch = dispatchTable<
   streamRequest: ({ store }, from, request) => store.repairs.streams.onRequest(from, request),
   streamKeys: ({ store }, from, keys) => store.repairs.streams.onKeys(from, keys),
 });
+
+function onAcceptorReply({ linearizable }: ReplicatedStore, from: Address, reply: AcceptorReply) {
+  linearizable?.coordinator.onReply(from, reply);
+}
+
+function onDedupeMessage({ eventual }: ReplicatedStore, from: Address, message: DedupeMessage) {
+  eventual.planned.deduplicator.onMessage(from, message);
+}

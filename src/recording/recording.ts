@@ -16,6 +16,7 @@ import {
 } from './format/blocks';
 import { RepeatedMessages } from './format/repeated-messages';
 import { ValueDecoder } from './format/value-decoder';
+import { Version2Commands } from './format/version-2';
 
 export interface RecordingFile {
   readonly path: string;
@@ -137,10 +138,12 @@ export class StepReader {
   private readonly blocks: BlockReader;
   private readonly decoder = new ValueDecoder();
   private readonly messages = new RepeatedMessages();
+  private readonly version2: Version2Commands | undefined;
   private last = { index: -1, micros: 0, wall: 0 };
 
   constructor(private readonly recording: Recording) {
     this.blocks = new BlockReader(recording.file);
+    if (recording.version === 2) this.version2 = new Version2Commands();
   }
 
   /** Set once `next` has returned undefined. */
@@ -172,10 +175,11 @@ export class StepReader {
   }
 
   private decodeStep(): Step {
-    const { decoder, last } = this;
+    const { decoder, last, version2 } = this;
     const micros = last.micros + decoder.readCount();
     const wall = last.wall + (decoder.read() as number);
-    const input = this.decodeInput();
+    const recorded = this.decodeInput();
+    const input = version2?.upgradeInput(recorded) ?? recorded;
     const calls: HostCall[] = [];
     for (let number = decoder.readCount(); number !== 0; number = decoder.readCount()) {
       const name = this.recording.header.calls[number - 1];
@@ -185,6 +189,8 @@ export class StepReader {
         const previous = this.messages.onSend(name, args.at(-1) as Message | null);
         args[args.length - 1] ??= previous;
       }
+      if (name === 'reply' && version2 !== undefined)
+        args[1] = version2.upgradeReply(args[0] as number, args[1]);
       calls.push({ name, args, hasThrown: decoder.read() === true, result: decoder.read() });
     }
     const error = decoder.read() as Step['error'];
@@ -202,6 +208,8 @@ export class StepReader {
 export class Recording {
   private constructor(
     readonly file: RecordingFile,
+    /** The format version. */
+    readonly version: number,
     readonly header: RecordingHeader,
     /** An artificial end, before the step with this index. */
     readonly limit?: { readonly step: number; readonly problem: string },
@@ -217,22 +225,22 @@ export class Recording {
       throw new InputError(file.path, 'not a recording: pass a directory written by --record');
     const version = prefix[MAGIC.length];
     if (version === undefined) return { kind: 'truncated', offset: prefix.length };
-    if (version !== RECORDING_VERSION) {
+    if (version !== RECORDING_VERSION && version !== 2) {
       throw new InputError(
         file.path,
-        `the recording has format version ${version}, but this ringsim reads only version ${RECORDING_VERSION}; use the release that wrote it`,
+        `the recording has format version ${version}, but this ringsim reads only versions 2 and ${RECORDING_VERSION}; use the release that wrote it`,
       );
     }
     const blocks = new BlockReader(file);
     const header = blocks.nextValue(BLOCK_TYPES.header) as RecordingHeader | undefined;
-    if (header !== undefined) return new Recording(file, header);
+    if (header !== undefined) return new Recording(file, version, header);
     return blocks.ending?.kind === 'damaged'
       ? blocks.ending
       : { kind: 'truncated', offset: prefix.length };
   }
 
   endingBefore(step: number, problem: string): Recording {
-    return new Recording(this.file, this.header, { step, problem });
+    return new Recording(this.file, this.version, this.header, { step, problem });
   }
 
   steps(): StepReader {

@@ -9,7 +9,7 @@ import type { RecordedEvent } from '../node/base/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
 import { libraryHandler } from './library-handler';
-import { RouterStore } from './router-store';
+import { nodeStore } from './node-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './admin/ring-operator';
 import { fsyncOf } from './config/describe-settings';
@@ -50,7 +50,7 @@ export class ClientServices {
       },
       Cluster: { ...info(), atomic_operations: active.isAtomic() ? 'on' : withoutAtomic },
     });
-    this.store = new InstrumentedStore(new RouterStore(active), sections, observer);
+    this.store = new InstrumentedStore(nodeStore(active), sections, observer);
     this.operator = new RingOperator({
       status: () => active.status(),
       facts: () => active.ringFacts(),

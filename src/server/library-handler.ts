@@ -16,15 +16,15 @@ export function libraryHandler(
 ): LibraryHandler {
   return (request, done) => {
     const operation = operationOf(request);
-    const count = operation && metrics.instrument(operation, () => undefined);
+    const count = operation && metrics.instrument(operation);
     node.execute('library', request, (reply) => {
-      if (reply.kind === 'clientCacheable') count?.(reply);
+      if (reply.kind === 'clientCacheable') count?.(reply.outcome);
       // A write whose prepare step succeeds is counted when it is committed.
       if (
         reply.kind === 'clientReply' &&
         (reply.step !== 'clientPrepare' || reply.outcome !== 'ok')
       )
-        count?.(reply);
+        count?.(reply.outcome);
       done(reply);
     });
   };

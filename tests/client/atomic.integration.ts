@@ -3,12 +3,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/client';
-import { RequestRouter } from '../../src/node/requests/eventual/eventual-engine';
-import { failure } from '../../src/node/requests/linearizable/messages';
+import { failure } from '../../src/node/requests/command';
 import { NO_VERSION } from '../../src/node/data/record';
 import { ROOT } from '../support/cli-program';
 import { call, until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
+import { Dispatcher } from '../../src/node/requests/dispatcher';
 
 const nodes = new RealNodes();
 const ttlMs = 100_000;
@@ -123,7 +123,7 @@ test('a signal ends the wait for a lock', async () => {
 });
 
 test('during a rolling upgrade, the library and Redis clients are told what to do', async () => {
-  const change = jest.spyOn(RequestRouter.prototype, 'change').mockImplementation((_, done) => {
+  const change = jest.spyOn(Dispatcher.prototype, 'submit').mockImplementation((_, done) => {
     setImmediate(done, failure('fail', 'upgrade pending', NO_VERSION));
   });
   try {

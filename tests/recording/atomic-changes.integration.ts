@@ -9,6 +9,8 @@ import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { RecordedCluster, type RecordedClusterOptions } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
+import { changeCommand, deleteCommand } from '../../src/node/requests/command';
+import { commandOf } from '../support/production-cluster';
 
 const INCREMENT = { action: 'increment', operand: '1' } as const;
 const a = tempDirectoryPerTest();
@@ -22,7 +24,7 @@ function atomicCluster(options: RecordedClusterOptions = {}): RecordedCluster {
 }
 
 function change(cluster: RecordedCluster, node: number, fields: Partial<Change>, id?: string) {
-  return cluster.execute(node, 'change', { key: 'k', change: changeOf(fields), id });
+  return cluster.execute(node, 'submit', changeCommand('k', changeOf(fields), id));
 }
 
 async function cli(...args: string[]) {
@@ -53,7 +55,7 @@ test('every kind of change is an operation with the values that it found and lef
   change(cluster, 0, { action: 'set', condition: 'equal', expected: '10', operand: 'y' });
   change(cluster, 1, { condition: 'present', expiry: 'after', time: 100 });
   cluster.wait(200);
-  cluster.execute(2, 'route', { operation: 'delete', key: 'k', value: '' });
+  cluster.execute(2, 'submit', deleteCommand('k'));
   const step = { cluster: 0, client: 7, request: 9, operation: 'change', key: 'k' } as const;
   const prepare = { ...step, kind: 'clientPrepare', ttlTicks: 0, expiresAt: 0 } as const;
   const { version } = cluster.execute(0, 'library', prepare) as ClientReply;
@@ -61,7 +63,7 @@ test('every kind of change is an operation with the values that it found and lef
   for (const node of [1, 2])
     cluster.execute(node, 'library', { ...commit, change: changeOf(INCREMENT), isRetry: node > 1 });
   cluster.get(1, 'k');
-  cluster.execute(0, 'route', { operation: 'delete', key: 'k', value: '' });
+  cluster.execute(0, 'submit', deleteCommand('k'));
   const run = loadRecording(cluster.save(a.here.at('rec')));
   const replies = run.events.where({ kind: 'answered' });
   expect(replies.map(({ operation, outcome, change }) => [operation, outcome, change])).toEqual([
@@ -98,19 +100,19 @@ test('the causal chain of a timeout does not lead to the request that started th
   change(cluster, 0, INCREMENT);
   cluster.save(a.here.at('rec'));
   const { text } = await cli('explain', 'rec', '--key', 'k');
-  expect(text).toMatch(/Causal chain.*"consensusSweep" fired.* issued the increment/);
+  expect(text).toMatch(/Causal chain.*"requestTimer" fired.* issued the increment/);
   expect(new Set(text.match(/\(request \d+\)/g)).size).toBe(1);
 });
 
 test('explain says why a key had no value, and labels internal reads', async () => {
   const cluster = atomicCluster();
-  const remove = { operation: 'delete', key: 'd', value: '' } as const;
+  const remove = deleteCommand('d');
   change(cluster, 0, { action: 'set', operand: 'brief', expiry: 'after', time: 100 });
   cluster.put(0, 'd', 'old');
-  cluster.execute(0, 'route', remove);
+  cluster.execute(0, 'submit', remove);
   cluster.wait(200);
   cluster.get(0, 'k');
-  cluster.execute(0, 'route', remove);
+  cluster.execute(0, 'submit', remove);
   cluster.save(a.here.at('rec'));
   const expired = (await cli('explain', 'rec', '--key', 'k')).text;
   expect(expired).toMatch(/"brief" was written by the put of "k".* had a TTL and had expired/);
@@ -137,11 +139,11 @@ test('check finds an increment that was applied twice', async () => {
   alterPromises(() => ({ receipts: { since: NO_VERSION, list: [] } }));
   // If the coordinator's response is late, the node sends the command to the next replica.
   for (slowNode of [0, 1, 2]) {
-    cluster.submit(slowNode, 'change', { key: 'k', change: changeOf(INCREMENT) }, () => undefined);
+    cluster.submit(slowNode, 'submit', changeCommand('k', changeOf(INCREMENT)), () => undefined);
     cluster.wait(10_000);
   }
   slowNode = -1;
-  expect(Number(cluster.get(0, 'k').value)).toBeGreaterThan(3);
+  expect(Number(cluster.get(0, 'k').previous)).toBeGreaterThan(3);
   cluster.save(a.here.at('rec'));
   expect(await check()).toMatchObject({ verdict: 'fail' });
 });
@@ -166,8 +168,9 @@ function recordWorkload(seed: number, kills: number): void {
     const operation = (['read', 'put', 'delete'] as const)[choice - changes.length];
     const id = random.below(4) === 0 ? `${cluster.now} ${node}` : undefined;
     if (operation !== undefined)
-      cluster.submit(node, 'route', { operation, key, value: operand }, () => undefined);
-    else cluster.submit(node, 'change', { key, change: changeOf(changes[choice]!), id }, () => 0);
+      cluster.submit(node, 'submit', commandOf(operation, key, operand), () => undefined);
+    else
+      cluster.submit(node, 'submit', changeCommand(key, changeOf(changes[choice]!), id), () => 0);
     cluster.wait(random.integer(1, 3));
   };
   for (let round = 0; round <= kills; round++) {

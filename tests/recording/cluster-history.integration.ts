@@ -11,6 +11,8 @@ import {
   WEAK_QUORUMS,
 } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
+import { deleteCommand } from '../../src/node/requests/command';
+import { put } from '../support/retried-writes';
 
 const MODES = ['{ atomic: true }', '{ atomic: false }'];
 const a = tempDirectoryPerTest();
@@ -57,7 +59,7 @@ test('asymmetric latency, which misleads the clock estimate, raises no false ala
     latencyMicros: (from) => (from === 2 ? 40_000 : 100),
   });
   for (const key of ['a', 'b', 'c', 'd']) {
-    expect(cluster.get(2, key).outcome).toBe('fail');
+    expect(cluster.get(2, key)).toMatchObject({ outcome: 'ok', existed: false });
     cluster.put(0, key, 'value');
     cluster.wait(200);
   }
@@ -75,7 +77,7 @@ test.each(MODES)(
       cluster.put(2, 'k', value);
       cluster.get(1, 'k');
     }
-    cluster.execute(2, 'route', { operation: 'delete', key: 'k', value: '' });
+    cluster.execute(2, 'submit', deleteCommand('k'));
     cluster.get(0, 'k');
     const run = load(cluster, 'node3.1.rec');
     expect(run.gaps).toEqual(['There is no recording of node3.']);
@@ -95,7 +97,7 @@ test('a killed node loses the end of its recording without causing a false alarm
   cluster.kill(0);
   cluster.start(0);
   cluster.wait(2000);
-  expect(cluster.get(0, 'k').value).toBe('new');
+  expect(cluster.get(0, 'k').previous).toBe('new');
   const run = load(cluster);
   expect(run.gaps).toEqual([expect.stringContaining('node1.1.rec has no end marker')]);
   expect(run).toBeLinearizable();
@@ -119,7 +121,7 @@ test.each(MODES)(
     } as const;
     for (const node of [1, 2])
       expect(cluster.execute(node, 'library', commit)).toMatchObject({ outcome: 'ok' });
-    expect(cluster.get(2, 'k').value).toBe('newer');
+    expect(cluster.get(2, 'k').previous).toBe('newer');
     const run = load(cluster);
     expect(run.operations.map(({ value }) => value)).toEqual(['late', 'newer', 'newer']);
     expect(run).toBeLinearizable();
@@ -141,13 +143,13 @@ test.each(MODES)(
   'a retried gRPC write and an expired key raise no false alarm, with %s',
   (replication) => {
     const cluster = new RecordedCluster({ replication });
-    const write = { operation: 'put', key: 'k', value: 'first', ttlTicks: 0, id: '1/1' } as const;
-    cluster.execute(0, 'write', write);
-    cluster.execute(1, 'write', { ...write, value: 'second', ttlTicks: 300, id: undefined });
-    cluster.execute(2, 'write', write);
-    expect(cluster.get(1, 'k').value).toBe('second');
+    const write = put('1/1', 'first');
+    cluster.execute(0, 'submit', write);
+    cluster.execute(1, 'submit', put(undefined, 'second', 'k', 300));
+    cluster.execute(2, 'submit', write);
+    expect(cluster.get(1, 'k').previous).toBe('second');
     cluster.wait(400);
-    expect(cluster.get(1, 'k').outcome).toBe('fail');
+    expect(cluster.get(1, 'k')).toMatchObject({ outcome: 'ok', existed: false });
     expect(load(cluster)).toBeLinearizable();
     rmSync(a.here.at('rec', 'node1.1.rec'));
     expect(loadRecording(a.here.at('rec'))).toBeLinearizable();

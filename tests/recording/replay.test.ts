@@ -3,12 +3,13 @@ import { loadRecording } from '../../src/io/load-recording';
 import { ClockGuard } from '../../src/node/clock/clock-guard';
 import type { Host } from '../../src/node/host/host';
 import { Node } from '../../src/node/node';
-import { RequestRouter } from '../../src/node/requests/eventual/eventual-engine';
 import { MAGIC } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { patchMethod } from '../support/patch-method';
 import { RecordedCluster } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
+import { Dispatcher } from '../../src/node/requests/dispatcher';
+import { putCommand } from '../../src/node/requests/command';
 
 const a = tempDirectoryPerTest();
 const FILE = 'rec/node1.1.rec';
@@ -30,9 +31,9 @@ async function replay(...args: string[]) {
 }
 
 function changeSecondWrite(): void {
-  patchMethod(RequestRouter, 'submit', (original) => {
+  patchMethod(Dispatcher, 'submit', (original) => {
     return function (request: { key: string }, done) {
-      const changed = request.key === 'second' ? { ...request, value: 'plum' } : request;
+      const changed = request.key === 'second' ? putCommand('second', 'plum') : request;
       original.call(this, changed, done);
     };
   });
@@ -96,7 +97,7 @@ test('loadRecording rejects changed code, or ends the run at the difference', ()
 });
 
 test('an error in the node is recorded and happens again', async () => {
-  patchMethod(RequestRouter, 'submit', () => () => {
+  patchMethod(Dispatcher, 'submit', () => () => {
     throw new Error('broken invariant');
   });
   const cluster = new RecordedCluster({ ids: ['node1'] });

@@ -9,6 +9,7 @@ import {
 } from '../../src/node/cluster/commands';
 import { expectGolden } from '../support/golden';
 import { scenarioOf } from '../support/yaml-files';
+import { put } from '../support/retried-writes';
 
 const FAULTS = `
   - { at: 1500ms, link: { loss: 10%, duplicate: 10%, reorder: 20%, for: 1s } }
@@ -122,9 +123,9 @@ function sendCommands(application: Application, replies: string[]): void {
   // n2 is cut off at the second of these times.
   for (const tick of [3000, 6000, 11_000]) {
     const value = String(tick);
-    const write = { operation: 'put', key: 'id', value, ttlTicks: 0, id: value } as const;
-    send(tick, 2, 'write', write);
-    send(tick + 100, 3, 'write', write);
+    const write = put(value, value, 'id');
+    send(tick, 2, 'submit', write);
+    send(tick + 100, 3, 'submit', write);
     send(tick, 2, 'scan', { from: 0, count: 100 });
     send(tick, 2, 'count', undefined);
   }

@@ -9,11 +9,12 @@ import { type Hint, WriteBack } from '../../src/node/requests/write-back';
 import type { CoordinatorOptions } from '../../src/node/store/store-options';
 import { VersionClock } from '../../src/node/clock/hybrid-clock';
 import { FastPath } from '../../src/node/requests/linearizable/fast-path';
+import { RetryMemory } from '../../src/node/replica/retry-memory';
 
 /** A coordinator's rules and dependencies. The defaults are the course's. */
 export interface CoordinatorSetting extends Partial<CallRules>, Partial<ClusterView> {
   readonly hint?: Hint | undefined;
-  readonly respond?: ConstructorParameters<typeof Coordinator>[1];
+  readonly respond?: ConstructorParameters<typeof Coordinator>[2];
   readonly clock?: 'wall' | 'hybrid';
 }
 
@@ -31,7 +32,7 @@ export function coordinatorOn(
   const calls = new QuorumCalls(host, options, rules, versions, { ring, isUp, onRingMismatch });
   const writeBack = new WriteBack(host, options, conflictResolutionOf(options), hint);
   const context = { host, options, clock: versions, calls, writeBack };
-  const coordinator = new Coordinator(context, respond);
+  const coordinator = new Coordinator(context, new RetryMemory(options), respond);
   return {
     fastPath: new FastPath({ ...context, after: jest.fn() }),
     onOperation: coordinator.onOperation.bind(coordinator),

@@ -12,6 +12,8 @@ import type { StoreOptions } from '../../src/node/store/store-options';
 import type { OperationResponse, Operation } from '../../src/node/messages/store-messages';
 import { cluster } from '../../src/scenario/builder/cluster';
 import { FakeWorld } from './fake-world';
+import { stampFor } from '../../src/node/requests/request-context';
+import { stampedWriteOptions } from '../../src/node/messages/operation-options';
 
 const CLIENT = 1000;
 /** The wall clock at tick 0, large enough for the clock to step backward. */
@@ -72,13 +74,14 @@ export class FullNodes extends FakeWorld<Node> {
     value: string,
     { ttl, above }: { ttl?: number; above?: Version } = {},
   ): OperationResponse {
-    const expiresAt = ttl === undefined ? undefined : this.host(at).wallNow() + ttl;
-    const options = this.program(at).writeOptions(key, expiresAt, above);
+    const version = stampFor(this.program(at).store!.context, key, above);
+    const expiresAt = ttl === undefined ? 0 : this.host(at).wallNow() + ttl;
+    const options = stampedWriteOptions(version, expiresAt);
     return this.operate(at, { operation: 'put', key, value, options });
   }
 
   delete(at: Address, key: string): OperationResponse {
-    const options = this.program(at).writeOptions(key, undefined);
+    const options = stampedWriteOptions(stampFor(this.program(at).store!.context, key), 0);
     return this.operate(at, { operation: 'delete', key, value: '', options });
   }
 

@@ -1,50 +1,23 @@
 import { applyChange, type Entry } from '../../src/node/data/apply-change';
-import type { Change } from '../../src/node/data/change';
-import type {
-  ChangeAnswer,
-  StoreResult,
-  KeyPage,
-  KeyValueStore,
-} from '../../src/server/key-value-store';
+import { NO_VERSION } from '../../src/node/data/record';
+import { type Command, type Done, readCommand, success } from '../../src/node/requests/command';
+import type { KeyPage, KeyValueStore } from '../../src/server/key-value-store';
 
 /** An in-memory store that responds in a microtask and never fails. */
 export class InMemoryStore implements KeyValueStore {
   private readonly kept = new Map<string, Entry>();
 
-  read(key: string, done: (answer: StoreResult) => void): void {
-    const found = this.find(key);
-    queueMicrotask(() => {
-      done(found === undefined ? { outcome: 'missing' } : { outcome: 'ok', ...found });
-    });
+  submit(command: Command, done: Done): void {
+    if (command.operation === 'read') this.read(command.key, done);
+    else this.write(command, done);
   }
 
-  put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: StoreResult) => void,
-  ): void {
-    this.kept.set(key, { value, expiresAt });
-    queueMicrotask(() => {
-      done({ outcome: 'ok', value });
-    });
+  read(key: string, done: Done): void {
+    this.apply(readCommand(key), done);
   }
 
-  remove(key: string, done: (answer: StoreResult) => void): void {
-    const wasThere = this.find(key) !== undefined;
-    this.kept.delete(key);
-    queueMicrotask(() => {
-      done(wasThere ? { outcome: 'ok', value: '' } : { outcome: 'missing' });
-    });
-  }
-
-  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
-    const { entry, result } = applyChange(change, this.find(key), Date.now());
-    if (entry === undefined) this.kept.delete(key);
-    else this.kept.set(key, entry);
-    queueMicrotask(() => {
-      done({ outcome: 'ok', result });
-    });
+  write(command: Command, done: Done): void {
+    this.apply(command, done);
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
@@ -63,6 +36,15 @@ export class InMemoryStore implements KeyValueStore {
 
   info(): ReturnType<KeyValueStore['info']> {
     return { Store: { keys: this.kept.size } };
+  }
+
+  private apply({ key, change }: Command, done: Done): void {
+    const { entry, result } = applyChange(change, this.find(key), Date.now());
+    if (entry === undefined) this.kept.delete(key);
+    else this.kept.set(key, entry);
+    queueMicrotask(() => {
+      done(success(result, NO_VERSION, entry?.expiresAt));
+    });
   }
 
   private find(key: string): Entry | undefined {

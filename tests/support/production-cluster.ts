@@ -5,10 +5,23 @@ import type { Address } from '../../src/node/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/base/events';
-import type { RoutedResult } from '../../src/node/requests/eventual/eventual-engine';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
+import { commandOfOperation, endOfOperation } from '../../src/node/requests/operations';
+import type { Command, Done, Result } from '../../src/node/requests/command';
+
+export function commandOf(operation: OperationName, key: string, value = ''): Command {
+  const { change } = commandOfOperation({
+    kind: 'operation',
+    client: 0,
+    request: 0,
+    operation,
+    key,
+    value,
+  });
+  return { operation, key, change };
+}
 
 /** A simulated cluster with the production preset, driven step by step. */
 export class ProductionCluster {
@@ -69,10 +82,23 @@ export class ProductionCluster {
 
   /** Returns the value, or the reason for a failure. */
   request(node: Address, operation: OperationName, key: string, value = ''): string {
-    const result = this.await<RoutedResult>((done) => {
-      this.active(node)!.router.submit({ operation, key, value }, done);
+    const {
+      outcome,
+      reason,
+      value: found,
+    } = endOfOperation(operation, value, this.execute(node, commandOf(operation, key, value)));
+    return outcome === 'ok' ? found : reason;
+  }
+
+  execute(node: Address, command: Command): Result {
+    return this.await((done) => {
+      this.submit(node, command, done);
     });
-    return result.outcome === 'ok' ? result.value : result.reason;
+  }
+
+  /** Starts a command. It must be called from within `await`. */
+  submit(node: Address, command: Command, done: Done): void {
+    this.active(node)!.store.dispatcher.submit(command, done);
   }
 
   await<T>(begin: (done: (result: T) => void) => void): T {

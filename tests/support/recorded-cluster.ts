@@ -16,6 +16,7 @@ import { valueBlock } from '../../src/recording/format/blocks';
 import { Recorder } from '../../src/recording/recorder';
 import { readSettings } from '../../src/server/config/settings';
 import { RandomRoot } from '../../src/simulation/random';
+import { putCommand, readCommand } from '../../src/node/requests/command';
 
 const FIRST_PORT = 7000;
 export const WALL_START_MS = Date.UTC(2025, 2, 1, 12);
@@ -100,11 +101,11 @@ export class RecordedCluster {
   }
 
   put(index: number, key: string, value: string) {
-    return this.execute(index, 'route', { operation: 'put', key, value });
+    return this.execute(index, 'submit', putCommand(key, value));
   }
 
   get(index: number, key: string) {
-    return this.execute(index, 'route', { operation: 'read', key, value: '' });
+    return this.execute(index, 'submit', readCommand(key));
   }
 
   /** Writes a node's finished steps. A node that is killed loses the rest. */

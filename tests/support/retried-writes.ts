@@ -1,17 +1,27 @@
 import type { Address } from '../../src/node/base/address';
-import type { ClientWrite, WriteResult } from '../../src/node/requests/eventual/planned-writes';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import { RandomRoot } from '../../src/simulation/random';
 import { ProductionCluster } from './production-cluster';
+import { type Command, putCommand, type Result } from '../../src/node/requests/command';
+import { changeOf } from '../../src/node/data/change';
 
-export function put(id: string | undefined, value: string, key = 'k'): ClientWrite {
-  return { id, operation: 'put', key, value, ttlTicks: 0 };
+/** A gRPC Put. */
+export function put(id: string | undefined, value: string, key = 'k', ttlTicks = 0): Command {
+  const { change } = putCommand(key, value, ttlTicks, 'after');
+  return { operation: 'put', key, change: { ...change, returns: 'previous' }, id };
 }
 
-export function attempt(sim: ProductionCluster, node: Address, write: ClientWrite): WriteResult {
-  return sim.await((done) => {
-    sim.active(node)!.writes.submit(write, done);
-  });
+/** A gRPC Delete. */
+export function remove(id: string, key: string): Command {
+  return { operation: 'delete', key, change: changeOf({ action: 'delete' }), id };
+}
+
+export function attempt(sim: ProductionCluster, node: Address, write: Command) {
+  return replyOf(sim.execute(node, write));
+}
+
+function replyOf({ outcome, reason, existed, previous }: Result) {
+  return { outcome, reason, previous: existed ? previous : undefined };
 }
 
 const NODES = [1, 2, 3, 4];
@@ -26,15 +36,16 @@ export function checkRetriesUnderFaults(seed: string, atomic: boolean): void {
   const random = new RandomRoot(seed).stream('retries');
   const pick = <T>(items: readonly T[]) => items[random.below(items.length)]!;
   const sim = new ProductionCluster({ nodes: NODES.length, replication: { atomic } }, seed).wait(3);
-  const writes = Array.from({ length: 30 }, (_, i): ClientWrite => {
+  const writes = Array.from({ length: 30 }, (_, i): Command => {
     const write = put(`1/${i}`, `value ${i}`, pick(KEYS));
-    return i % 5 === 4 ? { ...write, operation: 'delete', value: '' } : write;
+    return i % 5 === 4 ? remove(`1/${i}`, write.key) : write;
   });
   const replies = writes.map(() => new Set<string | undefined>());
   const versions = writes.map(() => new Set<string>());
   const up = () => NODES.filter((node) => sim.active(node) !== undefined);
   const submit = (i: number) => {
-    sim.active(pick(up()))!.writes.submit(writes[i]!, ({ outcome, previous }) => {
+    sim.submit(pick(up()), writes[i]!, (result) => {
+      const { outcome, previous } = replyOf(result);
       if (outcome === 'ok') replies[i]!.add(previous);
     });
   };

@@ -57,7 +57,7 @@ class ClientStore extends StoreNode {
   }
 
   onCommand(command: Message): void {
-    this.store.onOperation(command as Operation);
+    this.store.dispatcher.onOperation(command as Operation);
   }
 }
 

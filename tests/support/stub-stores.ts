@@ -1,6 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import type { Change } from '../../src/node/data/change';
-import type { ChangeAnswer, StoreFailure, StoreResult } from '../../src/server/key-value-store';
+import { type Command, type Done, failure } from '../../src/node/requests/command';
 import { InMemoryStore } from './in-memory-store';
 
 /**
@@ -8,32 +7,19 @@ import { InMemoryStore } from './in-memory-store';
  * outcome.
  */
 export class FailingStore extends InMemoryStore {
-  override read(key: string, done: (answer: StoreResult) => void): void {
+  override read(key: string, done: Done): void {
     if (!this.fails(key, done)) super.read(key, done);
   }
 
-  override put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: StoreResult) => void,
-  ): void {
-    if (!this.fails(key, done)) super.put(key, value, expiresAt, done);
+  override write(command: Command, done: Done): void {
+    if (!this.fails(command.key, done)) super.write(command, done);
   }
 
-  override remove(key: string, done: (answer: StoreResult) => void): void {
-    if (!this.fails(key, done)) super.remove(key, done);
-  }
-
-  override change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
-    if (!this.fails(key, done)) super.change(key, change, done);
-  }
-
-  private fails(key: string, done: (answer: StoreFailure) => void): boolean {
-    const outcome = (['failed', 'unknown'] as const).find((word) => key.startsWith(word));
+  private fails(key: string, done: Done): boolean {
+    const outcome = (['fail', 'unknown'] as const).find((word) => key.startsWith(word));
     if (outcome === undefined) return false;
     queueMicrotask(() => {
-      done({ outcome, reason: 'too few replicas' });
+      done(failure(outcome, 'no quorum'));
     });
     return true;
   }
@@ -46,20 +32,15 @@ export class BlockingStore extends InMemoryStore {
   private readonly resume = new Map<string, () => void>();
   private readonly arrivals = new EventEmitter();
 
-  override read(key: string, done: (answer: StoreResult) => void): void {
+  override read(key: string, done: Done): void {
     this.hold(key, () => {
       super.read(key, done);
     });
   }
 
-  override put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: StoreResult) => void,
-  ): void {
-    this.hold(key, () => {
-      super.put(key, value, expiresAt, done);
+  override write(command: Command, done: Done): void {
+    this.hold(command.key, () => {
+      super.write(command, done);
     });
   }
 

@@ -2,19 +2,14 @@
 
 import { type Address, clientNumber, nodeName, parseAddress } from '../../node/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
-import { answeredEvent, askedEvent, type OperationEnd } from '../../node/client/client-events';
+import { answeredEvent, askedEvent } from '../../node/client/client-events';
 import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages/client-messages';
-import {
-  CALL_TIMEOUT_TICKS,
-  type CallResult,
-  type ClientCall,
-  ClusterClient,
-} from '../../node/client/cluster-client';
+import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../node/client/cluster-client';
 import { firstCacheRequestOf } from '../../node/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/base/contact';
 import type { Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
-import { changeOfOperation, endOfChange } from '../../node/requests/operations';
+import { answerTo, commandOfOperation } from '../../node/requests/operations';
 import type { Operation } from '../../node/messages/store-messages';
 import type { ScannedEvent } from '../../node/cluster/cluster-events';
 import { type ActionTimer, runOn } from './action-timer';
@@ -42,6 +37,7 @@ export class LibraryClient implements Program {
     this.client = new ClusterClient(
       {
         monotonicNow: host.monotonicNow.bind(host),
+        wallNow: host.wallNow.bind(host),
         setTimer: host.setTimer.bind(host),
         cancel: host.cancel.bind(host),
         seeds: () => seeds().map(addressOf),
@@ -76,9 +72,14 @@ export class LibraryClient implements Program {
       ? (command as Operation)
       : asLibraryOperation(command as Operation);
     this.host.record(askedEvent(operation));
-    this.client.submit(operation.request, callOf(operation), CALL_TIMEOUT_TICKS, (result) => {
-      this.host.record(answeredEvent(operation, endOf(operation, result)));
-    });
+    this.client.submit(
+      operation.request,
+      commandOfOperation(operation),
+      CALL_TIMEOUT_TICKS,
+      (result) => {
+        this.host.record(answeredEvent(operation, answerTo(operation, result)));
+      },
+    );
   }
 
   onMessage(from: Address, message: Message): boolean {
@@ -129,27 +130,4 @@ export class LibraryClient implements Program {
 /** Turns a create or an update into a put, because conditional writes need an atomic store. */
 function asLibraryOperation(of: Operation): Operation {
   return of.operation === 'create' || of.operation === 'update' ? { ...of, operation: 'put' } : of;
-}
-
-function callOf({ operation, key, value, options }: Operation): ClientCall {
-  const { ttlTicks = 0, context } = options ?? {};
-  if (operation === 'read') return { kind: operation, key };
-  if (operation === 'delete') return { kind: operation, key, context };
-  if (operation === 'put') return { kind: operation, key, value, ttlTicks, expiresAt: 0, context };
-  const change = changeOfOperation({ operation, value, expected: options?.expected });
-  const expiry = ttlTicks === 0 ? undefined : ({ expiry: 'after', time: ttlTicks } as const);
-  return { kind: 'change', key, change: { ...change, ...expiry } };
-}
-
-function endOf(
-  asked: Operation,
-  { outcome, reason, value: found, siblings, changed }: CallResult,
-): OperationEnd {
-  if (changed !== undefined) return endOfChange(asked, changed);
-  const isRead = asked.operation === 'read';
-  const value = isRead ? found : asked.value;
-  if (outcome === 'missing') return { outcome: 'fail', reason: 'no such key', value, siblings };
-  if (outcome !== 'failed') return { outcome, reason, value, siblings };
-  // In a history, a read fails only if its key does not exist.
-  return { outcome: isRead ? 'unknown' : 'fail', reason, value };
 }

@@ -8,25 +8,15 @@ import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages
 import type { ActiveNode } from '../../node/cluster/active-node';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
-import { compareVersions, NO_VERSION } from '../../node/data/record';
-import { ReplyCache } from '../../node/replica/reply-cache';
-import type { OperationResponse, Operation, RequestId } from '../../node/messages/store-messages';
+import type { Operation } from '../../node/messages/store-messages';
 import type { ActionTimer } from './action-timer';
 import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
-
-interface Submitted extends RequestId {
-  answer?: OperationResponse;
-}
+import { answerTo, commandOfOperation } from '../../node/requests/operations';
 
 export class ServerProgram implements Program {
   clone: Clone | undefined;
-  /**
-   * Deduplicates client requests. The simulated network can duplicate a request, which cannot
-   * happen to real clients over TCP.
-   */
-  private readonly submitted = new ReplyCache<Submitted>(() => 0);
   /** The number of client requests that a stopping process must still answer. */
   private unanswered = 0;
   /** Ends the process. Set once it has begun to stop. */
@@ -117,34 +107,13 @@ export class ServerProgram implements Program {
     });
   }
 
-  private onClientRequest(
-    from: Address,
-    { client, request, operation, key, value, options }: Operation,
-  ): void {
-    const { host } = this;
-    const id: Submitted = { client, request };
-    const known = this.submitted.get(id);
-    if (known?.answer !== undefined) host.send(from, known.answer);
-    if (known !== undefined || !this.isServing) return;
+  private onClientRequest(from: Address, operation: Operation): void {
+    if (!this.isServing) return;
     this.unanswered++;
-    this.submitted.add(id);
-    const { ttlTicks = 0, version = NO_VERSION, context, expected } = options ?? {};
-    const expiresAt = ttlTicks === 0 ? undefined : host.wallNow() + ttlTicks;
-    const stamped = compareVersions(version, NO_VERSION) > 0 ? options : undefined;
-    const routed = { id, operation, key, value, expiresAt, stamped, context, expected };
-    this.main.requests.execute('route', routed, (result) => {
-      id.answer = {
-        kind: 'answer',
-        client,
-        request,
-        outcome: result.outcome,
-        reason: result.reason === 'clock skew' ? 'clock ahead' : result.reason,
-        value: operation === 'read' || operation === 'increment' ? result.value : value,
-        version: result.version,
-        expiresAt: result.expiresAt,
-        siblings: result.siblings,
-      };
-      host.send(from, id.answer);
+    this.main.requests.execute('submit', commandOfOperation(operation), (result) => {
+      // Unlike `clock skew`, this reason makes a plain client try another node.
+      const reason = result.reason === 'clock skew' ? 'clock ahead' : result.reason;
+      this.host.send(from, answerTo(operation, { ...result, reason }));
       this.onAnswered();
     });
   }

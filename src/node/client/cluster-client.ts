@@ -14,9 +14,23 @@ import type { Host, TimerId, TimerKind } from '../host/host';
 import type { Reason } from '../messages/store-messages';
 import type { ClientCacheable } from '../messages/cache-messages';
 import type { CacheOptions } from './cache/cache-options';
-import { type CacheableResult, type CacheHost, ReadCache, type ReadCall } from './cache/read-cache';
-import type { Change } from '../data/change';
-import { isSameVersion, type StoredRecord, type Version } from '../data/record';
+import {
+  type CacheableResult,
+  type CacheHost,
+  ReadCache,
+  type CachedRead,
+} from './cache/read-cache';
+import type { KeyPage } from '../requests/cluster-scan';
+import {
+  APPLIED,
+  type Command,
+  failure,
+  NOT_FOUND,
+  type Result,
+  success,
+  withUncertainty,
+} from '../requests/command';
+import { isSameVersion, type Version } from '../data/record';
 import {
   type ClientReply,
   type ClientRequestMessage,
@@ -25,12 +39,13 @@ import {
   type ClientStep,
   type NodeReplyMessage,
   stepResult,
+  type StepResult,
 } from '../messages/client-messages';
 import { ClientRing } from './client-ring';
 import { RetryLoop } from './retry-loop';
 
 /** A client's environment. Nodes are identified by their `host:port` addresses. */
-export interface ClientHost extends Pick<Host, 'setTimer' | 'cancel'>, CacheHost {
+export interface ClientHost extends Pick<Host, 'setTimer' | 'cancel' | 'wallNow'>, CacheHost {
   /** The nodes that the user named; at least one. The list may change over time. */
   seeds(): readonly string[];
   /** Sends a message without any delivery guarantee. Never calls the client synchronously. */
@@ -39,31 +54,31 @@ export interface ClientHost extends Pick<Host, 'setTimer' | 'cancel'>, CacheHost
   onRing(node: string, isForeign: boolean): void;
 }
 
-export type ClientCall =
-  | ReadCall
-  | { readonly kind: 'delete'; readonly key: string; readonly context?: StoredRecord | undefined }
-  | {
-      readonly kind: 'put';
-      readonly key: string;
-      readonly value: string;
-      /** See `ClientPrepare`. */
-      readonly ttlTicks: number;
-      readonly expiresAt: number;
-      readonly context?: StoredRecord | undefined;
-    }
-  | { readonly kind: 'change'; readonly key: string; readonly change: Change }
-  /** See `ClientScan`. */
-  | { readonly kind: 'scan'; readonly from: number; readonly count: number };
+/** See `ClientScan`. */
+export interface ScanCall {
+  readonly operation: 'scan';
+  readonly from: number;
+  readonly count: number;
+}
 
-export interface CallResult extends CacheableResult {
+export type ClientCall = Command | ScanCall;
+
+export interface CallResult extends Result {
   /** Whether the call ended at its deadline or was canceled, rather than by a node's reply. */
+  readonly isAbandoned: boolean;
+  /** For a scan, the keys and the next cursor. A count of 0 puts the number of keys in `next`. */
+  readonly page?: KeyPage;
+}
+
+/** How a call ended, in the terms of the last step. */
+interface StepEnd extends CacheableResult {
   readonly isAbandoned?: true;
 }
 
 interface Call {
   readonly request: number;
-  readonly call: ClientCall;
-  readonly done: (result: CallResult) => void;
+  readonly call: CachedRead | ScanCall;
+  readonly done: (end: StepEnd) => void;
   readonly deadline: TimerId;
   /** The current step; undefined while the call is queued. */
   step: ClientStep | undefined;
@@ -169,11 +184,19 @@ export class ClusterClient {
    * Starts a call. Calls `done` exactly once: synchronously for a cache hit, and otherwise later.
    * @param request a number that no other call with this client id uses
    */
-  submit(request: number, call: ClientCall, timeoutTicks: number, done: Call['done']): void {
+  submit(
+    request: number,
+    call: ClientCall,
+    timeoutTicks: number,
+    then: (result: CallResult) => void,
+  ): void {
     const { cache } = this;
-    if (cache === undefined || call.kind === 'scan')
+    const done = (end: StepEnd) => {
+      then(resultOf(call, end));
+    };
+    if (cache === undefined || call.operation === 'scan')
       this.execute(request, call, timeoutTicks, done);
-    else if (call.kind === 'read') cache.read(request, call.key, timeoutTicks, done);
+    else if (call.operation === 'read') cache.read(request, call.key, timeoutTicks, done);
     else this.execute(request, call, timeoutTicks, cache.beginWrite(call.key, done));
   }
 
@@ -186,8 +209,7 @@ export class ClusterClient {
     for (const request of requests.toReversed()) {
       const call = this.calls.get(request);
       if (call === undefined) continue;
-      const outcome = call.commits > 0 ? 'unknown' : 'failed';
-      this.end(call, { ...stepResult(outcome, call.reason), isAbandoned: true });
+      this.end(call, { ...failedStep(call.reason, call.commits > 0), isAbandoned: true });
     }
   }
 
@@ -215,7 +237,7 @@ export class ClusterClient {
 
   private execute(
     request: number,
-    call: ClientCall,
+    call: Call['call'],
     timeoutTicks: number,
     done: Call['done'],
   ): void {
@@ -240,16 +262,20 @@ export class ClusterClient {
     const { request, call } = state;
     const { client } = this;
     const cluster = this.ring?.message.cluster ?? 0;
-    if (call.kind === 'scan') {
+    if (call.operation === 'scan') {
       const { from, count } = call;
       this.begin(state, { kind: 'clientScan', cluster, client, request, from, count });
-    } else if (call.kind === 'read') {
+    } else if (call.operation === 'read') {
       const { key, cache } = call;
       this.begin(state, { kind: 'clientRead', cluster, client, request, key, cache });
     } else {
-      const { kind: operation, key } = call;
-      const context = call.kind === 'change' ? undefined : call.context;
-      const { ttlTicks, expiresAt } = call.kind === 'put' ? call : { ttlTicks: 0, expiresAt: 0 };
+      const { key, change, context } = call;
+      const operation =
+        call.operation === 'put' || call.operation === 'delete' ? call.operation : 'change';
+      const { expiry, time } = change;
+      const expiresAt = operation === 'put' && expiry === 'at' ? time : 0;
+      const duration = operation === 'put' && expiry === 'after' ? time : 0;
+      const ttlTicks = expiresAt === 0 ? duration : Math.max(1, expiresAt - this.host.wallNow());
       const kind = 'clientPrepare';
       this.begin(state, {
         kind,
@@ -290,7 +316,8 @@ export class ClusterClient {
     if (call.staleVersions?.some((stale) => isSameVersion(stale, version)) === true) return;
     if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
-      const value = call.call.kind === 'put' ? call.call.value : '';
+      const { change } = call.call as Command;
+      const value = operation === 'put' ? change.operand : '';
       const kind = 'clientCommit';
       this.begin(call, {
         kind,
@@ -302,7 +329,7 @@ export class ClusterClient {
         value,
         version,
         expiresAt,
-        change: call.call.kind === 'change' ? call.call.change : undefined,
+        change: operation === 'change' ? change : undefined,
         isRetry: false,
         context,
       });
@@ -313,11 +340,10 @@ export class ClusterClient {
       call.commits = 0;
       this.beginFirstStep(call);
     } else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
-    // A rejected retry has an unknown outcome, because an earlier attempt may have been applied.
-    else this.end(call, call.commits > 1 ? stepResult('unknown', reason) : reply);
+    else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits > 1));
   }
 
-  private end(call: Call, result: CallResult): void {
+  private end(call: Call, result: StepEnd): void {
     this.host.cancel(call.deadline);
     this.retries.end(call.request);
     this.calls.delete(call.request);
@@ -378,8 +404,23 @@ export class ClusterClient {
 }
 
 function bytesOf(call: ClientCall): number {
-  if (call.kind === 'change') return call.change.expected.length + call.change.operand.length;
-  return call.kind === 'put' ? call.value.length : 0;
+  return call.operation === 'scan' ? 0 : call.change.expected.length + call.change.operand.length;
+}
+
+function failedStep(reason: Reason, mayBeApplied: boolean): StepResult {
+  const { outcome } = withUncertainty(failure('fail', reason), mayBeApplied);
+  return stepResult(outcome === 'fail' ? 'failed' : outcome, reason);
+}
+
+function resultOf({ operation }: ClientCall, end: StepEnd): CallResult {
+  const { outcome, reason, value, version, expiresAt, siblings, isAbandoned = false } = end;
+  if (outcome === 'failed' || outcome === 'unknown')
+    return { ...failure(outcome === 'failed' ? 'fail' : outcome, reason), isAbandoned };
+  const existed = outcome === 'ok' && operation !== 'put';
+  const isMet = outcome === 'ok' || operation === 'read';
+  const changed = end.changed ?? { ...(isMet ? APPLIED : NOT_FOUND), existed, previous: value };
+  const page = operation === 'scan' ? { page: { keys: end.keys, next: end.number } } : undefined;
+  return Object.assign(success(changed, version, expiresAt, siblings), { isAbandoned }, page);
 }
 
 /** Whether the replicas rejected a write for a reason that a retry would meet again. */

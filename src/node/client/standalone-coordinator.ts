@@ -17,6 +17,7 @@ import { VersionClock } from '../clock/hybrid-clock';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import { QuorumCalls } from '../requests/quorum-call';
 import { WriteBack } from '../requests/write-back';
+import { RetryMemory } from '../replica/retry-memory';
 
 export interface StandaloneCoordinatorOptions {
   readonly store: StoreOptions;
@@ -60,7 +61,7 @@ export class StandaloneCoordinator implements Program {
     // Hints are disabled because there is no disk to store them on.
     const writeBack = new WriteBack(host, store, conflictResolutionOf(store), undefined);
     const context = { host, options: store, clock, calls: this.calls, writeBack };
-    this.coordinator = new Coordinator(context, (to, answer) => {
+    this.coordinator = new Coordinator(context, new RetryMemory(store), (to, answer) => {
       if (to === host.self) onLocalResponse?.(answer);
       else host.send(to, answer);
     });

@@ -19,6 +19,7 @@ import { timeAfter } from '../clock/hybrid-clock';
 import { answeredEvent, askedEvent, type OperationEnd } from './client-events';
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
+import { withUncertainty } from '../requests/command';
 
 export interface ClientOptions {
   /**
@@ -146,11 +147,9 @@ export class StoreClient implements Program {
       this.retries.onRejected(answer.request, from, reason);
       return;
     }
-    // A retried write that is rejected has an unknown outcome, because an earlier attempt may have
-    // been applied.
     const { call, number } = attempt;
-    const isCertain = outcome === 'ok' || call.operation === 'read' || number === 1;
-    this.end(call, { outcome: isCertain ? outcome : 'unknown', value, reason, siblings });
+    const isRetry = number > 1 && call.operation !== 'read';
+    this.end(call, withUncertainty({ outcome, value, reason, siblings }, isRetry));
   }
 
   private end(operation: Operation, end: OperationEnd): void {

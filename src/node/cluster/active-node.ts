@@ -12,11 +12,6 @@ import { Node, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
 import { createTokenSpace } from '../ring/placement/token-space';
 import { ClusterScan, type ScanMessage } from '../requests/cluster-scan';
-import { BlindWrites } from '../requests/eventual/planned-writes';
-import { Deduplicator } from '../requests/eventual/deduplicator';
-import type { DedupeMessage } from '../requests/eventual/dedupe-messages';
-import { RequestRouter } from '../requests/eventual/eventual-engine';
-import type { OperationResponse } from '../messages/store-messages';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
 import { Ownership } from './ownership';
@@ -25,6 +20,8 @@ import type { NodeSession } from './session';
 import { BlockedKeys } from './blocked-keys';
 import { DiskMonitor } from './disk-monitor';
 import type { NodeCondition } from '../ring/diagnosis';
+import { dispatchTable } from '../base/handlers';
+import type { ReplicatedStore } from '../replicated-store';
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current
@@ -44,15 +41,14 @@ export class ActiveNode {
   readonly node: Node;
   readonly clients: ClientService;
   readonly readers: ReaderTable;
-  readonly router: RequestRouter;
+  readonly store: ReplicatedStore;
   readonly scan: ClusterScan;
-  readonly deduplicator: Deduplicator;
-  readonly writes: BlindWrites;
   readonly disk: DiskMonitor;
   readonly blockedKeys: BlockedKeys;
+  /** The latest report on a ring change from the node that coordinates it. */
+  progress: ProgressMessage | undefined;
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
-  private progress: ProgressMessage | undefined;
   private rounds = 0;
   private hasSettled = false;
 
@@ -95,25 +91,23 @@ export class ActiveNode {
     const owners = () => node.status().ring!.owners;
     this.host = host;
     this.node = node;
-    this.router = new RequestRouter(host, settings.store!, node, isConnected);
-    this.deduplicator = new Deduplicator(host, settings.store!, node);
-    this.writes = new BlindWrites(host, settings.store!, node, this.router, this.deduplicator);
+    this.store = node.store!;
+    const { context, dispatcher, store } = this.store;
     this.scan = new ClusterScan(host, settings.store!, {
       isConnected,
       isLegacyPeer,
       ringVersion: () => node.ringVersion(),
-      servesRing: (tag) => node.servesRing(tag),
-      syncRingWith: node.syncRingWith.bind(node),
-      keysFrom: (point, count) => node.keysFrom(point, count),
-      status: () => node.status().store!,
+      servesRing: (tag) => store.guard.servesRing(tag),
+      syncRingWith: context.onRingMismatch.bind(context),
+      keysFrom: (point, count) => store.keysFrom(point, count),
+      status: () => store.status(),
     });
     this.clients = new ClientService(
-      host,
-      { cluster: identity.cluster, store: settings.store!, ring: settings.ring },
+      context,
+      { cluster: identity.cluster, ring: settings.ring },
       {
-        node,
         readers: this.readers,
-        router: this.router,
+        dispatcher,
         scan: this.scan,
         isConnected,
         contactOf: (number) => (number === host.self ? address : peers.get(number)),
@@ -153,32 +147,9 @@ export class ActiveNode {
   }
 
   onMessage(from: Address, message: Message): void {
-    switch (message.kind) {
-      case 'answer':
-        this.router.onAnswer(from, message as OperationResponse);
-        return;
-      case 'scanRequest':
-      case 'scanResponse':
-      case 'scanDeclined':
-        this.scan.onMessage(from, message as ScanMessage);
-        return;
-      case 'dedupePrepare':
-      case 'dedupePromise':
-      case 'dedupeAccept':
-      case 'dedupeAccepted':
-      case 'dedupeRejected':
-        this.deduplicator.onMessage(from, message as DedupeMessage);
-        return;
-      case 'ringProgress':
-        this.progress = message as ProgressMessage;
-        return;
-      case 'addOwner':
-        this.node.onCommand(message);
-        return;
-      default:
-        this.node.onMessage(from, message);
-        if (message.kind === 'ringStreamed') this.broadcastProgress();
-    }
+    if (dispatch(this, from, message)) return;
+    this.node.onMessage(from, message);
+    if (message.kind === 'ringStreamed') this.broadcastProgress();
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
@@ -191,13 +162,7 @@ export class ActiveNode {
       this.ownership.update();
       this.outrankForceRemoved();
       this.markDepartures();
-    } else if (
-      !this.router.onTimer(kind, data) &&
-      !this.scan.onTimer(kind, data) &&
-      !this.deduplicator.onTimer(kind, data)
-    ) {
-      this.node.onTimer(kind, data);
-    }
+    } else if (!this.scan.onTimer(kind, data)) this.node.onTimer(kind, data);
   }
 
   /**
@@ -214,9 +179,8 @@ export class ActiveNode {
     this.disk.onRound();
     this.blockedKeys.onRound();
     this.ownership.onRound();
-    this.router.checkTimeouts();
     this.readers.onRound();
-    this.deduplicator.votes.expire();
+    this.store.eventual.planned.deduplicator.votes.expire();
     if (++this.rounds < SETTLE_ROUNDS || this.hasSettled || !this.trustedOwners()) return;
     this.hasSettled = true;
     const { peers } = this.identityStore;
@@ -230,7 +194,7 @@ export class ActiveNode {
   }
 
   onDisconnected(peer: Address): void {
-    this.router.onDisconnected(peer);
+    this.store.forwarder.onDisconnected(peer);
     this.scan.onDisconnected(peer);
   }
 
@@ -269,3 +233,13 @@ export class ActiveNode {
     };
   }
 }
+
+type OwnMessage = ScanMessage | ProgressMessage | { readonly kind: 'addOwner' };
+
+const dispatch = dispatchTable<ActiveNode, OwnMessage>({
+  scanRequest: ({ scan }, from, message) => scan.onMessage(from, message),
+  scanResponse: ({ scan }, from, message) => scan.onMessage(from, message),
+  scanDeclined: ({ scan }, from, message) => scan.onMessage(from, message),
+  ringProgress: (active, _, progress) => (active.progress = progress),
+  addOwner: ({ node }, _, command) => node.onCommand(command),
+});

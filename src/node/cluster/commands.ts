@@ -6,12 +6,10 @@
 import type { ClientRequestMessage, NodeReplyMessage } from '../messages/client-messages';
 import type { RequirePlain } from '../base/plain-data';
 import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
-import type { ClientWrite, TimestampedWrite, WriteResult } from '../requests/eventual/planned-writes';
 import type { KeyPage } from '../requests/cluster-scan';
 import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
-import type { ChangeRequest, ClientRequest, RoutedResult } from '../requests/eventual/eventual-engine';
-import type { ChangeResponse } from '../requests/linearizable/messages';
 import type { ActiveNode } from './active-node';
+import type { Command, Result } from '../requests/command';
 
 /** Executes a command. Calls `reply` exactly once, possibly before it returns. */
 type Handler<A, R> = (node: ActiveNode, argument: A, reply: (result: R) => void) => void;
@@ -21,17 +19,8 @@ function command<A, R>(handler: Handler<A, R> & RequirePlain<A | R>): Handler<A,
 }
 
 const COMMANDS = {
-  route: command<ClientRequest, RoutedResult>(({ router }, request, reply) => {
-    router.submit(request, reply);
-  }),
-  change: command<ChangeRequest, ChangeResponse>(({ router }, request, reply) => {
-    router.change(request, reply);
-  }),
-  write: command<ClientWrite, WriteResult>(({ writes }, write, reply) => {
-    writes.submit(write, reply);
-  }),
-  replicate: command<TimestampedWrite, WriteResult>(({ writes }, write, reply) => {
-    writes.replicate(write, reply);
+  submit: command<Command, Result>(({ store }, submitted, reply) => {
+    store.dispatcher.submit(submitted, reply);
   }),
   library: command<ClientRequestMessage, NodeReplyMessage>(({ clients }, request, reply) => {
     clients.onRequest(request, reply);
@@ -45,8 +34,8 @@ const COMMANDS = {
     scan.size(reply);
   }),
   // This is not a query, because reading a key's expiry updates the clock guard.
-  localChanges: command<ChangesRequest, ChangesPage | undefined>(({ node }, request, reply) => {
-    reply(localChanges(node, request));
+  localChanges: command<ChangesRequest, ChangesPage | undefined>(({ store }, request, reply) => {
+    reply(localChanges(store.store, request));
   }),
   // The outcome follows as a `ringChanged` or `moveRefused` event.
   changeRing: command<RingCommand | ForceCommand, undefined>(({ node }, change, reply) => {

@@ -50,7 +50,7 @@ export interface NodeQueries {
 }
 
 export function queriesOf(active: ActiveNode, session: number): NodeQueries {
-  const { host, node, identityStore } = active;
+  const { host, node, store, identityStore } = active;
   const { peers } = identityStore;
   return {
     self: host.self,
@@ -79,7 +79,8 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     foreignNodes: () => active.foreignNodes(),
     isAtomic: () => identityStore.isAtomic,
     evictedRequestIds: () =>
-      active.deduplicator.votes.evictions + (node.atomic?.acceptor.requests.evictions ?? 0),
+      store.eventual.planned.deduplicator.votes.evictions +
+      (store.linearizable?.coordinator.acceptor.requests.evictions ?? 0),
     cacheReaders: () => active.readers.status(),
   };
 }

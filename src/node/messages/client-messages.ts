@@ -235,7 +235,7 @@ export function stepResult(
     number = 0,
     changed,
     siblings,
-  }: Partial<StepResult> = {},
+  }: { readonly [K in keyof StepResult]?: StepResult[K] | undefined } = {},
 ): StepResult {
   return { outcome, reason, value, version, expiresAt, keys, number, changed, siblings };
 }

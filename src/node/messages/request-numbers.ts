@@ -4,6 +4,11 @@
  * block of numbers.
  */
 
+/**
+ * Plus a node's number, the client ID of the commands that have none. Lower IDs are left for clients
+ * that choose their own.
+ */
+export const FIRST_ROUTER_ID = 0x100_0000;
 /** Plus a node's number, the client ID of the quorum calls that its fast path makes. */
 export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
 

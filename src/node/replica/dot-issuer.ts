@@ -29,7 +29,6 @@ import type {
 import { type StoredRecord, tombstone, versionAt } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
 import { isPastGrace } from './expiry';
-import { allowance } from './memory-budget';
 import { recordBytes } from '../data/record-size';
 import type { Replica, ReplicaOptions } from './replica';
 import { ReplyCache } from './reply-cache';
@@ -50,7 +49,7 @@ export class DotIssuer {
     private readonly replica: Replica,
     private readonly clock: StoreClock,
   ) {
-    this.decisions = new ReplyCache(() => 0, allowance(options, 'replyCache'));
+    this.decisions = new ReplyCache(() => 0, replica.retryMemory);
   }
 
   onRequest(from: Address, request: SiblingsRequest | DotRequest): void {

@@ -1,16 +1,14 @@
 /** An in-memory table whose entries expire a fixed time after they were last set. */
 
 import type { Host } from '../host/host';
-import { allowance, type MemoryLimitOptions } from './memory-budget';
+import type { RetryMemory, RetryTable } from './retry-memory';
 
 /** How long a replica remembers a client's request ID after it last saw the ID. */
 export const REQUEST_WINDOW_TICKS = 60_000;
 /** The estimated memory use of an entry, excluding its contents. */
 const ENTRY_BYTES = 600;
-const BYTES_MIN = 4 * 1024 * 1024;
-const BYTES_MAX = 128 * 1024 * 1024;
 /**
- * A full table is reduced to this fraction of its limit. Evicting in batches is faster, because
+ * A table shrinks to this fraction of its size. Evicting in batches is faster, because
  * each new iterator of a `Map` first skips the entries that were deleted recently.
  */
 const LOW_WATERMARK = 0.99;
@@ -22,20 +20,19 @@ interface Entry<T> {
   readonly expiresAt: number;
 }
 
-export class ExpiringTable<T> {
+export class ExpiringTable<T> implements RetryTable {
+  bytes = 0;
   /** The number of entries that were evicted for lack of memory before they expired. */
   evictions = 0;
   /** In order of expiry. */
   private readonly entries = new Map<string, Entry<T>>();
-  private readonly bytesMax: number;
-  private bytes = 0;
 
   constructor(
     private readonly host: Pick<Host, 'monotonicNow'>,
-    options: MemoryLimitOptions,
+    private readonly memory: RetryMemory,
     private readonly lifetimeTicks: number,
   ) {
-    this.bytesMax = Math.min(BYTES_MAX, Math.max(BYTES_MIN, allowance(options, 'replyCache')));
+    memory.add(this);
   }
 
   get size(): number {
@@ -56,8 +53,12 @@ export class ExpiringTable<T> {
       bytes,
       expiresAt: this.host.monotonicNow() + this.lifetimeTicks,
     });
-    if (this.bytes > this.bytesMax)
-      this.evictions += this.removeWhile(() => this.bytes > this.bytesMax * LOW_WATERMARK);
+    this.memory.enforce();
+  }
+
+  shrink(): void {
+    const target = this.bytes * LOW_WATERMARK;
+    this.evictions += this.removeWhile(() => this.bytes > target);
   }
 
   /** Removes the entries that have expired. */

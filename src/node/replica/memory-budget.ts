@@ -20,10 +20,10 @@ export interface MemoryStatus {
 }
 
 /**
- * The memory that repairs, hints, reply caches and operations in progress may each use in addition
+ * The memory that repairs, hints, retry detection and operations in progress may each use in addition
  * to the memory limit, as a fraction of that limit.
  */
-const SHARES = { repair: 0.1, hints: 0.1, replyCache: 0.05, operations: 0.1 };
+const SHARES = { repair: 0.1, hints: 0.1, retries: 0.15, operations: 0.1 };
 /**
  * After a `memoryFull` event, usage must fall below this fraction of the limit before the event is
  * recorded again.

@@ -16,7 +16,7 @@ import type { StorageRuntimeOptions } from '../storage/storage-options';
 import { TableExpiry, type TableExpiryListener } from './table-expiry';
 import { RequestMap } from '../messages/request-map';
 import { type TombstoneGraceOptions, ExpiryScheduler } from './expiry';
-import { allowance, MemoryBudget, type MemoryLimitOptions } from './memory-budget';
+import { MemoryBudget, type MemoryLimitOptions } from './memory-budget';
 import { recordBytes } from '../data/record-size';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
@@ -37,6 +37,7 @@ import type {
   ReplicaRequest,
   RequestId,
 } from '../messages/store-messages';
+import { RetryMemory } from './retry-memory';
 
 /** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
 export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, MemoryLimitOptions {
@@ -141,6 +142,7 @@ export interface ReplicaListener {
 
 export class Replica {
   readonly memory: MemoryBudget;
+  readonly retryMemory: RetryMemory;
   readonly conflicts: ConflictResolution;
   /** Set if the records stay on disk. All work on them must then be limited to a window of keys. */
   readonly table: DiskRecords | undefined;
@@ -179,13 +181,18 @@ export class Replica {
     this.table = storage.table;
     this.records = storage.table ?? new HashTrie();
     this.memory = new MemoryBudget(host, options);
+    this.retryMemory = new RetryMemory(options);
     this.conflicts =
       options.ties === 'arrival'
         ? new LastArrivalWins(options.clock === 'hybrid')
         : conflictResolutionOf(options);
     this.replies = new ReplyCache(
       ({ record, replaced }) => (record?.value.length ?? 0) + (replaced?.[0]?.value.length ?? 0),
-      allowance(options, 'replyCache'),
+      this.retryMemory,
+      (evicted) => {
+        for (const { client, request } of evicted)
+          this.record({ kind: 'replyForgotten', client, request });
+      },
     );
     const onDeadline: TableExpiryListener = {
       canCollect: () => listener.canCollect?.() ?? true,
@@ -648,9 +655,7 @@ export class Replica {
   private cacheReply(reply: CachedReply): void {
     // Transient rejections are not cached, because the write may be retried with a new version.
     if (this.options.dedupe === false || isTransient(reply.reason)) return;
-    for (const { client, request } of this.replies.add(reply) ?? []) {
-      this.record({ kind: 'replyForgotten', client, request });
-    }
+    this.replies.add(reply);
   }
 
   private record(event: StoreEvent): void {

@@ -7,6 +7,7 @@
 
 import { RequestMap } from '../messages/request-map';
 import type { RequestId } from '../messages/store-messages';
+import type { RetryMemory, RetryTable } from './retry-memory';
 
 /** The cache keeps two generations of replies, each with at most this many entries. */
 const REPLIES_PER_GENERATION = 16_384;
@@ -16,43 +17,62 @@ const REPLIES_PER_GENERATION = 16_384;
  */
 const CHARACTERS_MAX = 32 * 1024 * 1024;
 const REPLY_OVERHEAD_BYTES = 400;
-/**
- * The minimum cache size, so that recent duplicates are detected even under a tiny memory limit.
- */
-const BYTES_MIN = 512 * 1024;
+/** A generation is a small part of the shared memory, so that evicting one spares the latest replies. */
+const GENERATION_SHARE = 1 / 8;
 
-export class ReplyCache<Reply extends RequestId> {
+export class ReplyCache<Reply extends RequestId> implements RetryTable {
   private latest = new RequestMap<Reply>();
   private earlier: RequestMap<Reply> | undefined;
   private count = 0;
   private characters = 0;
+  private earlierBytes = 0;
 
   /**
    * @param charactersOf returns the total length of the values in a reply
-   * @param maxBytes the memory limit for both generations together
+   * @param onEvicted receives the replies that were evicted to make room
    */
   constructor(
     private readonly charactersOf: (reply: Reply) => number,
-    private readonly maxBytes = Infinity,
-  ) {}
+    private readonly memory?: RetryMemory,
+    private readonly onEvicted?: (replies: Iterable<Reply>) => void,
+  ) {
+    memory?.add(this);
+  }
+
+  get bytes(): number {
+    return this.earlierBytes + this.characters + this.count * REPLY_OVERHEAD_BYTES;
+  }
 
   get(request: RequestId): Reply | undefined {
     return this.latest.get(request) ?? this.earlier?.get(request);
   }
 
-  /** Caches a reply. Returns the replies evicted to make room, if any. */
-  add(reply: Reply): Iterable<Reply> | undefined {
+  add(reply: Reply): void {
     this.latest.set(reply, reply);
     this.characters += this.charactersOf(reply);
     const bytes = this.characters + ++this.count * REPLY_OVERHEAD_BYTES;
-    const hasRoom = bytes < Math.max(BYTES_MIN, this.maxBytes / 2);
-    if (hasRoom && this.count < REPLIES_PER_GENERATION && this.characters < CHARACTERS_MAX)
-      return undefined;
-    const evicted = this.earlier;
+    const isFull = this.count >= REPLIES_PER_GENERATION || this.characters >= CHARACTERS_MAX;
+    if (isFull || bytes >= (this.memory?.bytesMax ?? Infinity) * GENERATION_SHARE) this.rotate();
+    this.memory?.enforce();
+  }
+
+  shrink(): void {
+    if (this.earlier === undefined) this.rotate();
+    this.discardEarlier();
+  }
+
+  private rotate(): void {
+    this.discardEarlier();
+    this.earlierBytes = this.bytes;
     this.earlier = this.latest;
     this.latest = new RequestMap();
     this.count = 0;
     this.characters = 0;
-    return evicted?.values();
+  }
+
+  private discardEarlier(): void {
+    if (this.earlier !== undefined) this.onEvicted?.(this.earlier.values());
+    this.earlier = undefined;
+    this.earlierBytes = 0;
   }
 }

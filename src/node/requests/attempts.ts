@@ -3,14 +3,12 @@
  * being executed again. A sender that retries on purpose knows that it cannot rely on a failure.
  */
 
-import type { RequestId } from '../messages/store-messages';
 import type { Version } from '../data/record';
-import { allowance, type MemoryLimitOptions } from '../replica/memory-budget';
-import { ReplyCache } from '../replica/reply-cache';
 import { RequestMap } from '../messages/request-map';
-import type { ChangeResponse } from './linearizable/messages';
-
-type Done = (response: ChangeResponse) => void;
+import type { RequestId } from '../messages/store-messages';
+import { ReplyCache } from '../replica/reply-cache';
+import type { RetryMemory } from '../replica/retry-memory';
+import type { Done, Result } from './command';
 
 /** A stamp's writer never reuses a counter, so the two identify the command. */
 export function requestIdOf({ storageId, counter }: Version): RequestId {
@@ -19,31 +17,35 @@ export function requestIdOf({ storageId, counter }: Version): RequestId {
 
 export class Attempts {
   private readonly running = new RequestMap<Done[]>();
-  private readonly finished: ReplyCache<RequestId & { readonly response: ChangeResponse }>;
+  private readonly finished: ReplyCache<RequestId & { readonly result: Result }>;
 
-  constructor(options: MemoryLimitOptions) {
-    this.finished = new ReplyCache(
-      ({ response }) => response.result?.previous.length ?? 0,
-      allowance(options, 'replyCache'),
-    );
+  constructor(memory: RetryMemory) {
+    this.finished = new ReplyCache(({ result }) => result.previous.length, memory);
   }
 
   /**
-   * Calls `execute` unless the request is running or has a response that still holds.
+   * Calls `execute` unless the request is running or has a result that still holds. The result of a
+   * read is not kept.
    * @param done may be called synchronously
    */
-  run(id: RequestId, isRetry: boolean, done: Done, execute: (done: Done) => void): void {
+  run(
+    id: RequestId,
+    attempt: 'first' | 'retry' | 'read',
+    done: Done,
+    execute: (done: Done) => void,
+  ): void {
     const running = this.running.get(id);
-    const known = this.finished.get(id)?.response;
+    const known = this.finished.get(id)?.result;
     if (running !== undefined) running.push(done);
-    else if (known !== undefined && (!isRetry || known.outcome === 'ok')) done(known);
+    else if (known !== undefined && (attempt === 'first' || known.outcome === 'ok')) done(known);
     else {
       const waiting = [done];
       this.running.set(id, waiting);
-      execute((response) => {
+      execute((result) => {
         this.running.delete(id);
-        this.finished.add({ client: id.client, request: id.request, response });
-        for (const each of waiting) each(response);
+        if (attempt !== 'read')
+          this.finished.add({ client: id.client, request: id.request, result });
+        for (const each of waiting) each(result);
       });
     }
   }

@@ -13,11 +13,11 @@ import { firstRequestOf } from '../messages/request-numbers';
 import { counter, listOf, oneOf, optional, struct, text, unsigned } from '../base/fields';
 import type { Host, TimerId, TimerKind } from '../host/host';
 import { Catalog } from '../base/message';
-import type { Node } from '../node';
+import type { RingGuard } from '../store/ring-guard';
 import type { TokenRing } from '../ring/placement/token-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { covers, KEY_BYTES_MAX, versionField } from '../data/record';
-import type { ScannedKey, LocalKeyPage, StoreStatus } from '../store/store';
+import type { ScannedKey, LocalKeyPage, Store, StoreStatus } from '../store/store';
 
 interface ScanRequest {
   readonly kind: 'scanRequest';
@@ -95,10 +95,10 @@ export const scanMessages = Catalog.of<ScanMessage>({
   },
 });
 
-export interface ScanSource extends Pick<
-  Node,
-  'ringVersion' | 'servesRing' | 'syncRingWith' | 'keysFrom'
-> {
+export interface ScanSource extends Pick<Store, 'keysFrom'>, Pick<RingGuard, 'servesRing'> {
+  ringVersion(): RingVersion;
+  /** Exchanges ring versions with a peer, which updates the node that is behind. */
+  syncRingWith(peer: Address): void;
   isConnected(peer: Address): boolean;
   /** Whether a peer runs version 0.2, which cannot decode a request that has a ring tag. */
   isLegacyPeer(peer: Address): boolean;

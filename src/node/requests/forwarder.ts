@@ -1,203 +1,191 @@
 /**
- * Stamps a client's command and sends it to the key's coordinator: its first reachable replica.
- * With one coordinator, commands for a key are batched instead of competing. Safety does not depend
- * on that, so after a timeout the command is sent to the next replica with the same stamp.
+ * Sends a command to its key's coordinator: the first replica that is reachable. With one
+ * coordinator, commands for a key are ordered instead of competing. Safety does not depend on that,
+ * so if the coordinator is silent, the same attempt is sent to the next replica.
  */
 
 import type { Address } from '../base/address';
-import { laterVersion, isAlive, NO_VERSION, type Version } from '../data/record';
+import type { Message } from '../base/message';
+import type { Version } from '../data/record';
 import { RequestMap } from '../messages/request-map';
-import { applyChange, type Entry } from '../data/apply-change';
-import { requestIdOf } from './attempts';
-import { type Change, changeOf } from '../data/change';
-import type { AtomicContext } from './linearizable/context';
-import { type FastPath, needsRound } from './linearizable/fast-path';
-import { type ChangeResponse, failure, type KeyCommand, type KeyResponse } from './linearizable/messages';
+import type { Reason, RequestId } from '../messages/store-messages';
+import { type Command, type Done, failure, type Result, withUncertainty } from './command';
+import type { RequestContext } from './request-context';
 
-export interface CommandRequest extends Pick<KeyCommand, 'type' | 'key' | 'change'> {
-  /** Set only if the client keeps a stamp for its own retries. */
-  readonly stamp?: Version | undefined;
-  readonly id?: string | undefined;
-  readonly isRetry?: boolean | undefined;
+/** How an engine sends commands to its coordinators. */
+export interface Route<M extends Message> {
+  /** The reasons for which another attempt, or another coordinator, may succeed. */
+  readonly transientReasons: readonly Reason[];
+  /** Whether any node can coordinate a read, so that it need not be forwarded. */
+  readonly readsLocally: boolean;
+  /** Whether the client has chosen the command's stamp. */
+  hasFixedStamp(command: Command): boolean;
+  /** Builds a new attempt. Unless its stamp is fixed, it exceeds `above`. */
+  messageOf(command: Command, above: Version | undefined): M;
+  /** Marks an attempt that has been sent before. */
+  asRetry(message: M): M;
+  /** The ID with which the response refers to an attempt. */
+  idOf(message: M): RequestId;
+  /** Coordinates an attempt on this node. The response must not arrive synchronously. */
+  coordinate(message: M): void;
 }
 
-type Done = (response: ChangeResponse) => void;
-
 interface Pending {
-  readonly request: CommandRequest;
+  readonly command: Command;
+  readonly route: Route<Message>;
   readonly done: Done;
   /** The deadline on the monotonic clock. */
   readonly endsAt: number;
-  command: KeyCommand;
-  coordinator: Address;
+  message: Message;
+  /** Undefined during the backoff that follows a rejection. */
+  coordinator: Address | undefined;
   sentAt: number;
-  /** The number of refusals that were followed by another attempt. */
-  refusals: number;
+  /** Whether the attempt has been sent before, by this node or by its client. */
+  isRetry: boolean;
+  /** The number of rejections that were followed by another attempt. */
+  rejections: number;
 }
 
-const READ = changeOf({ returns: 'previous' });
 /** The number of sweeps for which a coordinator may be silent. */
 const FAILOVER_SWEEPS = 4;
-const REFUSALS_MAX = 8;
+const REJECTIONS_MAX = 8;
+/** The delay after the first rejection. It doubles with each further one. */
+const BACKOFF_TICKS = 5;
 
-export class CommandRouter {
-  private readonly byStamp = new RequestMap<Pending>();
+export class Forwarder {
+  private readonly byId = new RequestMap<Pending>();
   private readonly pending = new Set<Pending>();
+  private isSweepScheduled = false;
 
-  /** @param coordinate executes a command on this node */
-  constructor(
-    private readonly context: AtomicContext,
-    private readonly fastPath: FastPath,
-    private readonly coordinate: (command: KeyCommand) => void,
-  ) {}
+  constructor(private readonly context: RequestContext) {}
 
-  get isIdle(): boolean {
-    return this.pending.size === 0;
-  }
-
-  /** Reads a key. The result's `previous` is the value. */
-  read(key: string, done: Done): void {
-    this.fastPath.read(key, (response) => {
-      if (needsRound(response.reason)) this.begin({ type: 'read', key, change: READ }, done);
-      else done(response);
-    });
-  }
-
-  /** Executes a write. Calls `done` exactly once, and never synchronously. */
-  write(request: CommandRequest, done: Done): void {
-    const { type, key, change, stamp, id } = request;
-    const { clock, replica } = this.context;
-    const now = clock.wall.now();
-    // A change that does nothing is only a read, which saves the disk writes of a round. That does
-    // not hold if the client retries, because another attempt may take effect.
-    const isSingleAttempt = type === 'change' && stamp === undefined && id === undefined;
-    // By a wrong clock, a value with a new TTL may seem to have expired already.
-    const setsTtl = change.expiry === 'at' || change.expiry === 'after';
-    const isCandidate = isSingleAttempt && (!setsTtl || clock.wall.isTrusted());
-    const local = isCandidate ? replica.get(key) : undefined;
-    if (!isCandidate || !isNoOp(change, isAlive(local, now) ? local : undefined, now)) {
-      this.begin(request, done);
+  /** Calls `done` exactly once, and never synchronously. */
+  forward<M extends Message>(command: Command, route: Route<M>, endsAt: number, done: Done): void {
+    const { context } = this;
+    const { operation, stamp, isRetry = false } = command;
+    if (operation !== 'read' && stamp === undefined && !context.clock.wall.isTrusted()) {
+      context.after(0, done.bind(undefined, failure('fail', 'clock skew')));
       return;
     }
-    this.fastPath.read(key, (found) => {
-      const { result, expiresAt } = found;
-      const entry = result?.existed
-        ? { value: result.previous, expiresAt: expiresAt || undefined }
-        : undefined;
-      const readAt = clock.wall.now();
-      if (result === undefined && !needsRound(found.reason)) done({ ...found, outcome: 'fail' });
-      else if (result === undefined || !isNoOp(change, entry, readAt)) this.begin(request, done);
-      else done({ ...found, result: applyChange(change, entry, readAt).result });
-    });
+    const first = route.messageOf(command, undefined);
+    const message = isRetry ? route.asRetry(first) : first;
+    const pending: Pending = {
+      command,
+      route,
+      done,
+      endsAt,
+      message,
+      coordinator: undefined,
+      sentAt: 0,
+      isRetry,
+      rejections: 0,
+    };
+    this.pending.add(pending);
+    this.scheduleSweep();
+    this.send(pending, this.coordinatorsOf(pending)[0]!);
   }
 
-  onResponse(from: Address, response: KeyResponse): void {
-    const pending = this.byStamp.get(requestIdOf(response.stamp));
-    const { outcome, reason, version } = response;
-    if (pending === undefined || (outcome !== 'ok' && from !== pending.coordinator)) return;
+  /** @param toResult converts the response, given the command and whether it was sent before */
+  onResponse(
+    from: Address,
+    id: RequestId,
+    toResult: (command: Command, isRetry: boolean) => Result,
+  ): void {
+    const pending = this.byId.get(id);
+    if (pending === undefined) return;
+    const { command, route, isRetry } = pending;
+    const result = toResult(command, isRetry);
+    const { outcome, reason, version } = result;
+    if (outcome !== 'ok' && from !== pending.coordinator) return;
     this.context.clock.observe(version);
-    const { request, command } = pending;
-    const canRestamp = outcome === 'fail' && !command.isRetry && request.stamp === undefined;
-    const mayRetry = outcome !== 'ok' && pending.refusals++ < REFUSALS_MAX;
-    if (mayRetry && reason === 'stale' && canRestamp) {
-      this.byStamp.delete(requestIdOf(command.stamp));
-      pending.command = this.commandOf(request, version);
-      this.send(pending);
-    } else if (mayRetry && (reason === 'clock skew' || reason === 'clock ahead'))
-      this.failOver(pending);
-    else this.end(pending, response);
+    const mayRetry = outcome !== 'ok' && pending.rejections < REJECTIONS_MAX;
+    // A stale attempt that had no effect can start over with a higher stamp.
+    const canRestamp =
+      outcome === 'fail' && reason === 'stale' && !isRetry && !route.hasFixedStamp(command);
+    if (mayRetry && canRestamp) {
+      this.byId.delete(id);
+      this.backOff(pending, () => {
+        pending.message = route.messageOf(command, version);
+        this.send(pending, from);
+      });
+    } else if (mayRetry && route.transientReasons.includes(reason))
+      this.backOff(pending, this.failOver.bind(this, pending, from));
+    else this.end(pending, result);
   }
 
   onDisconnected(peer: Address): void {
     for (const pending of [...this.pending])
-      if (pending.coordinator === peer) this.failOver(pending);
+      if (pending.coordinator === peer) this.failOver(pending, peer);
   }
 
-  sweep(): void {
-    const now = this.context.host.monotonicNow();
+  /** Checks the timeouts of all commands, which is cheaper than a timer for each. */
+  private sweep(): void {
+    const { host, sweepTicks } = this.context;
+    const now = host.monotonicNow();
+    this.isSweepScheduled = false;
     for (const pending of [...this.pending]) {
+      const { coordinator, sentAt, endsAt } = pending;
       // The coordinator has the same deadline. Wait one more sweep for its response, which may show
       // that the command had no effect.
-      if (now >= pending.endsAt + this.context.sweepTicks)
-        this.end(pending, failure('unknown', 'no quorum', NO_VERSION));
-      else if (this.needsFailover(pending, now)) this.failOver(pending);
+      if (now >= endsAt + sweepTicks) this.end(pending, failure('unknown', 'no quorum'));
+      else if (
+        coordinator !== undefined &&
+        now < endsAt &&
+        now - sentAt >= FAILOVER_SWEEPS * sweepTicks
+      ) {
+        // Sending a command to this node again cannot help, and would make a failure uncertain.
+        if (coordinator !== host.self || this.coordinatorsOf(pending).length > 1)
+          this.failOver(pending, coordinator);
+      }
     }
+    if (this.pending.size > 0) this.scheduleSweep();
   }
 
-  private needsFailover({ coordinator, command, sentAt, endsAt }: Pending, now: number): boolean {
-    const { host, sweepTicks } = this.context;
-    if (now >= endsAt || now - sentAt < FAILOVER_SWEEPS * sweepTicks) return false;
-    // Sending a command to this node again cannot help, and would make a failure uncertain.
-    return coordinator !== host.self || this.coordinatorsOf(command.key).length > 1;
+  private scheduleSweep(): void {
+    if (this.isSweepScheduled) return;
+    this.isSweepScheduled = true;
+    this.context.after(this.context.sweepTicks, this.sweep.bind(this));
   }
 
-  private begin(request: CommandRequest, done: Done): void {
-    const { context } = this;
-    const { type, key, stamp } = request;
-    if (type !== 'read' && stamp === undefined && !context.clock.wall.isTrusted()) {
-      context.after(0, done.bind(undefined, failure('fail', 'clock skew', NO_VERSION)));
-      return;
-    }
-    const pending: Pending = {
-      request,
-      done,
-      endsAt: context.host.monotonicNow() + context.options.operationTimeoutTicks,
-      command: this.commandOf(request, NO_VERSION),
-      coordinator: this.coordinatorsOf(key)[0]!,
-      sentAt: 0,
-      refusals: 0,
-    };
-    this.pending.add(pending);
-    context.scheduleSweep();
-    this.send(pending);
-  }
-
-  private commandOf(request: CommandRequest, above: Version): KeyCommand {
-    const { type, key, change, id = '', isRetry = false } = request;
-    const { clock, replica } = this.context;
-    const stamp =
-      request.stamp ?? clock.stamp(laterVersion(above, replica.get(key)?.version ?? NO_VERSION));
-    return { kind: 'keyCommand', stamp, key, type, change, id, isRetry };
-  }
-
-  private coordinatorsOf(key: string): Address[] {
+  private coordinatorsOf({ command: { operation, key }, route }: Pending): Address[] {
     const { context } = this;
     const { self } = context.host;
-    const replicas = context.ring().preferenceList(key, context.options.replicas);
-    const nodes = replicas.map(({ address }) => address);
+    if (operation === 'read' && route.readsLocally) return [self];
+    const nodes = context
+      .ring()
+      .preferenceList(key, context.options.replicas)
+      .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
     return nodes.filter((node) => node === self || context.isReachable(node));
   }
 
-  private failOver(pending: Pending): void {
-    const nodes = this.coordinatorsOf(pending.command.key);
-    pending.coordinator = nodes[(nodes.indexOf(pending.coordinator) + 1) % nodes.length]!;
-    pending.command = { ...pending.command, isRetry: true };
-    this.send(pending);
+  private backOff(pending: Pending, retry: () => void): void {
+    pending.coordinator = undefined;
+    this.context.after(BACKOFF_TICKS << pending.rejections++, () => {
+      if (this.pending.has(pending)) retry();
+    });
   }
 
-  private send(pending: Pending): void {
+  private failOver(pending: Pending, last: Address): void {
+    const nodes = this.coordinatorsOf(pending);
+    pending.message = pending.route.asRetry(pending.message);
+    pending.isRetry = true;
+    this.send(pending, nodes[(nodes.indexOf(last) + 1) % nodes.length]!);
+  }
+
+  private send(pending: Pending, coordinator: Address): void {
     const { host } = this.context;
-    const { coordinator, command } = pending;
+    const { route, message } = pending;
+    pending.coordinator = coordinator;
     pending.sentAt = host.monotonicNow();
-    this.byStamp.set(requestIdOf(command.stamp), pending);
-    if (coordinator === host.self) this.coordinate(command);
-    else host.send(coordinator, command);
+    this.byId.set(route.idOf(message), pending);
+    if (coordinator === host.self) route.coordinate(message);
+    else host.send(coordinator, message);
   }
 
-  private end(pending: Pending, response: ChangeResponse): void {
-    const { command, done } = pending;
+  private end(pending: Pending, result: Result): void {
     this.pending.delete(pending);
-    this.byStamp.delete(requestIdOf(command.stamp));
-    // An earlier attempt may have taken effect.
-    const isUncertain = response.outcome === 'fail' && command.isRetry;
-    done(isUncertain ? { ...response, outcome: 'unknown' } : response);
+    this.byId.delete(pending.route.idOf(pending.message));
+    pending.done(withUncertainty(result, pending.isRetry));
   }
-}
-
-/** Whether a change leaves a key as it is, and needs no ballot for a fencing token. */
-function isNoOp(change: Change, entry: Entry | undefined, now: number): boolean {
-  const { entry: after, result } = applyChange(change, entry, now);
-  if (result.status !== 'applied') return true;
-  return change.returns !== 'token' && entry === undefined && after === undefined;
 }

@@ -1,6 +1,6 @@
 /** Lists the records on one node that an external replica lacks, one bounded page at a time. */
 
-import type { Node } from '../node';
+import type { Store } from '../store/store';
 import {
   mergeRanges,
   rangesContain,
@@ -32,19 +32,19 @@ export interface ChangesPage {
  * rebuilding and may therefore lack acknowledged writes.
  */
 export function localChanges(
-  node: Pick<Node, 'keysFrom' | 'recordOf' | 'status'>,
+  store: Store,
   { ranges, known }: ChangesRequest,
 ): ChangesPage | undefined {
-  if (node.status().store!.isRebuilding) return undefined;
+  if (store.recovery.isRebuilding) return undefined;
   const merged = mergeRanges(ranges);
   const times = new Map(known);
   const records: [string, StoredRecord][] = [];
-  const { keys, next } = node.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
+  const { keys, next } = store.keysFrom(merged[0]?.first ?? 0, KEYS_MAX);
   let end = next === 0 ? Infinity : next;
   let characters = 0;
   for (const { key, point, version, holds } of keys.toSorted((a, b) => a.point - b.point)) {
     if (point >= end) break;
-    const record = holds === 'value' ? node.recordOf(key)! : tombstone(version);
+    const record = holds === 'value' ? store.replica.get(key)! : tombstone(version);
     if (!rangesContain(merged, point) || !isNewer(record, times.get(key))) continue;
     records.push([key, record]);
     characters += key.length + record.value.length;

@@ -8,6 +8,8 @@ import type { Store } from '../store/store';
 import type { StoreOptions } from '../store/store-options';
 import type { ClusterView, QuorumCalls } from './quorum-call';
 import type { WriteBack } from './write-back';
+import { laterVersion, NO_VERSION, type Version } from '../data/record';
+import type { RequestId } from '../messages/store-messages';
 
 export interface RequestContext extends ClusterView {
   readonly host: Host;
@@ -19,4 +21,24 @@ export interface RequestContext extends ClusterView {
   readonly writeBack: WriteBack;
   /** Whether a node is believed to be up and connected. */
   isReachable(node: Address): boolean;
+  /** Whether the node has yet to complete its first clock offset check against its peers. */
+  isCheckingClock(): boolean;
+  /** The interval at which timeouts are checked, which is cheaper than a timer for each request. */
+  readonly sweepTicks: number;
+  /** Returns an ID for a request whose client has none. */
+  nextRequestId(): RequestId;
+  after(ticks: number, action: () => void): void;
+}
+
+/**
+ * Returns a new stamp for a write. If clock checks are enabled, it exceeds the key's locally stored
+ * version, even if that one has a timestamp in the future.
+ */
+export function stampFor(
+  { clock, replica, options }: RequestContext,
+  key: string,
+  above = NO_VERSION,
+): Version {
+  const stored = options.clockGuard === true ? replica.peek(key)?.version : undefined;
+  return clock.stamp(laterVersion(above, stored));
 }

@@ -25,6 +25,8 @@ export interface StoreDependencies {
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */
   readonly clock?: StoreClock | undefined;
+  /** See `RequestContext.isCheckingClock`. */
+  isCheckingClock?(): boolean;
   readonly storage?: StorageOptions | undefined;
   readonly rules?: Pick<RingSettings, 'policy' | 'pending' | 'epochCheck' | 'streamFrom'>;
   /**

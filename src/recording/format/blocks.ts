@@ -12,7 +12,7 @@ import { ValueEncoder } from './value-encoder';
 export const RECORDING_EXTENSION = '.rec';
 export const MAGIC = 'ringsim recording\n';
 /** The format version. Increase it with every change that affects readers. */
-export const RECORDING_VERSION = 2;
+export const RECORDING_VERSION = 3;
 export const BLOCK_PREFIX_BYTES = 8;
 
 /**

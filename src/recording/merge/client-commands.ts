@@ -2,16 +2,16 @@
 
 import type { NodeInput } from '../../node/cluster/boundary';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { RoutedResult } from '../../node/requests/eventual/eventual-engine';
+import { type Command, expiryTimeOf, isExternal, type Result } from '../../node/requests/command';
+import { endOfOperation } from '../../node/requests/operations';
 import { changeOf, digestOfChange } from '../../node/data/change';
 import { siblingFieldsOf } from '../../node/messages/store-events';
-import type { OperationResponse, Reason } from '../../node/messages/store-messages';
+import { isAtomicOperation, type OperationResponse } from '../../node/messages/store-messages';
 import { describeRequest } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';
 
 type CommandInput = Extract<NodeInput, { readonly kind: 'command' }>;
 
-const OPERATIONS: readonly string[] = ['read', 'put', 'create', 'update', 'delete'];
 const DELETE = changeOf({ action: 'delete' });
 
 /**
@@ -20,26 +20,29 @@ const DELETE = changeOf({ action: 'delete' });
  * @param wall the node's wall clock
  */
 export function attemptOf({ name, argument }: CommandInput, wall: number): Attempt | undefined {
-  if (name === 'route') {
-    const { operation, key, value, expiresAt } = argument as CommandArgument<'route'>;
-    if (!OPERATIONS.includes(operation)) return undefined;
-    const change = operation === 'delete' ? DELETE : undefined;
-    return { operation, key, value, ttlTicks: ttlUntil(expiresAt, wall), change };
-  }
-  if (name === 'change') {
-    const { key, change, id } = argument as CommandArgument<'change'>;
-    const retryKey = id === undefined ? id : `${id}/${digestOfChange(key, change)}`;
-    return { ...describeRequest(change, wall), key, retryKey };
-  }
-  if (name === 'write') {
-    const { operation, key, value, ttlTicks, id } = argument as CommandArgument<'write'>;
-    const retryKey = id === undefined ? id : JSON.stringify([id, operation, key, value, ttlTicks]);
-    const change = operation === 'delete' ? DELETE : changeOf({ action: 'set', operand: value });
-    return { operation, key, value, ttlTicks: ttlTicks || undefined, retryKey, change };
-  }
+  if (name === 'submit') return commandAttemptOf(argument as Command, wall);
   return name === 'library'
     ? libraryAttemptOf(argument as CommandArgument<'library'>, wall)
     : undefined;
+}
+
+function commandAttemptOf(command: Command, wall: number): Attempt | undefined {
+  const { operation, key, change, id } = command;
+  const retryKey = id === undefined ? id : `${id}/${digestOfChange(key, change)}`;
+  if (operation === 'change') return { ...describeRequest(change, wall), key, retryKey };
+  if (isExternal(command) || isAtomicOperation(operation)) return undefined;
+  const value = change.operand;
+  const ttlTicks = ttlUntil(expiryTimeOf(change, wall), wall);
+  const reportsPrevious = operation === 'put' && change.returns === 'previous';
+  const put = reportsPrevious ? changeOf({ action: 'set', operand: value }) : undefined;
+  return {
+    operation,
+    key,
+    value,
+    ttlTicks,
+    retryKey,
+    change: operation === 'delete' ? DELETE : put,
+  };
 }
 
 function libraryAttemptOf(step: CommandArgument<'library'>, wall: number): Attempt | undefined {
@@ -69,9 +72,6 @@ function ttlUntil(expiresAt: number | undefined, wall: number): number | undefin
   return expiresAt === undefined || expiresAt === 0 ? undefined : expiresAt - wall;
 }
 
-type Reply =
-  RoutedResult | CommandReply<'change'> | CommandReply<'write'> | CommandReply<'library'>;
-
 /**
  * @param answer the coordinator's response that caused the reply. It has the value of a read even if
  * the reply omits it because the client has it cached.
@@ -81,10 +81,11 @@ export function resultOf(
   reply: unknown,
   answer: Pick<OperationResponse, 'value' | 'siblings'> | undefined,
 ): AttemptResult {
-  const given = reply as Reply;
+  const sent = reply as Result | CommandReply<'library'>;
   const { operation, value, retryKey } = attempt;
+  const given = 'status' in sent ? endOfOperation(operation, value, sent) : sent;
   if (!('outcome' in given)) return { outcome: 'unknown', reason: '', value };
-  const reason = ('reason' in given ? given.reason : '') as Reason;
+  const reason = 'reason' in given ? given.reason : '';
   if (operation !== 'read') {
     if (given.outcome === 'ok') return { outcome: 'ok', reason, value };
     // A write that the client can retry may have succeeded through a node that was not recorded.

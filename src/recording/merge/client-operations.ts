@@ -2,10 +2,11 @@
 
 import { isInternalClient } from '../../history/internal-client';
 import type { ClientReply } from '../../node/messages/client-messages';
-import { FIRST_ROUTER_ID } from '../../node/requests/eventual/eventual-engine';
+import { FIRST_ROUTER_ID } from '../../node/messages/request-numbers';
+import { NOT_FOUND, type Result } from '../../node/requests/command';
 import type { Message } from '../../node/base/message';
 import type { ChangeResult } from '../../node/data/change';
-import type { ChangeResponse, KeyResponse } from '../../node/requests/linearizable/messages';
+import type { KeyResponse } from '../../node/requests/linearizable/messages';
 import type { StoreCompletedEvent } from '../../node/messages/store-events';
 import type {
   Operation,
@@ -23,8 +24,6 @@ import type { ConsensusRounds, Execution, Source } from './consensus-rounds';
 
 /** Request numbers from here on are not used by any client or node. */
 export const FIRST_UNUSED_REQUEST = 0x10_0000_0000_0000;
-
-const NOT_FOUND: ChangeResult = { status: 'unmet', existed: false, previous: '', number: '' };
 
 export interface RecordedOperation {
   /** The latest attempt that is not a prepare step, if there is one. */
@@ -197,14 +196,15 @@ export class ClientOperations {
    */
   private endWithoutRound(
     operation: RecordedOperation,
-    reply: Partial<ChangeResponse & Pick<ClientReply, 'changed'>>,
+    reply: Partial<Result & Pick<ClientReply, 'changed'>>,
     message: Message | undefined,
     completed: Completion | undefined,
   ): AttemptResult | undefined {
     if (operation.attempt.retryKey !== undefined)
       return reply.changed && endChange(operation, reply.changed, undefined);
     const isMissing = completed?.operation === 'delete' && completed.reason === 'no such key';
-    const result = isMissing ? NOT_FOUND : reply.result;
+    const isChange = operation.attempt.effect !== undefined && reply.outcome === 'ok';
+    const result = isMissing ? NOT_FOUND : isChange ? (reply as Result) : undefined;
     if (result === undefined) return undefined;
     const version = reply.version!;
     const last = message?.kind === 'replicaReply' ? (message as ReplicaReply).found[0] : undefined;

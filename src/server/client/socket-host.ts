@@ -81,6 +81,10 @@ export class SocketHost implements ClientHost {
     return performance.now();
   }
 
+  wallNow(): number {
+    return Date.now();
+  }
+
   setTimer(delay: number, kind: TimerKind, data = 0): TimerId {
     const timer = ++this.lastTimer;
     this.timers.set(timer, setTimeout(this.fire, delay, timer, kind, data));

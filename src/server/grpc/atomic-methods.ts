@@ -11,6 +11,7 @@ import {
 import { type KeyRequest, keyOf, requestIdOf, ttlOf, type ValueFields, valueOf } from './messages';
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, writeError } from './status';
+import { changeCommand } from '../../node/requests/command';
 
 interface CompareAndSetRequest extends KeyRequest, ValueFields {
   readonly expected: string;
@@ -92,12 +93,7 @@ async function apply(
   change: Change,
   context: CallContext,
 ): Promise<ChangeResult> {
-  const key = keyOf(request);
-  const { outcome, reason, result } = await context.change({
-    key,
-    change,
-    id: requestIdOf(request),
-  });
-  if (outcome !== 'ok') throw writeError(outcome, reason);
-  return result!;
+  const result = await context.submit(changeCommand(keyOf(request), change, requestIdOf(request)));
+  if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
+  return result;
 }

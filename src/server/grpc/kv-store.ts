@@ -1,8 +1,8 @@
 /** The `KVStore` service. */
 
-import type { ClientWrite } from '../../node/requests/eventual/planned-writes';
+import { changeOf } from '../../node/data/change';
+import { type Command, putCommand, readCommand, type Result } from '../../node/requests/command';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from '../context-token';
-import { bytesRead } from '../key-value-store';
 import { atomicMethods } from './atomic-methods';
 import {
   type KeyRequest,
@@ -33,10 +33,10 @@ export const kvStoreMethods: Readonly<Record<string, Method>> = {
   ...atomicMethods,
 };
 
-async function get(request: KeyRequest, { execute, services }: CallContext) {
+async function get(request: KeyRequest, { submit }: CallContext) {
   const key = keyOf(request);
-  const found = await execute('route', { operation: 'read', key, value: '' });
-  services.resp.admission.observeRead(bytesRead(found));
+  const found = await submit(readCommand(key));
+  if (found.outcome !== 'ok') throw readError(found.reason);
   const causal = found.siblings && {
     context: encodeContext(key, found.siblings.context),
     siblings: found.siblings.values.map(({ value, expiresAt }) => ({
@@ -44,42 +44,39 @@ async function get(request: KeyRequest, { execute, services }: CallContext) {
       expires_at: String(toNanoseconds({ timestamp: expiresAt })),
     })),
   };
-  if (found.outcome === 'ok') return { ...recordFields(found), ...causal, exists: true };
-  if (found.reason === 'no such key') return { ...causal, exists: false };
-  throw readError(found.reason);
+  if (!found.existed) return { ...causal, exists: false };
+  return { ...recordFields({ ...found, value: found.previous }), ...causal, exists: true };
 }
 
 async function put(request: PutRequest, context: CallContext) {
   const ttlTicks = ttlOf(request);
-  const contents = { operation: 'put', value: valueOf(request), ttlTicks } as const;
-  const previous = await write(request, contents, context);
-  if (previous === undefined) return { had_old_value: false };
-  context.services.resp.admission.observeRead(previous.length);
+  const { change } = putCommand(request.key, valueOf(request), ttlTicks, 'after');
+  const { existed, previous } = await write(
+    request,
+    { operation: 'put', change: { ...change, returns: 'previous' } },
+    context,
+  );
+  if (!existed) return { had_old_value: false };
   const { value, value_bytes: bytes } = valueFields(previous);
   return { old_value: value, old_value_bytes: bytes, had_old_value: true };
 }
 
 async function remove(request: WriteRequest, context: CallContext) {
-  const previous = await write(request, { operation: 'delete', value: '', ttlTicks: 0 }, context);
-  return { existed: previous !== undefined };
+  // The change is part of the request's identity, so it must be the same in all releases.
+  const change = changeOf({ action: 'delete' });
+  return { existed: (await write(request, { operation: 'delete', change }, context)).existed };
 }
 
-/** Executes a write, and returns the key's previous value. */
 async function write(
   request: WriteRequest,
-  contents: Omit<ClientWrite, 'key' | 'id'>,
-  { execute }: CallContext,
-): Promise<string | undefined> {
+  { operation, change }: Pick<Command, 'operation' | 'change'>,
+  { submit }: CallContext,
+): Promise<Result> {
   const key = keyOf(request);
   const context = decodeContext(key, request.context);
   if (context === undefined && request.context !== '')
     throw invalidArgument(`context ${INVALID_CONTEXT}`);
-  const result = await execute('write', {
-    ...contents,
-    key,
-    context,
-    id: requestIdOf(request),
-  });
+  const result = await submit({ operation, key, change, context, id: requestIdOf(request) });
   if (result.outcome !== 'ok') throw writeError(result.outcome, result.reason);
-  return result.previous;
+  return result;
 }

@@ -10,6 +10,8 @@ import { fromNanoseconds, keyOf, recordFields, toNanoseconds, valueOf } from './
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, readError, writeError } from './status';
 import { collectChanges } from './sync-pages';
+import { deleteCommand, putCommand } from '../../node/requests/command';
+import { withTimestamp } from '../../node/requests/eventual/planned-writes';
 
 interface ReplicateRequest extends ValueFields {
   readonly key: string;
@@ -31,25 +33,22 @@ export const nodeInternalMethods: Readonly<Record<string, Method>> = {
 };
 
 const TIMESTAMP_ERRORS: Readonly<Record<string, string>> = {
-  'in the future': "the timestamp is ahead of this node's clock; check both clocks and retry",
-  'too old':
+  'clock ahead': "the timestamp is ahead of this node's clock; check both clocks and retry",
+  stale:
     'the timestamp is too old (more than half of tombstoneGrace ago); check that it is a Unix time in nanoseconds, or use Put',
 };
 
-async function replicate(request: ReplicateRequest, { execute, services }: CallContext) {
+async function replicate(request: ReplicateRequest, { submit, services }: CallContext) {
   requireLastWriteWins('Replicate', services);
   const value = valueOf(request);
-  const write = {
-    operation: request.deleted ? 'delete' : 'put',
-    key: keyOf(request),
-    value,
-    time: fromNanoseconds(request.timestamp),
-    // Round up, so that a tiny expiry time does not become 0, which means no expiry.
-    expiresAt: request.expires_at === '0' ? 0 : fromNanoseconds(request.expires_at).timestamp || 1,
-  } as const;
-  if (request.deleted && (value !== '' || write.expiresAt !== 0))
+  const key = keyOf(request);
+  // Round up, so that a tiny expiry time does not become 0, which means no expiry.
+  const expiresAt =
+    request.expires_at === '0' ? 0 : fromNanoseconds(request.expires_at).timestamp || 1;
+  if (request.deleted && (value !== '' || expiresAt !== 0))
     throw invalidArgument('a deletion cannot have a value or an expiry time');
-  const result = await execute('replicate', write);
+  const write = request.deleted ? deleteCommand(key) : putCommand(key, value, expiresAt);
+  const result = await submit(withTimestamp(write, fromNanoseconds(request.timestamp)));
   if (result.outcome === 'ok') return { success: true };
   const error = writeError(result.outcome, result.reason);
   if (result.outcome === 'unknown') throw error;

@@ -2,20 +2,14 @@
 
 import type { handleUnaryCall, Server } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
-import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import type { ChangeRequest } from '../../node/requests/eventual/eventual-engine';
-import type { ChangeResponse } from '../../node/requests/linearizable/messages';
+import type { Command, Result } from '../../node/requests/command';
 import type { ClientServices } from '../client-services';
-import type { OperationName } from '../metrics/instrumented-store';
 import type { AdmittedOperation } from '../resp/admission-control';
 import { Queue } from '../resp/queue';
-import { toChangeAnswer, toStoreResult } from '../router-store';
 import { CallError, readError, writeError } from './status';
 import { requireTextValues, unqualified } from './unqualified-clients';
 import { findEncodingError, type MessageDescriptor } from './wire-format';
-
-/** The commands that read or write one key. */
-type KeyCommand = 'route' | 'write' | 'replicate';
+import { bytesRead } from '../key-value-store';
 
 export interface CallContext {
   readonly services: ClientServices;
@@ -23,12 +17,7 @@ export interface CallContext {
    * Runs a store operation within the node's limits on operations in flight, and counts it in the
    * metrics. If the call is canceled or its deadline passes first, the operation never starts.
    */
-  readonly execute: <N extends KeyCommand>(
-    name: N,
-    argument: CommandArgument<N> & { readonly operation: OperationName },
-  ) => Promise<CommandReply<N>>;
-  /** Like `execute`, for an atomic change. */
-  readonly change: (request: ChangeRequest) => Promise<ChangeResponse>;
+  readonly submit: (command: Command) => Promise<Result>;
 }
 
 export interface Method {
@@ -98,37 +87,30 @@ function contextOf(
   waiting: Queue<AdmittedOperation>,
   call: { readonly cancelled: boolean },
 ): CallContext {
-  const { active, store, resp } = services;
-  const admit = <Reply>(
-    bytes: number,
-    run: (release: () => void, resolve: (reply: Reply) => void) => void,
-  ) =>
-    new Promise<Reply>((resolve, reject) => {
+  const {
+    store,
+    resp: { admission },
+  } = services;
+  const submit = (command: Command) =>
+    new Promise<Result>((resolve, reject) => {
       const start = (release: () => void) => {
         if (call.cancelled) {
           queueMicrotask(release);
           reject(writeError('fail', 'the call was canceled'));
-        } else run(release, resolve);
+          return;
+        }
+        store.submit(command, (result) => {
+          release();
+          if (command.change.returns === 'previous') admission.observeRead(bytesRead(result));
+          resolve(result);
+        });
       };
       // Every write also reads the previous value.
-      resp.admission.submit({ bytes: bytes + resp.admission.costOf(undefined), start }, waiting);
+      const { operand, expected } = command.change;
+      admission.submit(
+        { bytes: operand.length + expected.length + admission.costOf(undefined), start },
+        waiting,
+      );
     });
-  const execute: CallContext['execute'] = (name, argument) =>
-    admit(argument.value.length, (release, resolve) => {
-      const { operation } = argument;
-      const count = store.instrument(operation, release);
-      active.execute(name, argument, (result) => {
-        count(toStoreResult({ operation }, { ...result, value: '' }));
-        resolve(result);
-      });
-    });
-  const change: CallContext['change'] = (request) =>
-    admit(request.change.operand.length + request.change.expected.length, (release, resolve) => {
-      const count = store.instrument('put', release);
-      active.execute('change', request, (response) => {
-        count(toChangeAnswer(response));
-        resolve(response);
-      });
-    });
-  return { services, execute, change };
+  return { services, submit };
 }

@@ -4,7 +4,7 @@
  */
 
 import { status } from '@grpc/grpc-js';
-import type { WriteResult } from '../../node/requests/eventual/planned-writes';
+import type { Outcome } from '../../node/messages/store-messages';
 import { isPreconditionFailure, withAdvice } from '../resp/commands/error-replies';
 
 export class CallError extends Error {
@@ -29,7 +29,7 @@ export function readError(reason: string): CallError {
 }
 
 /** The error for a write that failed or has an unknown outcome. */
-export function writeError(outcome: WriteResult['outcome'], reason: string): CallError {
+export function writeError(outcome: Outcome, reason: string): CallError {
   const cause = withAdvice(reason);
   if (outcome === 'unknown')
     return new CallError(status.UNKNOWN, `the write may or may not have taken effect: ${cause}`);

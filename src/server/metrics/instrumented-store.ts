@@ -1,14 +1,14 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
-import type { Change } from '../../node/data/change';
-import type { StoredRecord } from '../../node/data/record';
+import type { Command, Done, Result } from '../../node/requests/command';
 import { type Info, mergeInfo } from '../info';
-import type { ChangeAnswer, StoreResult, KeyPage, KeyValueStore } from '../key-value-store';
+import type { KeyPage, KeyValueStore } from '../key-value-store';
 
 export const OPERATIONS = ['read', 'put', 'delete'] as const;
 export type OperationName = (typeof OPERATIONS)[number];
 
-export type OutcomeCounts = Readonly<Record<OperationName, Record<StoreResult['outcome'], number>>>;
+type CountedOutcome = 'ok' | 'missing' | 'failed' | 'unknown';
+export type OutcomeCounts = Readonly<Record<OperationName, Record<CountedOutcome, number>>>;
 
 export interface LatencyObserver {
   observeLatency(operation: OperationName, seconds: number): void;
@@ -31,26 +31,15 @@ export class InstrumentedStore implements KeyValueStore {
     private readonly observer?: LatencyObserver,
   ) {}
 
-  read(key: string, done: (answer: StoreResult) => void): void {
-    this.store.read(key, this.instrument('read', done));
-  }
-
-  put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: StoreResult) => void,
-    context?: StoredRecord,
-  ): void {
-    this.store.put(key, value, expiresAt, this.instrument('put', done), context);
-  }
-
-  remove(key: string, done: (answer: StoreResult) => void): void {
-    this.store.remove(key, this.instrument('delete', done));
-  }
-
-  change(key: string, change: Change, done: (answer: ChangeAnswer) => void): void {
-    this.store.change(key, change, this.instrument('put', done));
+  submit(command: Command, done: Done): void {
+    const { operation } = command;
+    const count = this.instrument(
+      operation === 'read' || operation === 'delete' ? operation : 'put',
+    );
+    this.store.submit(command, (result) => {
+      count(countedOutcomeOf(command, result));
+      done(result);
+    });
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {
@@ -72,16 +61,21 @@ export class InstrumentedStore implements KeyValueStore {
     });
   }
 
-  /** Starts timing an operation. Returns a callback that counts its result and then calls `done`. */
-  instrument<Answer extends Pick<StoreResult, 'outcome'>>(
-    operation: OperationName,
-    done: (answer: Answer) => void,
-  ): (answer: Answer) => void {
+  /** Starts timing an operation. Returns a callback that counts its outcome. */
+  instrument(operation: OperationName): (outcome: CountedOutcome) => void {
     const startMs = this.observer === undefined ? 0 : performance.now();
-    return (answer) => {
+    return (outcome) => {
       this.observer?.observeLatency(operation, (performance.now() - startMs) / 1000);
-      this.outcomes[operation][answer.outcome]++;
-      done(answer);
+      this.outcomes[operation][outcome]++;
     };
   }
+}
+
+function countedOutcomeOf(
+  { operation }: Command,
+  { outcome, status, existed }: Result,
+): CountedOutcome {
+  if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : outcome;
+  const isMissing = operation === 'read' ? !existed : operation === 'delete' && status === 'unmet';
+  return isMissing ? 'missing' : 'ok';
 }

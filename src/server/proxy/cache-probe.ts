@@ -3,6 +3,7 @@
 import { CACHE_DEFAULTS } from '../../node/client/cache/cache-options';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 import { SocketHost, type SocketHostOptions } from '../client/socket-host';
+import { readCommand } from '../../node/requests/command';
 
 export class CacheProbe {
   /** Whether a node has answered the probe without rejecting the cache. */
@@ -27,13 +28,12 @@ export class CacheProbe {
   }
 
   private read(): void {
-    const call = { kind: 'read', key: 'any-key' } as const;
-    this.host.submit(call, CALL_TIMEOUT_TICKS, ({ isAbandoned, reason }) => {
+    this.host.submit(readCommand('any-key'), CALL_TIMEOUT_TICKS, ({ isAbandoned, reason }) => {
       // Leave the client's call stack before closing it or calling it again.
       queueMicrotask(() => {
         if (this.isClosed) return;
         // A node checks the cache first, so any other reason also shows that it is allowed.
-        if (isAbandoned === true && reason === '') {
+        if (isAbandoned && reason === '') {
           this.read();
           return;
         }

@@ -1,16 +1,9 @@
-import type { Change } from '../../node/data/change';
-import type { StoredRecord } from '../../node/data/record';
-import {
-  bytesRead,
-  type ChangeAnswer,
-  type StoreResult,
-  type KeyPage,
-  type KeyValueStore,
-} from '../key-value-store';
+import { type Command, deleteCommand, readCommand, type Result } from '../../node/requests/command';
+import { bytesRead, type KeyPage, type KeyValueStore } from '../key-value-store';
 import type { AdmissionControl, AdmittedOperation } from './admission-control';
 import { Queue } from './queue';
 
-type Done<Result> = (result: Result) => void;
+type Done<T> = (result: T) => void;
 /** `failed` means that too few nodes responded. */
 type ScanEnd = 'complete' | 'stopped' | 'failed';
 
@@ -51,49 +44,31 @@ export class OrderedStore {
     return this.resume !== undefined || this.isScanning || !this.hasCapacity;
   }
 
-  read(key: string, done: Done<StoreResult>): void {
-    this.submitInKeyOrder(key, undefined, done, (ended) => {
-      this.store.read(key, (answer) => {
-        this.observeRead(answer.outcome === 'ok' ? bytesRead(answer) : 0);
-        ended(answer);
+  submit(command: Command, done: Done<Result>): void {
+    const { key, change } = command;
+    this.submitInKeyOrder(key, this.bytesOf(command), done, (ended) => {
+      this.store.submit(command, (result) => {
+        if (change.returns === 'previous') this.observeRead(bytesRead(result));
+        ended(result);
       });
     });
   }
 
-  put(
-    key: string,
-    value: Buffer,
-    expiresAt: number | undefined,
-    done: Done<StoreResult>,
-    context?: StoredRecord,
-  ): void {
-    this.submitInKeyOrder(key, value.length, done, (ended) => {
-      this.store.put(key, value.toString('latin1'), expiresAt, ended, context);
-    });
-  }
-
-  remove(key: string, done: Done<StoreResult>): void {
-    this.submitInKeyOrder(key, undefined, done, (ended) => {
-      this.store.remove(key, ended);
-    });
+  read(key: string, done: Done<Result>): void {
+    this.submit(readCommand(key), done);
   }
 
   /** Deletes keys concurrently. `done` receives the results in the order of the keys. */
-  removeEach(keys: readonly string[], done: Done<readonly StoreResult[]>): void {
+  removeEach(keys: readonly string[], done: Done<readonly Result[]>): void {
     if (keys.length === 0) done([]);
-    else this.forEach(keys, this.remove.bind(this), done);
-  }
-
-  change(key: string, change: Change, done: Done<ChangeAnswer>): void {
-    // A change reads and rewrites the whole value, however small its operand is.
-    const bytes = change.operand.length + change.expected.length + this.admission.costOf(undefined);
-    this.submitInKeyOrder(key, bytes, done, (ended) => {
-      this.store.change(key, change, (answer) => {
-        if (answer.outcome === 'ok' && change.returns === 'previous')
-          this.observeRead(answer.result.previous.length);
-        ended(answer);
-      });
-    });
+    else
+      this.forEach<Result>(
+        keys,
+        (key, ended) => {
+          this.submit(deleteCommand(key), ended);
+        },
+        done,
+      );
   }
 
   /**
@@ -137,10 +112,10 @@ export class OrderedStore {
   }
 
   /** Runs an operation that is subject to the in-flight limits, but not to the order of its key. */
-  submitUnordered<Result>(
+  submitUnordered<T>(
     bytes: AdmittedOperation['bytes'],
-    run: (ended: Done<Result>) => void,
-    done: Done<Result>,
+    run: (ended: Done<T>) => void,
+    done: Done<T>,
   ): void {
     this.admission.submit(this.track(bytes, run, done), this.awaitingAdmission);
   }
@@ -156,19 +131,19 @@ export class OrderedStore {
    * @param keys must not be empty
    * @param ended receives the results in the order of the keys
    */
-  forEach<Result>(
+  forEach<T>(
     keys: readonly string[],
-    operate: (key: string, done: Done<Result>, index: number) => void,
-    ended: Done<readonly Result[]>,
+    operate: (key: string, done: Done<T>, index: number) => void,
+    ended: Done<readonly T[]>,
   ): void {
-    const results = new Array<Result>(keys.length);
+    const results = new Array<T>(keys.length);
     let started = 0;
     let finished = 0;
     this.resume = () => {
       while (this.resume !== undefined && this.hasCapacity) {
         const index = started++;
         if (started === keys.length) this.resume = undefined;
-        const done = (result: Result) => {
+        const done = (result: T) => {
           results[index] = result;
           if (++finished === keys.length) ended(results);
         };
@@ -190,11 +165,15 @@ export class OrderedStore {
     return this.unfinished < OPERATIONS_MAX && this.unfinishedBytes < BYTES_MAX;
   }
 
-  private submitBarrier<Result>(
-    bytes: number,
-    done: Done<Result>,
-    run: (ended: Done<Result>) => void,
-  ): void {
+  /** Returns undefined for the size of a typical value. */
+  private bytesOf({ operation, change }: Command): number | undefined {
+    if (operation === 'put') return change.operand.length;
+    if (operation !== 'change') return undefined;
+    // A change reads and rewrites the whole value, however small its operand is.
+    return change.operand.length + change.expected.length + this.admission.costOf(undefined);
+  }
+
+  private submitBarrier<T>(bytes: number, done: Done<T>, run: (ended: Done<T>) => void): void {
     const start = (release: () => void) => {
       run((result) => {
         release();
@@ -211,11 +190,11 @@ export class OrderedStore {
     this.resume();
   }
 
-  private submitInKeyOrder<Result>(
+  private submitInKeyOrder<T>(
     key: string,
     bytes: AdmittedOperation['bytes'],
-    done: Done<Result>,
-    run: (ended: Done<Result>) => void,
+    done: Done<T>,
+    run: (ended: Done<T>) => void,
   ): void {
     const operation = this.track(bytes, run, (answer) => {
       this.submitNextOf(key);
@@ -229,10 +208,10 @@ export class OrderedStore {
   }
 
   /** Counts an operation toward the connection's limits until it finishes. */
-  private track<Result>(
+  private track<T>(
     bytes: AdmittedOperation['bytes'],
-    run: (ended: Done<Result>) => void,
-    done: Done<Result>,
+    run: (ended: Done<T>) => void,
+    done: Done<T>,
   ): AdmittedOperation {
     const cost = this.admission.costOf(bytes);
     this.unfinished++;

@@ -52,7 +52,7 @@ test('failures are counted by their reason', async () => {
     expect(code).toBe(1);
     const found = /^([0-9]+) failed: (.*)$/m.exec(lines.join('\n'))!;
     expect(Number(found[1])).toBeGreaterThan(50);
-    expect(found[2]).toBe('UNAVAILABLE the value could not be read: too few replicas');
+    expect(found[2]).toBe('UNAVAILABLE the value could not be read: no quorum');
     expect(lines.join('\n')).toMatch(/^writes +0 +0 +- +- +-$/m);
   });
 });

@@ -14,6 +14,7 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../../src/node/data/record';
 import { FakeHost } from '../../support/fake-host';
+import { deleteCommand, putCommand, readCommand } from '../../../src/node/requests/command';
 
 const SEED = 'seed:1';
 const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;
@@ -23,8 +24,8 @@ const [FIRST, SECOND, THIRD] = ['n2:1', 'n3:1', 'n4:1'];
 const KEY = Array.from({ length: 999 }, (_, i) => `key${i}`).find(
   (key) => replicasOf(NODES, key).join() === [FIRST, SECOND, THIRD].join(),
 )!;
-const PUT: ClientCall = { kind: 'put', key: KEY, value: 'v', ttlTicks: 0, expiresAt: 0 };
-const READ: ClientCall = { kind: 'read', key: KEY };
+const PUT: ClientCall = putCommand(KEY, 'v');
+const READ: ClientCall = readCommand(KEY);
 const OK = stepResult('ok');
 
 const prepared = (timestamp: number) =>
@@ -69,6 +70,7 @@ class Fixture {
     this.client = new ClusterClient(
       {
         monotonicNow: () => clock.now,
+        wallNow: () => clock.now,
         setTimer: clock.setTimer.bind(clock),
         cancel: clock.cancel.bind(clock),
         seeds: () => [SEED],
@@ -123,14 +125,14 @@ const PRIMARIES = KEYS.map((key) => replicasOf(NODES, key)[0]);
 
 test('sends each commit to the primary replica of its key', () => {
   const a = new Fixture();
-  for (const key of KEYS) a.submit({ kind: 'delete', key }).answer(prepared(5));
+  for (const key of KEYS) a.submit(deleteCommand(key)).answer(prepared(5));
   expect(a.nodes.filter((_, i) => i % 2 === 1)).toEqual(PRIMARIES);
   expect(new Set(PRIMARIES).size).toBe(5);
 });
 
 test('sends reads to few replicas, and spreads them if many are in progress', () => {
   const a = new Fixture();
-  for (const key of Array<string[]>(5).fill(KEYS).flat()) a.submit({ kind: 'read', key });
+  for (const key of Array<string[]>(5).fill(KEYS).flat()) a.submit(readCommand(key));
   for (const [i, key] of KEYS.entries()) expect(replicasOf(NODES, key)).toContain(a.nodes[i]);
   expect(new Set(a.nodes.slice(0, KEYS.length))).toEqual(new Set([FIRST, SECOND, THIRD]));
   expect(a.nodes.slice(-KEYS.length)).toEqual(PRIMARIES);
@@ -163,13 +165,9 @@ test('accepts the late reply to an attempt that has timed out', () => {
 });
 
 test('a delete reports what its prepare step found, however often it is committed', () => {
-  const a = new Fixture()
-    .submit({ kind: 'delete', key: KEY })
-    .answer(prepared(5))
-    .disconnect()
-    .answer(OK);
-  a.submit({ kind: 'delete', key: KEY }).answer(stepResult('missing'));
-  expect(a.results).toMatchObject([{ outcome: 'ok' }, { outcome: 'missing' }]);
+  const a = new Fixture().submit(deleteCommand(KEY)).answer(prepared(5)).disconnect().answer(OK);
+  a.submit(deleteCommand(KEY)).answer(stepResult('missing'));
+  expect(a.results).toMatchObject([{ existed: true }, { outcome: 'ok', existed: false }]);
   expect(a.steps.map(({ step }) => step.kind.slice(6))).toEqual([
     'Prepare',
     'Commit',
@@ -182,7 +180,7 @@ test('a write that times out has an unknown outcome only if it was committed', (
   const a = new Fixture().submit(PUT, 500).answer(stepResult('failed', 'no quorum'));
   a.submit(PUT, 500).answer(prepared(5)).wait(500);
   expect(a.results).toMatchObject([
-    { outcome: 'failed', reason: 'no quorum', isAbandoned: true },
+    { outcome: 'fail', reason: 'no quorum', isAbandoned: true },
     { outcome: 'unknown', isAbandoned: true },
   ]);
   const sent = a.steps.length;
@@ -193,7 +191,10 @@ test('a write that full replicas reject fails, unless an earlier attempt may hav
   const full = stepResult('failed', 'out of memory');
   const a = new Fixture().submit(PUT).answer(prepared(5)).answer(full);
   a.submit(PUT).answer(prepared(6)).disconnect().answer(full);
-  expect(a.results).toMatchObject([full, { outcome: 'unknown', reason: 'out of memory' }]);
+  expect(a.results).toMatchObject([
+    { outcome: 'fail', reason: 'out of memory' },
+    { outcome: 'unknown', reason: 'out of memory' },
+  ]);
 });
 
 test('asks once for the ring when replies carry a newer epoch, and routes by the new ring', () => {
@@ -223,7 +224,7 @@ test('keeps its ring and fails over if a node belongs to another cluster', () =>
 
 test.each([
   ['calls', READ, 512],
-  ['bytes', { ...PUT, value: 'v'.repeat(1024 * 1024) }, 8],
+  ['bytes', putCommand(KEY, 'v'.repeat(1024 * 1024)), 8],
 ])('limits the %s in progress, and starts queued calls in order', (_, call, limit) => {
   const a = new Fixture();
   for (let i = 0; i < limit + 3; i++) a.submit(call);

@@ -12,7 +12,7 @@ const guarded = (nodes: number) =>
 
 function stamping({ programs }: FullNodes): number[] {
   return [...programs]
-    .flatMap(([address, node]) => (node.canStamp() ? [address] : []))
+    .flatMap(([address, node]) => (node.store!.store.clock.wall.isTrusted() ? [address] : []))
     .sort((a, b) => a - b);
 }
 
@@ -29,7 +29,7 @@ describe.each([
     'immediately stops only the skewed node of %i from assigning timestamps, until corrected',
     (size) => {
       const world = guarded(size).skew(skew, 2);
-      expect(world.program(2).canStamp()).toBe(false);
+      expect(world.program(2).store!.store.clock.wall.isTrusted()).toBe(false);
       expect(stamping(world.run(50))).not.toContain(2);
       expect(stamping(world)).toHaveLength(size - 1);
       expect(findHealthProblem('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
@@ -89,7 +89,7 @@ test('a node whose clock is unchecked neither assigns timestamps nor evaluates T
   const world = dropProbes(guarded(3));
   world.put(1, 'k', 'v', { ttl: 500 });
   world.crash(2).skew(HOUR, 2).start(2).run(100);
-  expect(world.program(2).isCheckingClock()).toBe(true);
+  expect(world.program(2).store!.context.isCheckingClock()).toBe(true);
   expect([world.get(2, 'k'), world.get(1, 'k')]).toEqual(['clock skew', 'v']);
 });
 

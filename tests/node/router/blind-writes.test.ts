@@ -1,11 +1,15 @@
-import type {
-  TimestampedWrite,
-  WriteResult,
-} from '../../../src/node/requests/eventual/planned-writes';
 import { type ChangesRequest, localChanges } from '../../../src/node/requests/local-changes';
 import { ExpiringTable } from '../../../src/node/replica/expiring-table';
 import { ProductionCluster } from '../../support/production-cluster';
-import { attempt, checkRetriesUnderFaults, put } from '../../support/retried-writes';
+import {
+  attempt,
+  checkRetriesUnderFaults,
+  put,
+  remove as removal,
+} from '../../support/retried-writes';
+import { withTimestamp } from '../../../src/node/requests/eventual/planned-writes';
+import { putCommand } from '../../../src/node/requests/command';
+import { RetryMemory } from '../../../src/node/replica/retry-memory';
 
 const okAfter = (previous: string | undefined) => ({ outcome: 'ok', reason: '', previous });
 
@@ -32,7 +36,7 @@ describe.each([false, true])('with atomic: %s, a retry', (atomic) => {
 
   test.each(['k', 'missing'])('of a delete of key %s does not remove a later value', (key) => {
     const sim = withOldValue(atomic);
-    const remove = { ...put('1', '', key), operation: 'delete' } as const;
+    const remove = removal('1', key);
     const reply = okAfter(key === 'k' ? '' : undefined);
     expect([attempt(sim, 1, remove), attempt(sim, 2, remove)]).toEqual([reply, reply]);
     sim.request(2, 'put', key, 'later');
@@ -42,7 +46,7 @@ describe.each([false, true])('with atomic: %s, a retry', (atomic) => {
 
   test('does not extend the TTL', () => {
     const sim = withOldValue(atomic);
-    const write = { ...put('1', 'brief'), ttlTicks: 2000 };
+    const write = put('1', 'brief', 'k', 2000);
     attempt(sim, 1, write);
     expect(attempt(sim.wait(1.5), 2, write)).toEqual(okAfter('old'));
     expect(sim.request(3, 'read', 'k')).toBe('brief');
@@ -75,7 +79,11 @@ test('a write has no effect if the replicas cannot agree on its plan', () => {
 });
 
 test('a full table of request IDs evicts and counts its oldest entries', () => {
-  const table = new ExpiringTable<true>({ monotonicNow: () => 0 }, { maxMemoryBytes: 1 }, 1);
+  const table = new ExpiringTable<true>(
+    { monotonicNow: () => 0 },
+    new RetryMemory({ maxMemoryBytes: 1 }),
+    1,
+  );
   const ids = ['1', '2', '3', '4', '5', '6'];
   for (const id of ids) table.set(id, true, 1_000_000);
   expect(ids.filter((id) => table.get(id) === undefined)).toEqual(['1', '2']);
@@ -84,11 +92,7 @@ test('a full table of request IDs evicts and counts its oldest entries', () => {
 
 describe('a write with an external timestamp', () => {
   function replicate(sim: ProductionCluster, node: number, value: string, timestamp: number) {
-    const time = { timestamp };
-    const write: TimestampedWrite = { operation: 'put', key: 'k', value, time, expiresAt: 0 };
-    return sim.await<WriteResult>((done) => {
-      sim.active(node)!.writes.replicate(write, done);
-    });
+    return attempt(sim, node, withTimestamp(putCommand('k', value), { timestamp }));
   }
   const nowOf = (sim: ProductionCluster, node = 1) => sim.active(node)!.host.wallNow();
 
@@ -117,8 +121,8 @@ describe('a write with an external timestamp', () => {
   test('is refused if it is in the future, too old, or sent to a node with a wrong clock', () => {
     const sim = withOldValue();
     sim.inject({ clock: { nodes: [3] }, stepTicks: 3_600_000 }).wait(120);
-    expect(replicate(sim, 1, 'v', nowOf(sim) + 100).reason).toBe('in the future');
-    expect(replicate(sim, 1, 'v', nowOf(sim) - 120_000).reason).toBe('too old');
+    expect(replicate(sim, 1, 'v', nowOf(sim) + 100).reason).toBe('clock ahead');
+    expect(replicate(sim, 1, 'v', nowOf(sim) - 120_000).reason).toBe('stale');
     const skewed = { outcome: 'fail', reason: 'clock skew' };
     expect(replicate(sim, 3, 'v', nowOf(sim, 3))).toMatchObject(skewed);
     expect(attempt(sim, 3, put('1', 'v'))).toMatchObject(skewed);
@@ -137,7 +141,7 @@ test('local changes are listed once each, in pages of bounded size', () => {
   for (const first of [0, half]) {
     let ranges: ChangesRequest['ranges'] = [{ first, last: first + half - 1 }];
     while (ranges.length > 0) {
-      const page = localChanges(sim.active(1)!.node, { ranges, known })!;
+      const page = localChanges(sim.active(1)!.store.store, { ranges, known })!;
       pages.push(page.records.map(([key]) => key));
       ranges = page.remaining;
     }

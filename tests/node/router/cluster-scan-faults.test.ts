@@ -3,6 +3,7 @@
 import type { Address } from '../../../src/node/base/address';
 import type { KeyPage } from '../../../src/node/requests/cluster-scan';
 import { ProductionCluster } from '../../support/production-cluster';
+import { putCommand } from '../../../src/node/requests/command';
 
 const KEYS = Array.from({ length: 80 }, (_, i) => `key ${i}`).sort();
 const only = (...nodes: Address[]) => ({ nodes });
@@ -11,11 +12,9 @@ function write(sim: ProductionCluster, node: Address, expiresAt?: number): void 
   const outcomes = sim.await<string[]>((done) => {
     const seen: string[] = [];
     for (const key of KEYS) {
-      sim
-        .active(node)!
-        .router.submit({ operation: 'put', key, value: 'v', expiresAt }, (result) => {
-          if (seen.push(result.outcome) === KEYS.length) done(seen);
-        });
+      sim.submit(node, putCommand(key, 'v', expiresAt), (result) => {
+        if (seen.push(result.outcome) === KEYS.length) done(seen);
+      });
     }
   });
   expect(new Set(outcomes)).toEqual(new Set(['ok']));

@@ -1,5 +1,8 @@
-import { RequestRouter, type RoutedResult } from '../../../src/node/requests/eventual/eventual-engine';
-import { operationOptions } from '../../../src/node/messages/operation-options';
+import { ReplicatedStore } from '../../../src/node/replicated-store';
+import type { Result } from '../../../src/node/requests/command';
+import { ringOf } from '../../../src/node/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
+import { RingVersion } from '../../../src/node/ring/ring-version';
 import { NO_VERSION } from '../../../src/node/data/record';
 import type {
   OperationResponse,
@@ -7,6 +10,7 @@ import type {
   OperationName,
 } from '../../../src/node/messages/store-messages';
 import { FakeHost } from '../../support/fake-host';
+import { commandOf } from '../../support/production-cluster';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;
 
@@ -15,59 +19,64 @@ const MISSING: End = { outcome: 'fail', reason: 'no such key' };
 const STALE: End = { outcome: 'fail', reason: 'stale' };
 const OLD_RING: End = { outcome: 'unknown', reason: 'wrong epoch' };
 
-/** Submits one request on node 1. Node 2 coordinates writes. */
+const OPTIONS = {
+  replicas: 2,
+  readQuorum: 1,
+  writeQuorum: 2,
+  clock: 'hybrid',
+  operationTimeoutTicks: 5000,
+  offerRetryTicks: 100,
+} as const;
+const RING = new RingVersion(
+  0,
+  ringOf(createTokenSpace({ hash: 'murmur3', tokens: 1, ties: 'address' }), [2, 3]),
+);
+const [FIRST, SECOND] = RING.preferenceList('k', 2).map(({ address }) => address) as [
+  number,
+  number,
+];
+
+/** Submits one command on node 1, which is not a replica. The test plays all coordinators. */
 function submit(operation: OperationName, clock = { isTrusted: true, isChecking: false }) {
   const host = new FakeHost(1);
-  const results: RoutedResult[] = [];
-  const router = new RequestRouter(
-    host,
-    { operationTimeoutTicks: 5000 },
-    {
-      atomic: undefined,
-      writerOf: () => 2,
-      canStamp: () => clock.isTrusted,
-      isCheckingClock: () => clock.isChecking,
-      writeOptions: (_key, _expiry, above = NO_VERSION) =>
-        operationOptions({ version: { ...above, timestamp: above.timestamp + 1 } })!,
-      onMessage: (to, message) => {
-        host.send(to, message);
-        return true;
-      },
-    },
-    () => true,
-  );
+  const results: Result[] = [];
+  const node = new ReplicatedStore(host, OPTIONS, {
+    ring: () => RING,
+    clock: { now: () => 1, isKnown: () => true, isTrusted: () => clock.isTrusted },
+    isCheckingClock: () => clock.isChecking,
+  });
+  jest.spyOn(node.eventual, 'coordinate').mockImplementation((message) => {
+    host.send(1, message);
+  });
   const attempts = () => host.sent.map(({ message }) => message as Operation);
   const wait = (ticks: number) => {
-    host.now += ticks;
-    for (const { kind, data } of host.dueTimers('store')) router.onTimer(kind, data);
-    router.checkTimeouts();
+    for (let i = 0; i < ticks; i++) {
+      host.now++;
+      for (const { kind, data } of host.dueTimers('store')) node.onTimer(kind, data);
+    }
   };
   const answer = (...ends: End[]) => {
     for (const end of ends) {
+      const { length } = host.sent;
       const version = { ...NO_VERSION, timestamp: 70 };
-      router.onAnswer(host.sent.at(-1)!.to, {
+      const response: OperationResponse = {
         ...attempts().at(-1)!,
         kind: 'answer',
         version,
         ...end,
-      });
-      wait(999);
+      };
+      node.onMessage(host.sent.at(-1)!.to, response);
+      while (results.length === 0 && host.sent.length === length) wait(1);
     }
   };
-  router.submit({ operation, key: 'k', value: 'v' }, (result) => results.push(result));
-  return {
-    router,
-    results,
-    attempts,
-    answer,
-    wait,
-    coordinators: () => host.sent.map(({ to }) => to),
-  };
+  node.dispatcher.submit(commandOf(operation, 'k', 'v'), (result) => results.push(result));
+  const coordinators = () => host.sent.map(({ to }) => to);
+  return { router: node.forwarder, results, attempts, answer, wait, coordinators };
 }
 
-test.each<[End, End, string[]]>([
-  [OK, OK, ['read', 'delete']],
-  [MISSING, MISSING, ['read']],
+test.each<[End, Partial<Result>, string[]]>([
+  [OK, { ...OK, existed: true }, ['read', 'delete']],
+  [MISSING, { ...OK, existed: false }, ['read']],
   [{ outcome: 'unknown', reason: 'no quorum' }, { outcome: 'fail', reason: 'no quorum' }, ['read']],
 ])('a delete whose read returns %j returns %j', (read, result, operations) => {
   const { answer, attempts, results } = submit('delete');
@@ -76,13 +85,20 @@ test.each<[End, End, string[]]>([
   expect(attempts().map(({ operation }) => operation)).toEqual(operations);
 });
 
+test('a retried delete that finds no key has an unknown outcome', () => {
+  const { answer, results } = submit('delete');
+  answer(OK, OLD_RING, MISSING);
+  expect(results).toMatchObject([{ outcome: 'unknown' }]);
+});
+
 test('a stale write is retried with a new id and a version above the conflicting one', () => {
   const { answer, attempts, results } = submit('put');
   answer(STALE, OK);
   expect(results).toMatchObject([OK]);
+  expect(attempts()[1]!.options!.version.logical).toBe(1);
   expect(attempts().map(({ request, options }) => [request, options!.version.timestamp])).toEqual([
     [1, 1],
-    [2, 71],
+    [2, 70],
   ]);
 });
 
@@ -107,20 +123,11 @@ test('gives up after eight retries', () => {
   expect(attempts()).toHaveLength(9);
 });
 
-test('failover counts toward the retry limit', () => {
-  const { router, answer, attempts, results } = submit('put');
-  answer(...Array<End>(8).fill(OLD_RING));
-  router.onDisconnected(2);
-  expect(results).toMatchObject([{ outcome: 'unknown' }]);
-  expect(attempts()).toHaveLength(9);
-});
-
-test('fails over from an unresponsive coordinator, and times out if the local one also does not respond', () => {
+test('tries each replica and then this node while they are silent, until the deadline', () => {
   const { wait, attempts, coordinators, results } = submit('put');
-  wait(1000);
-  expect(coordinators()).toEqual([2, 1]);
-  expect(attempts()[1]).toEqual(attempts()[0]);
-  wait(5999);
+  wait(5249);
+  expect(coordinators()).toEqual([FIRST, SECOND, 1, FIRST, SECOND]);
+  expect(attempts()[4]).toEqual(attempts()[0]);
   expect(results).toEqual([]);
   wait(1);
   expect(results).toMatchObject([{ outcome: 'unknown' }]);
@@ -128,10 +135,10 @@ test('fails over from an unresponsive coordinator, and times out if the local on
 
 test('fails over at once when the coordinator disconnects', () => {
   const { router, coordinators } = submit('put');
-  router.onDisconnected(3);
-  expect(coordinators()).toEqual([2]);
-  router.onDisconnected(2);
-  expect(coordinators()).toEqual([2, 1]);
+  router.onDisconnected(SECOND);
+  expect(coordinators()).toEqual([FIRST]);
+  router.onDisconnected(FIRST);
+  expect(coordinators()).toEqual([FIRST, SECOND]);
 });
 
 test('defers a write during the first clock check, and rejects it if the clock is wrong', () => {
@@ -140,8 +147,7 @@ test('defers a write during the first clock check, and rejects it if the clock i
   wait(50);
   expect(results).toEqual([]);
   clock.isChecking = false;
-  wait(50);
-  wait(0);
+  wait(51);
   expect(results).toMatchObject([{ outcome: 'fail', reason: 'clock skew' }]);
   expect(attempts()).toEqual([]);
 });

@@ -31,7 +31,14 @@ function alone(ground: Partial<StoreDependencies> = {}) {
   store.onRing(ring);
   settle();
   const operate = (operation: Operation['operation'], request: number, value = '') => {
-    store.onOperation({ kind: 'operation', client: 1, request, operation, key: 'k', value });
+    store.dispatcher.onOperation({
+      kind: 'operation',
+      client: 1,
+      request,
+      operation,
+      key: 'k',
+      value,
+    });
   };
   return { host, store, settle, operate };
 }

@@ -8,7 +8,7 @@ export const CACHE_BUGS: readonly PlantedBug[] = [
     effect: "A node reports a value's expiry time as its lifetime, so a cache keeps it too long.",
     scenario: 'testcases/cache.yaml',
     file: 'cluster/client-service/cacheable-reads.ts',
-    right: 'expiresAt - this.host.wallNow()',
+    right: 'expiresAt - host.wallNow()',
     wrong: 'expiresAt',
   },
 ];

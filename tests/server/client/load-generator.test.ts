@@ -1,4 +1,3 @@
-import type { StoreResult } from '../../../src/server/key-value-store';
 import { connectResp } from '../../../src/server/client/load-connection';
 import { generateLoad, type LoadOptions } from '../../../src/server/client/load-generator';
 import { ConnectionError, RespClient } from '../../../src/server/client/resp-client';
@@ -6,6 +5,7 @@ import { RespServer } from '../../../src/server/resp/resp-server';
 import { freePort } from '../../support/free-port';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { withServer } from '../../support/resp-servers';
+import type { Command, Done } from '../../../src/node/requests/command';
 
 const host = '127.0.0.1';
 const OPTIONS: Omit<LoadOptions, 'servers'> = {
@@ -28,19 +28,16 @@ class RecordingStore extends InMemoryStore {
     super();
   }
 
-  override read(key: string, done: (answer: StoreResult) => void): void {
+  override read(key: string, done: Done): void {
     this.onRequest(this.requests.push(`read ${key}`));
     super.read(key, done);
   }
 
-  override put(
-    key: string,
-    value: string,
-    expiresAt: number | undefined,
-    done: (answer: StoreResult) => void,
-  ): void {
-    this.onRequest(this.requests.push(`put ${key} ${value.length}`));
-    super.put(key, value, expiresAt, done);
+  override write(command: Command, done: Done): void {
+    const { operation, key, change } = command;
+    if (operation === 'put')
+      this.onRequest(this.requests.push(`put ${key} ${change.operand.length}`));
+    super.write(command, done);
   }
 }
 

@@ -3,6 +3,7 @@ import { InstrumentedStore } from '../../../src/server/metrics/instrumented-stor
 import { Metrics } from '../../../src/server/metrics/metrics';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
+import { readCommand } from '../../../src/node/requests/command';
 
 let nodes: RealNodes;
 
@@ -83,7 +84,7 @@ test('INFO counts operations when metrics are off', async () => {
 test('operations are timed only if there is an observer', async () => {
   const read = (store: InstrumentedStore) =>
     new Promise((resolve) => {
-      store.read('k', resolve);
+      store.submit(readCommand('k'), resolve);
     });
   const now = jest.spyOn(performance, 'now').mockReturnValueOnce(10).mockReturnValue(40);
   await read(new InstrumentedStore(new InMemoryStore(), () => ({})));

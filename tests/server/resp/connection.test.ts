@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { duplexPair } from 'node:stream';
-import type { StoreResult } from '../../../src/server/key-value-store';
 import { RespServer } from '../../../src/server/resp/resp-server';
 import { InMemoryStore } from '../../support/in-memory-store';
 import {
@@ -11,6 +10,7 @@ import {
   withServer,
 } from '../../support/resp-servers';
 import { BlockingStore } from '../../support/stub-stores';
+import { putCommand, type Done } from '../../../src/node/requests/command';
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
@@ -53,7 +53,7 @@ describe('order', () => {
     class CountingKeyValues extends InMemoryStore {
       inFlight = 0;
       maxInFlight = 0;
-      override read(key: string, done: (answer: StoreResult) => void): void {
+      override read(key: string, done: Done): void {
         this.maxInFlight = Math.max(this.maxInFlight, ++this.inFlight);
         setImmediate(() => {
           this.inFlight--;
@@ -80,7 +80,7 @@ describe('limits', () => {
   test('a client that does not read its replies causes bounded work and is disconnected', async () => {
     class LargeKeyValues extends InMemoryStore {
       reads = 0;
-      override read(key: string, done: (answer: StoreResult) => void): void {
+      override read(key: string, done: Done): void {
         this.reads++;
         super.read(key, done);
       }
@@ -173,7 +173,7 @@ describe('limits', () => {
 
     test('while reading replies', async () => {
       const store = new InMemoryStore();
-      store.put('a', 'x'.repeat(1_048_576), undefined, () => undefined);
+      store.write(putCommand('a', 'x'.repeat(1_048_576)), () => undefined);
       const server = new RespServer(store, { timeoutMs: 1000 });
       const [client, served] = duplexPair();
       server.accept(served);

@@ -7,6 +7,7 @@ import { type RespOptions, RespServer } from '../../../src/server/resp/resp-serv
 import { InMemoryStore } from '../../support/in-memory-store';
 import { request } from '../../support/resp-servers';
 import { BlockingStore } from '../../support/stub-stores';
+import { putCommand } from '../../../src/node/requests/command';
 
 const MIB = 1_048_576;
 const LARGE = 'x'.repeat(MIB);
@@ -35,7 +36,7 @@ function keys(prefix: string, count: number): string[] {
 
 function storeWithLargeValue(): InMemoryStore {
   const store = new InMemoryStore();
-  store.put('large', LARGE, undefined, () => undefined);
+  store.write(putCommand('large', LARGE), () => undefined);
   return store;
 }
 

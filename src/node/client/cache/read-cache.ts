@@ -17,6 +17,7 @@ import {
   type SubscriptionHost,
   Subscriptions,
 } from './subscriptions';
+import { type Command, READ } from '../../requests/command';
 
 /** The counters of a read cache since it was created, and its current size. */
 export interface CacheStats {
@@ -47,15 +48,13 @@ export interface CacheableResult extends StepResult {
   readonly cache?: CacheTerms & { readonly node: string };
 }
 
-export interface ReadCall {
-  readonly kind: 'read';
-  readonly key: string;
+export interface CachedRead extends Command {
   readonly cache?: CacheQuery;
 }
 
 type Done = (result: CacheableResult) => void;
 /** Sends a read to the cluster; see `ClusterClient.submit`. */
-type Execute = (request: number, call: ReadCall, timeoutTicks: number, done: Done) => void;
+type Execute = (request: number, call: CachedRead, timeoutTicks: number, done: Done) => void;
 
 interface Entry {
   readonly result: CacheableResult;
@@ -165,13 +164,19 @@ export class ReadCache {
     const fetch = { request, key, readAt: this.host.monotonicNow(), isPrefetch };
     const cache = { known: known?.result.version ?? NO_VERSION, reader: this.reader };
     this.fetches.set(key, (this.fetches.get(key) ?? new Set<Fetch>()).add(fetch));
-    this.execute(request, { kind: 'read', key, cache }, timeoutTicks, (reply) => {
-      const confirmed = known !== undefined && confirms(reply, known.result) ? known : undefined;
-      const result = confirmed === undefined ? reply : { ...reply, value: confirmed.result.value };
-      if (known !== undefined) this.count(request, key, confirmed);
-      if (this.finish(fetch)) this.fill(fetch, result);
-      done(result);
-    });
+    this.execute(
+      request,
+      { operation: 'read', key, change: READ, cache },
+      timeoutTicks,
+      (reply) => {
+        const confirmed = known !== undefined && confirms(reply, known.result) ? known : undefined;
+        const result =
+          confirmed === undefined ? reply : { ...reply, value: confirmed.result.value };
+        if (known !== undefined) this.count(request, key, confirmed);
+        if (this.finish(fetch)) this.fill(fetch, result);
+        done(result);
+      },
+    );
   }
 
   /**

@@ -1,7 +1,6 @@
 /** Builds a node's reply to a read whose result the client wants to cache. */
 
-import type { Host } from '../../host/host';
-import type { Node } from '../../node';
+import type { RequestContext } from '../../requests/request-context';
 import { covers, isSameVersion, NO_VERSION, type Version } from '../../data/record';
 import type { ClientRead, StepResult } from '../../messages/client-messages';
 import type { ClientCacheable } from '../../messages/cache-messages';
@@ -9,9 +8,7 @@ import type { ReaderTable } from './reader-table';
 
 export class CacheableReads {
   constructor(
-    private readonly host: Pick<Host, 'self' | 'wallNow'>,
-    private readonly node: Pick<Node, 'canStamp' | 'recordOf' | 'replicasOf'>,
-    private readonly replicas: number,
+    private readonly context: RequestContext,
     private readonly readers: ReaderTable,
   ) {}
 
@@ -25,7 +22,8 @@ export class CacheableReads {
     if (cache === undefined || (outcome !== 'ok' && outcome !== 'missing')) return undefined;
     const { known, reader } = cache;
     // A duration, unlike an expiry time, does not depend on the client's wall clock.
-    const lifetimeTicks = this.node.canStamp() ? Math.max(0, expiresAt - this.host.wallNow()) : 0;
+    const { clock, host } = this.context;
+    const lifetimeTicks = clock.wall.isTrusted() ? Math.max(0, expiresAt - host.wallNow()) : 0;
     const isTracked = reader !== 0 && this.willSeeNextWrite(key, version);
     const session = isTracked ? this.readers.track(`${client} ${reader}`, key, version) : 0;
     const value = isSameVersion(known, version) ? '' : result.value;
@@ -44,8 +42,9 @@ export class CacheableReads {
 
   /** Whether this node is a replica of the key, and has not yet stored a newer version. */
   private willSeeNextWrite(key: string, version: Version): boolean {
-    const { node, host, replicas } = this;
-    const stored = node.recordOf(key)?.version ?? NO_VERSION;
-    return covers(version, stored) && node.replicasOf(key, replicas).includes(host.self);
+    const { context } = this;
+    const stored = context.replica.peek(key)?.version ?? NO_VERSION;
+    const replicas = context.ring().preferenceList(key, context.options.replicas);
+    return covers(version, stored) && replicas.some(({ address }) => address === context.host.self);
   }
 }

@@ -2,18 +2,22 @@
 
 import type { Address } from '../../base/address';
 import type { Contact } from '../../base/contact';
-import type { Host } from '../../host/host';
-import type { Node } from '../../node';
 import { murmur3 } from '../../base/murmur3';
-import type { RingSettings } from '../../ring/placement/ring-settings';
-import type { ClusterScan } from '../../requests/cluster-scan';
-import type { ClientRequest, RequestRouter, RoutedResult } from '../../requests/eventual/eventual-engine';
 import { changeOf } from '../../data/change';
-import type { RequestId } from '../../messages/store-messages';
-import { blindWriteOptions, operationOptions } from '../../messages/operation-options';
 import { laterVersion } from '../../data/record';
-import { RequestMap } from '../../messages/request-map';
-import type { StoreOptions } from '../../store/store-options';
+import { operationOptions } from '../../messages/operation-options';
+import type { ClusterScan } from '../../requests/cluster-scan';
+import {
+  changeCommand,
+  type Command,
+  deleteCommand,
+  putCommand,
+  readCommand,
+  type Result,
+} from '../../requests/command';
+import type { Dispatcher } from '../../requests/dispatcher';
+import { type RequestContext, stampFor } from '../../requests/request-context';
+import type { RingSettings } from '../../ring/placement/ring-settings';
 import { CacheableReads } from './cacheable-reads';
 import type { ReaderTable } from './reader-table';
 import {
@@ -31,17 +35,12 @@ import {
 
 export interface ClientServiceOptions {
   readonly cluster: string;
-  readonly store: StoreOptions;
   readonly ring: RingSettings;
 }
 
 export interface ClientServiceView {
-  readonly node: Pick<
-    Node,
-    'ringVersion' | 'canStamp' | 'writeOptions' | 'recordOf' | 'replicasOf'
-  >;
   readonly readers: ReaderTable;
-  readonly router: RequestRouter;
+  readonly dispatcher: Dispatcher;
   readonly scan: ClusterScan;
   isConnected(peer: Address): boolean;
   /** The address of this node or of a peer, if it is known. */
@@ -49,24 +48,18 @@ export interface ClientServiceView {
 }
 
 type Done = (result: StepResult) => void;
-type RoutedDone = (result: StepResult, routed: RoutedResult) => void;
 
 export class ClientService {
   private readonly cluster: number;
-  /**
-   * The callbacks of each read or commit in progress. A retry waits for the earlier attempt, because
-   * the router can execute a request id only once at a time.
-   */
-  private readonly waiting = new RequestMap<RoutedDone[]>();
   private readonly cacheable: CacheableReads;
 
   constructor(
-    private readonly host: Host,
+    private readonly context: RequestContext,
     private readonly options: ClientServiceOptions,
     private readonly view: ClientServiceView,
   ) {
     this.cluster = murmur3(options.cluster) || 1;
-    this.cacheable = new CacheableReads(host, view.node, options.store.replicas, view.readers);
+    this.cacheable = new CacheableReads(context, view.readers);
   }
 
   /** Executes a request. Calls `respond` exactly once, possibly before it returns. */
@@ -84,7 +77,7 @@ export class ClientService {
     }
     const { request, kind: step } = message;
     this.execute(message, (result) => {
-      const { epoch } = this.view.node.ringVersion();
+      const { epoch } = this.context.ring();
       const cacheable =
         message.kind === 'clientRead' ? this.cacheable.replyTo(message, result, epoch) : undefined;
       respond(cacheable ?? { kind: 'clientReply', request, step, epoch, ...result });
@@ -109,21 +102,22 @@ export class ClientService {
 
   private read(step: ClientRead, done: Done): void {
     const { key, cache } = step;
-    if (cache !== undefined && this.options.store.clock === 'vector') {
+    if (cache !== undefined && this.context.options.clock === 'vector') {
       done(stepResult('failed', 'cache with vector clocks'));
       return;
     }
-    if (this.lacksQuorum(key, this.options.store.readQuorum)) {
+    if (this.lacksQuorum(key, this.context.options.readQuorum)) {
       done(stepResult('failed', 'no quorum'));
       return;
     }
-    this.submitOnce(
-      step,
-      { id: step, operation: 'read', key, value: '' },
-      (result, { version }) => {
-        done(cache === undefined ? result : { ...result, version });
-      },
-    );
+    const { client, request } = step;
+    this.view.dispatcher.submit({ ...readCommand(key), request: { client, request } }, (found) => {
+      const { outcome, reason, existed, previous: value, expiresAt, siblings } = found;
+      const version = cache && found.version;
+      if (outcome !== 'ok') done(stepResult('failed', reason));
+      else
+        done(stepResult(existed ? 'ok' : 'missing', '', { value, expiresAt, siblings, version }));
+    });
   }
 
   /**
@@ -132,8 +126,8 @@ export class ClientService {
    */
   private prepare(step: ClientPrepare, done: Done): void {
     const { key, operation, context } = step;
-    const { node, router } = this.view;
-    const { readQuorum, writeQuorum } = this.options.store;
+    const { wall } = this.context.clock;
+    const { readQuorum, writeQuorum } = this.context.options;
     const quorum = operation === 'put' ? writeQuorum : Math.max(readQuorum, writeQuorum);
     if (this.lacksQuorum(key, quorum)) {
       done(stepResult('failed', 'no quorum'));
@@ -141,22 +135,17 @@ export class ClientService {
     }
     // A change reads the key when it is applied, so it needs only a unique version.
     if (operation === 'change') {
-      if (!node.canStamp()) done(stepResult('failed', 'clock skew'));
-      else done(stepResult('ok', '', { version: node.writeOptions(key, undefined).version }));
+      if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
+      else done(stepResult('ok', '', { version: stampFor(this.context, key) }));
       return;
     }
-    const stamped = operationOptions({ quorum });
-    router.submit({ operation: 'read', key, value: '', stamped }, (found) => {
-      const isMissing = found.reason === 'no such key';
-      if (found.outcome !== 'ok' && !isMissing) done(stepResult('failed', found.reason));
-      else if (isMissing && operation === 'delete') done(stepResult('missing'));
-      else if (!node.canStamp()) done(stepResult('failed', 'clock skew'));
+    const read = { ...readCommand(key), options: operationOptions({ quorum }) };
+    this.view.dispatcher.submit(read, (found) => {
+      if (found.outcome !== 'ok') done(stepResult('failed', found.reason));
+      else if (!found.existed && operation === 'delete') done(stepResult('missing'));
+      else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
       else {
-        const { version } = node.writeOptions(
-          key,
-          undefined,
-          laterVersion(found.version, context?.version),
-        );
+        const version = stampFor(this.context, key, laterVersion(found.version, context?.version));
         const siblings = found.siblings && { ...found.siblings, values: [] };
         done(stepResult('ok', '', { version, expiresAt: this.expiryOf(step), siblings }));
       }
@@ -165,45 +154,14 @@ export class ClientService {
 
   private expiryOf({ ttlTicks, expiresAt }: ClientPrepare): number {
     if (ttlTicks === 0) return 0;
-    const own = Math.min(this.host.wallNow() + ttlTicks, Number.MAX_SAFE_INTEGER);
-    const { maxClockOffsetTicks = Infinity } = this.options.store;
+    const own = Math.min(this.context.host.wallNow() + ttlTicks, Number.MAX_SAFE_INTEGER);
+    const { maxClockOffsetTicks = Infinity } = this.context.options;
     return expiresAt !== 0 && Math.abs(expiresAt - own) <= maxClockOffsetTicks ? expiresAt : own;
   }
 
   private commit(step: ClientCommit, done: Done): void {
-    const { operation, key, value, version, expiresAt, context, isRetry } = step;
-    if (operation === 'change') {
-      const change = step.change ?? changeOf({});
-      this.view.router.change(
-        { key, change, stamp: version, isRetry },
-        ({ outcome, reason, result }) => {
-          done(
-            stepResult(outcome === 'fail' ? 'failed' : outcome, reason, {
-              version,
-              changed: result,
-            }),
-          );
-        },
-      );
-      return;
-    }
-    const stamped = blindWriteOptions(version, expiresAt);
-    this.submitOnce(step, { id: step, operation, key, value, stamped, context, isRetry }, done);
-  }
-
-  private submitOnce(id: RequestId, request: ClientRequest, done: RoutedDone): void {
-    const earlier = this.waiting.get(id);
-    if (earlier !== undefined) {
-      earlier.push(done);
-      return;
-    }
-    const { stamped } = request;
-    const waiting = [done];
-    this.waiting.set(id, waiting);
-    this.view.router.submit(request, (routed) => {
-      this.waiting.delete(id);
-      const result = { ...resultOf(request, routed), ...(stamped && { version: stamped.version }) };
-      for (const each of waiting) each(result, routed);
+    this.view.dispatcher.submit(commandOfCommit(step), (result) => {
+      done(replyToCommit(step, result));
     });
   }
 
@@ -225,11 +183,14 @@ export class ClientService {
    * once, so that the client can try another node without waiting for a timeout.
    */
   private lacksQuorum(key: string, quorum: number): boolean {
-    const { host, view, options } = this;
-    const ring = view.node.ringVersion();
+    const {
+      view,
+      context: { host, options },
+    } = this;
+    const ring = this.context.ring();
     // Other nodes may count toward a sloppy quorum, or toward any quorum during a ring change.
-    if (options.store.quorum === 'sloppy' || ring.next !== undefined) return false;
-    const replicas = ring.preferenceList(key, options.store.replicas);
+    if (options.quorum === 'sloppy' || ring.next !== undefined) return false;
+    const replicas = ring.preferenceList(key, options.replicas);
     let connected = 0;
     for (const { address } of replicas) {
       if (address === host.self || view.isConnected(address)) connected++;
@@ -239,23 +200,42 @@ export class ClientService {
 
   private describeRing(): ClientRingMessage {
     const { cluster, view, options } = this;
-    const { epoch, current } = view.node.ringVersion();
+    const { epoch, current } = this.context.ring();
     const { hash, tokens, ties } = options.ring;
     const owners = current.owners.map(({ address, place = address }) => {
       const { host = '', port = 0 } = view.contactOf(address) ?? {};
       return { address, place, host, port };
     });
     const { checksum } = current;
-    const { replicas } = options.store;
+    const { replicas } = this.context.options;
     return { kind: 'clientRing', cluster, epoch, checksum, hash, tokens, ties, replicas, owners };
   }
 }
 
-function resultOf({ operation }: ClientRequest, routed: RoutedResult): StepResult {
-  const { outcome, reason, value, expiresAt = 0, siblings } = routed;
-  if (outcome === 'ok')
-    return stepResult('ok', '', operation === 'read' ? { value, expiresAt, siblings } : {});
-  if (reason === 'no such key' && outcome === 'fail')
-    return stepResult('missing', '', { siblings });
-  return stepResult(outcome === 'fail' || operation === 'read' ? 'failed' : 'unknown', reason);
+function commandOfCommit(step: ClientCommit): Command {
+  const { client, request, operation, key, value, expiresAt, context } = step;
+  const { change } =
+    operation === 'put'
+      ? putCommand(key, value, expiresAt)
+      : operation === 'delete'
+        ? deleteCommand(key)
+        : changeCommand(key, step.change ?? changeOf({}));
+  return {
+    operation,
+    key,
+    change,
+    context,
+    stamp: step.version,
+    isRetry: step.isRetry,
+    request: { client, request },
+  };
+}
+
+function replyToCommit({ operation, version }: ClientCommit, result: Result): StepResult {
+  const { outcome, reason, status, existed, previous, number } = result;
+  if (outcome !== 'ok')
+    return stepResult(outcome === 'fail' ? 'failed' : outcome, reason, { version });
+  if (operation !== 'change')
+    return stepResult(status === 'applied' ? 'ok' : 'missing', '', { version });
+  return stepResult('ok', '', { version, changed: { status, existed, previous, number } });
 }

@@ -28,7 +28,7 @@ import {
   seenTime,
   type SiblingSet,
 } from '../../messages/store-messages';
-import { allowance } from '../../replica/memory-budget';
+import type { RetryMemory } from '../../replica/retry-memory';
 import { ReplyCache } from '../../replica/reply-cache';
 import type { CoordinatorOptions } from '../../store/store-options';
 import {
@@ -79,10 +79,10 @@ export class Coordinator {
 
   constructor(
     private readonly context: CoordinatorContext,
+    memory: RetryMemory,
     private readonly respond: (to: Address, response: OperationResponse) => void,
   ) {
     const { host, options, writeBack } = context;
-    const cacheBytes = allowance(options, 'replyCache');
     this.repairs = new BlockingRepairs(writeBack);
     this.afterRead =
       writeBack.afterRead &&
@@ -90,9 +90,9 @@ export class Coordinator {
         this.repairs.forget(call);
         writeBack.repair(call);
       });
-    this.responses = new ReplyCache(responseLength, cacheBytes);
+    this.responses = new ReplyCache(responseLength, memory);
     if (options.clock === 'vector')
-      this.preparer = new WritePreparer(host, writeBack.conflicts, cacheBytes);
+      this.preparer = new WritePreparer(host, writeBack.conflicts, memory);
   }
 
   /**

@@ -9,7 +9,6 @@
 
 import type { Address } from '../../base/address';
 import type { Host, TimerId, TimerKind } from '../../host/host';
-import type { Node } from '../../node';
 import {
   afterAccept,
   afterPrepare,
@@ -19,7 +18,7 @@ import {
   type Vote,
 } from '../../ring/consensus/paxos';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
-import type { StoreOptions } from '../../store/store-options';
+import type { RequestContext } from '../request-context';
 import type { DedupeMessage, WritePlan } from './dedupe-messages';
 
 interface Attempt {
@@ -49,17 +48,15 @@ const CHARACTERS_PER_TICK = 1_000;
 
 export class Deduplicator {
   readonly votes: ExpiringTable<Vote<WritePlan>>;
+  private readonly host: Host;
   /** The ballots in progress, by round number. */
   private readonly rounds = new Map<number, Round>();
   /** The highest round number that this node has used or seen. */
   private lastRound = 0;
 
-  constructor(
-    private readonly host: Host,
-    private readonly options: StoreOptions,
-    private readonly node: Pick<Node, 'replicasOf'>,
-  ) {
-    this.votes = new ExpiringTable(host, options, REQUEST_WINDOW_TICKS);
+  constructor(private readonly context: RequestContext) {
+    this.host = context.host;
+    this.votes = new ExpiringTable(context.host, context.replica.retryMemory, REQUEST_WINDOW_TICKS);
   }
 
   /**
@@ -67,7 +64,7 @@ export class Deduplicator {
    * majority of the key's replicas does not respond within the operation timeout.
    */
   choose(id: string, key: string, plan: WritePlan, done: Attempt['done']): void {
-    const endsAt = this.host.monotonicNow() + this.options.operationTimeoutTicks;
+    const endsAt = this.host.monotonicNow() + this.context.options.operationTimeoutTicks;
     const transferTicks = Math.floor((plan.previous[0]?.length ?? 0) / CHARACTERS_PER_TICK);
     this.begin({ id, key, plan, done, endsAt, delay: FIRST_RETRY_TICKS + transferTicks });
   }
@@ -135,7 +132,8 @@ export class Deduplicator {
 
   private begin(attempt: Attempt): void {
     const ballot = { round: ++this.lastRound, proposer: this.host.self, boot: this.host.boot };
-    const acceptors = this.node.replicasOf(attempt.key, this.options.replicas);
+    const replicas = this.context.ring().preferenceList(attempt.key, this.context.options.replicas);
+    const acceptors = replicas.map(({ address }) => address);
     const proposer = new Proposer(ballot, attempt.plan, acceptors);
     const round = { attempt, proposer, isRejected: false };
     this.rounds.set(ballot.round, round);

@@ -25,6 +25,8 @@ import type { StoredRecord, Version } from '../../data/record';
 import { ReplyCache } from '../../replica/reply-cache';
 import { RequestMap } from '../../messages/request-map';
 import { isReplica, type Quorum } from '../quorum';
+import type { RetryMemory } from '../../replica/retry-memory';
+import { withUncertainty } from '../command';
 
 /** Why a write could not be prepared. For `stale`, `conflict` is the stamp to exceed. */
 export interface PreparationFailure {
@@ -57,13 +59,12 @@ export class WritePreparer {
   /** Recent requests. One that arrives again is a retry, even if its sender did not say so. */
   private readonly attempted: ReplyCache<RequestId>;
 
-  /** @param cacheBytes the memory limit for remembering recent requests */
   constructor(
     private readonly host: Host,
     private readonly conflicts: ConflictResolution,
-    cacheBytes: number,
+    memory: RetryMemory,
   ) {
-    this.attempted = new ReplyCache(() => 0, cacheBytes);
+    this.attempted = new ReplyCache(() => 0, memory);
   }
 
   /** Prepares a write. Calls `done` at most once, and never synchronously. */
@@ -149,8 +150,8 @@ export class WritePreparer {
       }
       if (this.requestDot(preparation)) return;
     }
-    const outcome = preparation.mayBeApplied ? 'unknown' : 'fail';
-    this.end(preparation, { outcome, reason, conflict: record?.version });
+    const failure: PreparationFailure = { outcome: 'fail', reason, conflict: record?.version };
+    this.end(preparation, withUncertainty(failure, preparation.mayBeApplied));
   }
 
   /**

@@ -34,14 +34,14 @@ export class Acceptor {
   private readonly receipts: ExpiringTable<HeldReceipts>;
 
   constructor(private readonly context: AtomicContext) {
-    const { host, options, store } = context;
+    const { host, options, store, replica } = context;
     this.promises = store.promises!;
     this.promises.onAdded = () => {
       context.scheduleSweep();
     };
-    this.requests = new ExpiringTable(host, options, REQUEST_WINDOW_TICKS);
+    this.requests = new ExpiringTable(host, replica.retryMemory, REQUEST_WINDOW_TICKS);
     const receiptTicks = RECEIPT_TIMEOUTS * options.operationTimeoutTicks;
-    this.receipts = new ExpiringTable(host, options, receiptTicks);
+    this.receipts = new ExpiringTable(host, replica.retryMemory, receiptTicks);
   }
 
   get isIdle(): boolean {

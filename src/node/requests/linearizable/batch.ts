@@ -18,8 +18,8 @@ import {
 import { type StoredRecord, tombstone, type Version } from '../../data/record';
 import { applyChange, type Entry } from '../../data/apply-change';
 import { isBallot, tokenOf } from './ballot';
-import type { ChangeResult } from '../../data/change';
-import { type ChangeResponse, type CommandEffect, failure, success } from './messages';
+import type { CommandEffect } from './messages';
+import { type Result, failure, success, APPLIED } from '../command';
 import type { KeyCommand, KeyPromise, KnownRequest, Receipt, Receipts } from './messages';
 import { appendReceipts, bytesOfResult, type HeldReceipts } from './receipts';
 
@@ -53,16 +53,8 @@ export interface BatchOutput {
    * The responses to the first commands, which hold once a quorum has accepted the record. Any
    * further commands wait for the next round.
    */
-  readonly responses: readonly ChangeResponse[];
+  readonly responses: readonly Result[];
 }
-
-/** The result of a put, which reveals nothing about the key. */
-export const PUT_RESULT: ChangeResult = {
-  status: 'applied',
-  existed: false,
-  previous: '',
-  number: '',
-};
 
 /** A batch ends once its receipts reach this size. */
 const BATCH_BYTES = 512 * 1024;
@@ -100,7 +92,7 @@ class Batch {
 
   run(): BatchOutput {
     const { ballot, commands, now } = this.input;
-    const written: (ChangeResponse | undefined)[] = [];
+    const written: (Result | undefined)[] = [];
     for (const command of commands) {
       // A ballot yields only one fencing token.
       const needsBallot = this.hasIssuedToken && command.change.returns === 'token';
@@ -131,7 +123,7 @@ class Batch {
     };
   }
 
-  private execute(command: KeyCommand): ChangeResponse {
+  private execute(command: KeyCommand): Result {
     const { ballot, horizon } = this.input;
     const { type, stamp } = command;
     const receipt = this.receiptOf(command);
@@ -144,7 +136,7 @@ class Batch {
     // or it had not completed when an ordered put began, and may have overwritten that at once.
     const order = compareVersions(since, stamp);
     if (!isBallot(since) && (order === 0 || (order > 0 && type === 'ordered put')))
-      return success(PUT_RESULT, ballot);
+      return success(APPLIED, ballot);
     if (requests.some(({ firstBallot }) => covers(laterVersion(since, horizon), firstBallot)))
       return failure('unknown', 'contended', ballot);
     return order < 0 && covers(stamp, horizon)
@@ -152,7 +144,7 @@ class Batch {
       : failure('fail', 'stale', ballot);
   }
 
-  private apply({ type, stamp, id, change }: KeyCommand): ChangeResponse {
+  private apply({ type, stamp, id, change }: KeyCommand): Result {
     const { ballot, now, promises } = this.input;
     const token = change.returns === 'token' ? tokenOf(ballot) : '';
     const { entry, result } = applyChange(change, this.entry, now, token);
@@ -173,11 +165,11 @@ class Batch {
     return this.confirm({
       stamp: id === '' ? stamp : ballot,
       id,
-      result: type === 'change' ? result : PUT_RESULT,
+      result: type === 'change' ? result : APPLIED,
     });
   }
 
-  private confirm(receipt: Receipt): ChangeResponse {
+  private confirm(receipt: Receipt): Result {
     this.receipts.add(receipt);
     this.bytes += bytesOfResult(receipt.result);
     return success(receipt.result, this.input.ballot);

@@ -11,11 +11,10 @@ import {
   outcomeWithoutQuorum,
   reasonOf,
 } from '../quorum-replies';
-import { PUT_RESULT } from './batch';
+import { APPLIED, type Done, type Result, failure, success } from '../command';
 import type { AtomicContext } from './context';
-import { type ChangeResponse, failure, type KeyCommand, success } from './messages';
+import type { KeyCommand } from './messages';
 
-type Done = (response: ChangeResponse) => void;
 type Contents = Omit<RequestContents, 'client' | 'request' | 'version'>;
 
 /** Whether a round of consensus can complete an attempt that failed for this reason. */
@@ -45,16 +44,16 @@ export class FastPath {
   put({ key, stamp, change }: KeyCommand, done: Done): void {
     const expiresAt = change.expiry === 'at' ? change.time : 0;
     const put = { operation: 'put', key, value: change.operand, expiresAt } as const;
-    this.call(put, stamp, () => success(PUT_RESULT, stamp), done);
+    this.call(put, stamp, () => success(APPLIED, stamp), done);
   }
 
-  private resultOfRead(call: QuorumCall): ChangeResponse {
+  private resultOfRead(call: QuorumCall): Result {
     const {
       clock: { wall },
       writeBack: { conflicts },
     } = this.context;
     const found = mergeFound(conflicts, call.replies);
-    if (found === undefined) return success(PUT_RESULT, NO_VERSION);
+    if (found === undefined) return success(APPLIED, NO_VERSION);
     const { version, deleted, value, expiresAt } = found;
     // Read repair is not sufficient, because the stale replica may have promised to reject the record.
     if (!isOnQuorum(conflicts, call, found)) return failure('unknown', 'contended', version);
@@ -62,13 +61,13 @@ export class FastPath {
     if (isExpired(found, wall.now())) return failure('unknown', 'contended', version);
     if (expiresAt !== undefined && !wall.isKnown())
       return failure('unknown', 'clock skew', version);
-    return success({ ...PUT_RESULT, existed: !deleted, previous: value }, version, expiresAt);
+    return success({ ...APPLIED, existed: !deleted, previous: value }, version, expiresAt);
   }
 
   private call(
     { operation, key, value, expiresAt }: Contents,
     stamp: KeyCommand['stamp'] | undefined,
-    onQuorum: (call: QuorumCall) => ChangeResponse,
+    onQuorum: (call: QuorumCall) => Result,
     done: Done,
   ): void {
     const { context } = this;
@@ -77,10 +76,10 @@ export class FastPath {
     const quorum = calls.quorumFor(key, stamp === undefined);
     if (quorum.targets.length < quorum.required) {
       const outcome = stamp === undefined ? 'unknown' : 'fail';
-      context.after(0, done.bind(undefined, failure(outcome, 'no quorum', NO_VERSION)));
+      context.after(0, done.bind(undefined, failure(outcome, 'no quorum')));
       return;
     }
-    const end = (response: ChangeResponse) => {
+    const end = (response: Result) => {
       done(response);
       calls.settle(call, response.outcome);
     };

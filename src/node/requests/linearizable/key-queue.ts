@@ -17,7 +17,8 @@ import { nextBallot } from './ballot';
 import { applyBatch, type BatchOutput } from './batch';
 import type { AtomicContext } from './context';
 import { type FastPath, needsRound } from './fast-path';
-import { type AtomicEvent, type AtomicMessage, type ChangeResponse, failure } from './messages';
+import type { AtomicEvent, AtomicMessage } from './messages';
+import { type Result, failure, type Done, withUncertainty } from '../command';
 import type { KeyCommand, KeyPromise, Prepare } from './messages';
 import type { HeldReceipts } from './receipts';
 import { type ProposedState, Round } from './round';
@@ -36,7 +37,7 @@ export interface QueueContext extends AtomicContext {
 
 interface Queued {
   readonly command: KeyCommand;
-  readonly done: (response: ChangeResponse) => void;
+  readonly done: Done;
   /** The deadline on the monotonic clock. */
   readonly endsAt: number;
   /** Whether this coordinator has sent replicas a record that includes the command's effect. */
@@ -70,7 +71,7 @@ export class KeyQueue {
     private readonly key: string,
   ) {}
 
-  add(command: KeyCommand, done: Queued['done']): void {
+  add(command: KeyCommand, done: Done): void {
     const endsAt = this.now + this.context.options.operationTimeoutTicks;
     this.waiting.push({ command, done, endsAt, isProposed: false });
     this.advance();
@@ -124,7 +125,7 @@ export class KeyQueue {
   }
 
   /** Takes all waiting commands, and returns the handler for their common response. */
-  private beginFastStep(): Queued['done'] {
+  private beginFastStep(): Done {
     const step = { batch: this.waiting, sweeps: 0 };
     this.step = step;
     this.waiting = [];
@@ -291,12 +292,11 @@ export class KeyQueue {
   }
 
   private fail(queued: Queued, reason: Reason): void {
-    this.respond(queued, failure('fail', reason, NO_VERSION));
+    this.respond(queued, failure('fail', reason));
   }
 
-  private respond({ command, done, isProposed }: Queued, response: ChangeResponse): void {
-    const isUncertain = response.outcome === 'fail' && (isProposed || command.type === 'read');
-    done(isUncertain ? { ...response, outcome: 'unknown' } : response);
+  private respond({ command, done, isProposed }: Queued, response: Result): void {
+    done(withUncertainty(response, isProposed || command.type === 'read'));
   }
 
   private record(event: AtomicEvent): void {

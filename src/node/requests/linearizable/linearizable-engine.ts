@@ -1,111 +1,160 @@
 /**
- * Linearizable operations on single keys. Connects the three roles of a node: it routes its
- * clients' commands, coordinates the commands that are routed to it, and is an acceptor for the
- * keys that it replicates.
+ * The default engine, which makes every operation on a key linearizable. It answers what it can with
+ * a quorum read, and forwards the other commands to the key's coordinator.
  */
 
 import type { Address } from '../../base/address';
-import { DelayedActions } from '../../host/delayed-actions';
-import type { TimerKind } from '../../host/host';
-import { isSameVersion } from '../../data/record';
-import { Acceptor } from './acceptor';
-import { Attempts, requestIdOf } from '../attempts';
-import { CommandRouter } from '../forwarder';
-import type { RequestContext } from '../request-context';
-import { FastPath } from './fast-path';
-import { KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, ChangeResponse, KeyCommand } from './messages';
-import { Operations } from '../operations';
+import { applyChange, type Entry } from '../../data/apply-change';
+import { type Change, digestOfChange } from '../../data/change';
+import { isAlive, type Version } from '../../data/record';
+import {
+  blindWriteOptions,
+  operationOptions,
+  withExpected,
+} from '../../messages/operation-options';
+import type { StoreEvent } from '../../messages/store-events';
+import type { OperationName } from '../../messages/store-messages';
+import { requestIdOf } from '../attempts';
+import { type Command, type Done, expiryTimeOf, failure, success } from '../command';
+import type { Engine } from '../dispatcher';
+import type { Forwarder, Route } from '../forwarder';
+import { endOfOperation } from '../operations';
+import { type RequestContext, stampFor } from '../request-context';
+import { needsRound } from './fast-path';
+import { KeyCoordinator } from './key-coordinator';
+import { type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
 
-const SWEEP: TimerKind = { name: 'consensusSweep', layer: 'store' };
-const DELAY: TimerKind = { name: 'consensusBackoff', layer: 'store' };
-const SWEEPS_PER_TIMEOUT = 20;
+export class LinearizableEngine implements Engine {
+  readonly coordinator: KeyCoordinator;
+  private readonly route: Route<KeyCommand>;
 
-export class AtomicStore {
-  readonly operations: Operations;
-  readonly router: CommandRouter;
-  readonly acceptor: Acceptor;
-  private readonly context: QueueContext;
-  private readonly queues = new Map<string, KeyQueue>();
-  private readonly attempts: Attempts;
-  private readonly delayed: DelayedActions;
-  private isSweepScheduled = false;
-
-  constructor(dependencies: RequestContext) {
-    const { host, options } = dependencies;
-    this.delayed = new DelayedActions(host, DELAY);
-    const context = {
-      ...dependencies,
-      sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
-      scheduleSweep: this.scheduleSweep.bind(this),
-      after: this.delayed.after.bind(this.delayed),
-    };
-    const fastPath = new FastPath(context);
-    this.acceptor = new Acceptor(context);
-    this.attempts = new Attempts(options);
-    this.router = new CommandRouter(context, fastPath, this.onCommand.bind(this, host.self));
-    this.operations = new Operations(context, this.router);
-    this.context = {
-      ...context,
-      fastPath,
-      rounds: new Map(),
-      floorOf: (key) => this.acceptor.promises.floorOf(key),
-      heldReceiptsOf: (key) => this.acceptor.heldReceiptsOf(key),
-      onIdle: (key) => this.queues.delete(key),
+  constructor(
+    private readonly context: RequestContext,
+    private readonly forwarder: Forwarder,
+  ) {
+    this.coordinator = new KeyCoordinator(context);
+    this.route = {
+      transientReasons: ['clock skew', 'clock ahead'],
+      readsLocally: false,
+      hasFixedStamp: ({ stamp }) => stamp !== undefined,
+      messageOf: this.keyCommandOf.bind(this),
+      asRetry: (message) => ({ ...message, isRetry: true }),
+      idOf: ({ stamp }) => requestIdOf(stamp),
+      coordinate: this.coordinator.onCommand.bind(this.coordinator, context.host.self),
     };
   }
 
-  /** Restarts the rounds that use the previous ring version. */
-  onRing(): void {
-    for (const round of [...this.context.rounds.values()]) round.check();
-  }
-
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, data: number): boolean {
-    if (kind !== SWEEP) return this.delayed.onTimer(kind, data);
-    const { router, acceptor, queues } = this;
-    this.isSweepScheduled = false;
-    for (const queue of [...queues.values()]) queue.sweep();
-    router.sweep();
-    acceptor.sweep((key) => {
-      this.queueOf(key).settle();
+  execute(command: Command, endsAt: number, then: Done): void {
+    const { operation, key, change, id } = command;
+    const done =
+      operation === 'change' || id !== undefined ? then : this.record(command, operation, then);
+    if (operation !== 'read' && !this.mayBeNoOp(command)) {
+      this.forwarder.forward(command, this.route, endsAt, done);
+      return;
+    }
+    this.coordinator.fastPath.read(key, (found) => {
+      const { outcome, reason, existed, previous, version, expiresAt } = found;
+      const entry = existed ? { value: previous, expiresAt: expiresAt || undefined } : undefined;
+      const now = this.context.clock.wall.now();
+      if (outcome !== 'ok' && !needsRound(reason))
+        done(operation === 'read' ? found : failure('fail', reason));
+      else if (outcome === 'ok' && operation === 'read') done(found);
+      else if (outcome === 'ok' && isNoOp(change, entry, now))
+        done(success(applyChange(change, entry, now).result, version, expiresAt));
+      else this.forwarder.forward(command, this.route, endsAt, done);
     });
-    if (queues.size > 0 || !router.isIdle || !acceptor.isIdle) this.scheduleSweep();
-    return true;
   }
 
-  onCommand(from: Address, command: KeyCommand): void {
+  onResponse(from: Address, response: KeyResponse): void {
+    this.forwarder.onResponse(from, requestIdOf(response.stamp), () => resultOfResponse(response));
+  }
+
+  /**
+   * Whether the local record suggests that a write does nothing. It is then only a read, which saves
+   * the disk writes of a round.
+   */
+  private mayBeNoOp(command: Command): boolean {
+    const { key, change, stamp, id } = command;
+    const {
+      clock: { wall },
+      replica,
+    } = this.context;
+    // If the client retries, another attempt may take effect.
+    if (isPlainPut(command) || stamp !== undefined || id !== undefined) return false;
+    // By a wrong clock, a value with a new TTL may seem to have expired already.
+    if ((change.expiry === 'at' || change.expiry === 'after') && !wall.isTrusted()) return false;
+    const now = wall.now();
+    const local = replica.get(key);
+    return isNoOp(change, isAlive(local, now) ? local : undefined, now);
+  }
+
+  private keyCommandOf(command: Command, above: Version | undefined): KeyCommand {
+    const { operation, key, stamp: kept } = command;
+    const stamp = kept ?? stampFor(this.context, key, above);
+    const id =
+      command.id === undefined ? '' : `${command.id}/${digestOfChange(key, command.change)}`;
+    const put = kept === undefined ? 'put' : 'ordered put';
+    const type = operation === 'read' ? 'read' : isPlainPut(command) ? put : 'change';
+    let { change } = command;
+    // The fast path stores a put without applying it, so its expiry time must be known.
+    if (type === put && change.expiry === 'after')
+      change = {
+        ...change,
+        expiry: 'at',
+        time: expiryTimeOf(change, this.context.clock.wall.now()),
+      };
+    return { kind: 'keyCommand', stamp, key, type, change, id, isRetry: false };
+  }
+
+  /** Records the start of an operation in the history. Returns the callback that records its end. */
+  private record(command: Command, operation: OperationName, done: Done): Done {
     const { host, clock } = this.context;
-    const { stamp, key, type, isRetry } = command;
-    const respond = ({ outcome, reason, version, expiresAt, result }: ChangeResponse) => {
-      host.send(from, { kind: 'keyResponse', stamp, outcome, reason, version, expiresAt, result });
+    const { key, change, stamp } = command;
+    const { client, request } = command.request ?? this.context.nextRequestId();
+    const now = clock.wall.now();
+    const expiresAt = expiryTimeOf(change, now);
+    const ttlTicks = expiresAt && Math.max(1, expiresAt - now);
+    const given = stamp === undefined ? command.options : blindWriteOptions(stamp, expiresAt);
+    const expected = operation === 'compareAndSet' ? change.expected : undefined;
+    const options = withExpected(given ?? operationOptions({ ttlTicks }), expected);
+    const invoked: StoreEvent = {
+      kind: 'invoked',
+      client,
+      request,
+      operation,
+      key,
+      value: change.operand,
+      options,
     };
-    const enqueue = (done: typeof respond) => {
-      this.queueOf(key).add(command, done);
+    host.record(invoked);
+    return (result) => {
+      const { outcome, reason, value } = endOfOperation(operation, change.operand, result);
+      const { version } = result;
+      const completed: StoreEvent = {
+        kind: 'completed',
+        client,
+        request,
+        operation,
+        key,
+        value,
+        outcome,
+        reason,
+        version,
+      };
+      host.record(completed);
+      done(result);
     };
-    clock.observe(stamp);
-    if (type === 'read') enqueue(respond);
-    else this.attempts.run(requestIdOf(stamp), isRetry, respond, enqueue);
   }
+}
 
-  onReply(from: Address, reply: AcceptorReply): void {
-    const round = this.context.rounds.get(reply.ballot.counter);
-    if (round !== undefined && isSameVersion(round.prepare.ballot, reply.ballot))
-      round.onReply(from, reply);
-  }
+/** Whether a command sets a value without learning anything about the old one. */
+function isPlainPut({ operation, change, id }: Command): boolean {
+  return operation === 'put' && change.returns === 'nothing' && id === undefined;
+}
 
-  private queueOf(key: string): KeyQueue {
-    const known = this.queues.get(key);
-    if (known !== undefined) return known;
-    const queue = new KeyQueue(this.context, key);
-    this.queues.set(key, queue);
-    this.scheduleSweep();
-    return queue;
-  }
-
-  private scheduleSweep(): void {
-    if (this.isSweepScheduled) return;
-    this.isSweepScheduled = true;
-    this.context.host.setTimer(this.context.sweepTicks, SWEEP);
-  }
+/** Whether a change leaves a key as it is, and needs no ballot for a fencing token. */
+function isNoOp(change: Change, entry: Entry | undefined, now: number): boolean {
+  const { entry: after, result } = applyChange(change, entry, now);
+  if (result.status !== 'applied') return true;
+  return change.returns !== 'token' && entry === undefined && after === undefined;
 }

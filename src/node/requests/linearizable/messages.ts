@@ -12,12 +12,7 @@ import {
   unsigned,
 } from '../../base/fields';
 import { Catalog } from '../../base/message';
-import {
-  type Outcome,
-  outcomeField,
-  type Reason,
-  reasonField,
-} from '../../messages/store-messages';
+import { outcomeField, type Reason, reasonField } from '../../messages/store-messages';
 import {
   keyField,
   recordField,
@@ -27,6 +22,7 @@ import {
   versionField,
 } from '../../data/record';
 import { type Change, changeField, type ChangeResult, changeResultField } from '../../data/change';
+import { failure, type Result, success } from '../command';
 
 /** A client's operation on one key, as the node that received it sends it to a coordinator. */
 export interface KeyCommand {
@@ -51,20 +47,23 @@ export interface KeyCommand {
   readonly isRetry: boolean;
 }
 
-export interface ChangeResponse {
-  /** `ok` means that `result` is set, even if the condition was not met. */
-  readonly outcome: Outcome;
-  readonly reason: Reason;
-  /** The version that was read or written. After `stale`, the version that a new stamp must exceed. */
-  readonly version: Version;
-  /** The expiry time of the value that was read, on the wall clock; 0 if there is none. */
-  readonly expiresAt: number;
+/** A `Result`, whose `ChangeResult` is sent only if the outcome is `ok`. */
+export interface KeyResponse extends Pick<Result, 'outcome' | 'reason' | 'version' | 'expiresAt'> {
+  readonly kind: 'keyResponse';
+  readonly stamp: Version;
   readonly result?: ChangeResult | undefined;
 }
 
-export interface KeyResponse extends ChangeResponse {
-  readonly kind: 'keyResponse';
-  readonly stamp: Version;
+export function resultOfResponse({
+  outcome,
+  reason,
+  version,
+  expiresAt,
+  result,
+}: KeyResponse): Result {
+  return result === undefined
+    ? failure(outcome, reason, version)
+    : success(result, version, expiresAt);
 }
 
 /** The evidence that a command has taken effect. */
@@ -292,12 +291,3 @@ export const atomicEvents = Catalog.of<AtomicEvent>({
   },
   roundEnded: { number: 86, fields: { key: keyField, ballot, reason: reasonField } },
 });
-
-/** The response to a command that has no result. */
-export function failure(outcome: Outcome, reason: Reason, version: Version): ChangeResponse {
-  return { outcome, reason, version, expiresAt: 0, result: undefined };
-}
-
-export function success(result: ChangeResult, version: Version, expiresAt = 0): ChangeResponse {
-  return { outcome: 'ok', reason: '', version, expiresAt, result };
-}

@@ -63,7 +63,7 @@ function getex(call: CommandCall): void {
     if (!(problem instanceof CommandError)) throw problem;
     // Redis reports an invalid time only if the key exists.
     store.read(key, (found) => {
-      const reply = found.outcome === 'ok' ? error(problem.message) : nullReply(protocol);
+      const reply = found.existed ? error(problem.message) : nullReply(protocol);
       respond(readError(found) ?? reply);
     });
   }

@@ -2,8 +2,14 @@
  * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
  */
 
-import type { StoreFailure, StoreResult } from '../../key-value-store';
+import type { Outcome } from '../../../node/messages/store-messages';
 import { error } from '../reply';
+
+/** The part of a `Result` that errors report. The Redis layer has further reasons of its own. */
+export interface Ending {
+  readonly outcome: Outcome;
+  readonly reason: string;
+}
 
 const OUT_OF_MEMORY = 'out of memory';
 /**
@@ -32,6 +38,7 @@ export const SCAN_FAILED = 'too few nodes responded to cover the whole key space
 export const KEYS_UNKNOWN = error(`UNAVAILABLE ${SCAN_FAILED}`);
 
 export function withAdvice(reason: string): string {
+  if (reason === '') return 'no node responded';
   const advice = ADVICE[reason];
   return advice === undefined ? reason : `${reason} (${advice})`;
 }
@@ -56,8 +63,8 @@ function failureCode(reason: string): string {
 }
 
 /** Returns the error reply for a failed read, or undefined if the read succeeded. */
-export function readError(answer: StoreResult): string | undefined {
-  if (answer.outcome === 'ok' || answer.outcome === 'missing') return undefined;
+export function readError(answer: Ending): string | undefined {
+  if (answer.outcome === 'ok') return undefined;
   const code = answer.reason === 'cache with vector clocks' ? 'ERR' : 'UNAVAILABLE';
   return error(`${code} the value could not be read: ${withAdvice(answer.reason)}`);
 }
@@ -66,12 +73,11 @@ export function readError(answer: StoreResult): string | undefined {
  * Returns the error reply for a write that failed or has an unknown outcome, or undefined on
  * success.
  */
-export function writeError(answer: StoreResult): string | undefined {
+export function writeError(answer: Ending): string | undefined {
   switch (answer.outcome) {
     case 'ok':
-    case 'missing':
       return undefined;
-    case 'failed':
+    case 'fail':
       return error(
         `${failureCode(answer.reason)} the write failed and had no effect: ${withAdvice(answer.reason)}`,
       );
@@ -88,12 +94,12 @@ export function writeError(answer: StoreResult): string | undefined {
  */
 export function multiWriteError(
   keys: readonly string[],
-  answers: readonly StoreResult[],
+  answers: readonly Ending[],
 ): string | undefined {
   if (keys.length === 1) return writeError(answers[0]!);
   const unknown = keys.filter((_, i) => answers[i]?.outcome === 'unknown');
-  const failed = keys.filter((_, i) => answers[i]?.outcome === 'failed');
-  const problem = answers.find((answer) => 'reason' in answer);
+  const failed = keys.filter((_, i) => answers[i]?.outcome === 'fail');
+  const problem = answers.find(({ outcome }) => outcome !== 'ok');
   if (problem === undefined) return undefined;
   const parts = [
     ...(unknown.length === 0
@@ -110,7 +116,7 @@ export function multiWriteError(
 }
 
 /** The error reply for a FLUSHDB that stopped after it had deleted `deleted` keys. */
-export function flushError({ outcome, reason }: StoreFailure, deleted: number): string {
+export function flushError({ outcome, reason }: Ending, deleted: number): string {
   const certainCode = deleted === 0 ? failureCode(reason) : 'PARTIAL';
   const code = outcome === 'unknown' ? 'UNKNOWN' : certainCode;
   const count = `${outcome === 'unknown' ? 'at least ' : ''}${deleted}`;

@@ -1,6 +1,6 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
-import { type StoreResult, CURSOR_MAX } from '../../key-value-store';
+import { CURSOR_MAX } from '../../key-value-store';
 import {
   type CommandCall,
   type RespCommand,
@@ -14,6 +14,7 @@ import {
 import { affordableKeys, matchesGlob } from './glob';
 import { KEYS_UNKNOWN, readError, multiWriteError } from './error-replies';
 import { array, bulk, integer, simple, toByteString } from '../reply';
+import type { Result } from '../../../node/requests/command';
 
 const COUNT_DEFAULT = 10;
 /** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */
@@ -23,7 +24,7 @@ const CURSOR = /^[0-9]{1,16}$/;
 function remove({ args, store, respond }: CommandCall): void {
   const keys = args.slice(1).map(parseKey);
   store.removeEach(keys, (removed) => {
-    const count = removed.filter(({ outcome }) => outcome === 'ok').length;
+    const count = removed.filter(({ existed }) => existed).length;
     respond(multiWriteError(keys, removed) ?? integer(count));
   });
 }
@@ -33,7 +34,7 @@ function exists({ args, store, respond }: CommandCall): void {
     args.slice(1).map(parseKey),
     (key, done) => {
       store.read(key, (found) => {
-        done({ problem: readError(found), isFound: found.outcome === 'ok' });
+        done({ problem: readError(found), isFound: found.existed });
       });
     },
     (found) => {
@@ -45,7 +46,7 @@ function exists({ args, store, respond }: CommandCall): void {
 
 function type({ args, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
-    respond(readError(found) ?? simple(found.outcome === 'ok' ? 'string' : 'none'));
+    respond(readError(found) ?? simple(found.existed ? 'string' : 'none'));
   });
 }
 
@@ -63,12 +64,12 @@ function expiryCommand(convert: (expiresAt: number) => number, unitMs: number): 
 
 /** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
 function expiryNumber(
-  found: StoreResult,
+  found: Result,
   convert: (expiresAt: number) => number,
   unitMs: number,
 ): number {
-  if (found.outcome !== 'ok') return -2;
-  if (found.expiresAt === undefined) return -1;
+  if (!found.existed) return -2;
+  if (found.expiresAt === 0) return -1;
   return Math.round(Math.max(convert(found.expiresAt), 0) / unitMs);
 }
 

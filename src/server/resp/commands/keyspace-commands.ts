@@ -1,6 +1,5 @@
 /** KEYS and FLUSHDB, which scan the whole cluster page by page and are therefore not atomic. */
 
-import type { StoreFailure } from '../../key-value-store';
 import { array, bulk, error, OK, toByteString } from '../reply';
 import {
   type CommandCall,
@@ -10,7 +9,7 @@ import {
   type RespCommand,
   SYNTAX_ERROR,
 } from './command';
-import { flushError, KEYS_UNKNOWN, SCAN_FAILED } from './error-replies';
+import { type Ending, flushError, KEYS_UNKNOWN, SCAN_FAILED } from './error-replies';
 import { affordableKeys, matchesGlob } from './glob';
 
 const PAGE_KEYS = 1_000;
@@ -51,19 +50,19 @@ function flush({ args, store, respond }: CommandCall): void {
   if (args.length > 2 || (mode !== 'sync' && mode !== 'async'))
     throw new CommandError(SYNTAX_ERROR);
   let deleted = 0;
-  let problem: StoreFailure | undefined;
+  let problem: Ending | undefined;
   store.scanAll(
     PAGE_KEYS,
     (page, proceed) => {
       store.removeEach(page, (removed) => {
-        const failures = removed.filter((answer) => 'reason' in answer);
-        deleted += removed.filter(({ outcome }) => outcome === 'ok').length;
+        const failures = removed.filter(({ outcome }) => outcome !== 'ok');
+        deleted += removed.filter(({ existed }) => existed).length;
         problem = failures.find(({ outcome }) => outcome === 'unknown') ?? failures[0];
         proceed(problem === undefined);
       });
     },
     (end) => {
-      const cause = problem ?? { outcome: 'failed', reason: SCAN_FAILED };
+      const cause = problem ?? { outcome: 'fail', reason: SCAN_FAILED };
       respond(end === 'complete' ? OK : flushError(cause, deleted));
     },
   );

@@ -37,7 +37,8 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
       : undefined,
     (ended) => {
       execute(request, (reply) => {
-        if (request.kind === 'clientRead' && 'value' in reply) store.observeRead(bytesRead(reply));
+        if (request.kind === 'clientRead' && 'value' in reply)
+          store.observeRead(bytesRead({ ...reply, previous: reply.value }));
         ended(reply);
       });
     },

@@ -22,15 +22,18 @@ export const oneIfApplied: ChangeReply = ({ status }) => integer(status === 'app
 
 export function runChange(call: CommandCall, change: Partial<Change>, reply: ChangeReply): void {
   const { args, protocol, store, respond } = call;
-  store.change(parseKey(args[1]!), changeOf(change), (answer) => {
-    if (answer.outcome !== 'ok') {
-      respond(writeError(answer)!);
-      return;
-    }
-    const { status } = answer.result;
-    const isValid = status === 'applied' || status === 'unmet';
-    respond(isValid ? reply(answer.result, protocol) : error(ERRORS[status]));
-  });
+  store.submit(
+    { operation: 'change', key: parseKey(args[1]!), change: changeOf(change) },
+    (answer) => {
+      if (answer.outcome !== 'ok') {
+        respond(writeError(answer)!);
+        return;
+      }
+      const { status } = answer;
+      const isValid = status === 'applied' || status === 'unmet';
+      respond(isValid ? reply(answer, protocol) : error(ERRORS[status]));
+    },
+  );
 }
 
 export interface ChangeCommand extends Pick<RespCommand, 'name' | 'arity' | 'summary'> {

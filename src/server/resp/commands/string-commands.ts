@@ -2,7 +2,7 @@
 
 import type { StoredRecord } from '../../../node/data/record';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from '../../context-token';
-import type { StoreResult } from '../../key-value-store';
+import { deleteCommand, putCommand, type Result } from '../../../node/requests/command';
 import {
   type CommandCall,
   type RespCommand,
@@ -20,13 +20,13 @@ import { array, bulk, error, integer, nullReply, OK, type RespVersion } from '..
 
 /** Limit on the total size of the values in one MGET reply. */
 const REPLY_BYTES_MAX = 67_108_864;
-const REPLY_TOO_LARGE: StoreResult = {
-  outcome: 'failed',
+const REPLY_TOO_LARGE = readError({
+  outcome: 'fail',
   reason: `the values exceed ${REPLY_BYTES_MAX} bytes in total; request fewer keys at a time`,
-};
+})!;
 
-function valueReply(answer: StoreResult, protocol: RespVersion): string {
-  if (answer.outcome === 'ok') return bulk(answer.value);
+function valueReply(answer: Result, protocol: RespVersion): string {
+  if (answer.existed) return bulk(answer.previous);
   return readError(answer) ?? nullReply(protocol);
 }
 
@@ -42,12 +42,12 @@ export function get({ args, protocol, store, respond }: CommandCall): void {
  */
 function getRecord({ args, protocol, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
-    if (found.outcome !== 'ok') {
+    if (!found.existed) {
       respond(valueReply(found, protocol));
       return;
     }
     const values = found.siblings?.values ?? [
-      { value: found.value, expiresAt: found.expiresAt ?? 0 },
+      { value: found.previous, expiresAt: found.expiresAt },
     ];
     respond(
       array(values.flatMap(({ value, expiresAt }) => [bulk(value), integer(expiresAt || -1)])),
@@ -58,7 +58,7 @@ function getRecord({ args, protocol, store, respond }: CommandCall): void {
 function getSiblings({ args, store, respond }: CommandCall): void {
   const key = parseKey(args[1]!);
   store.read(key, (found) => {
-    const siblings = 'siblings' in found ? found.siblings : undefined;
+    const { siblings } = found;
     if (siblings === undefined) {
       respond(readError(found) ?? error(`ERR ${withAdvice('no vector clocks')}`));
       return;
@@ -70,15 +70,14 @@ function getSiblings({ args, store, respond }: CommandCall): void {
 
 function strlen({ args, store, respond }: CommandCall): void {
   store.read(parseKey(args[1]!), (found) => {
-    const length = found.outcome === 'ok' ? found.value.length : 0;
-    respond(readError(found) ?? integer(length));
+    respond(readError(found) ?? integer(found.previous.length));
   });
 }
 
 function getRange({ args, store, respond }: CommandCall): void {
   const [start, end] = [parseInt64(args[2]!), parseInt64(args[3]!)];
   store.read(parseKey(args[1]!), (found) => {
-    const value = found.outcome === 'ok' ? found.value : '';
+    const value = found.previous;
     // As in Redis, an offset before the start of the value selects its first byte.
     const indexOf = (offset: bigint) =>
       Math.max(Number(offset) + (offset < 0 ? value.length : 0), 0);
@@ -91,27 +90,23 @@ function getRange({ args, store, respond }: CommandCall): void {
 
 function mget({ args, protocol, store, hold, respond }: CommandCall): void {
   let bytes = 0;
-  store.forEach<StoreResult>(
+  store.forEach<Result | undefined>(
     args.slice(1).map(parseKey),
     (key, done) => {
       if (bytes > REPLY_BYTES_MAX) {
-        done(REPLY_TOO_LARGE);
+        done(undefined);
         return;
       }
       store.read(key, (found) => {
-        const length = found.outcome === 'ok' ? found.value.length : 0;
+        const { length } = found.previous;
         bytes += length;
         if (bytes <= REPLY_BYTES_MAX) hold(length);
-        done(bytes > REPLY_BYTES_MAX ? REPLY_TOO_LARGE : found);
+        done(bytes > REPLY_BYTES_MAX ? undefined : found);
       });
     },
     (found) => {
-      const problem = found.find((one) => readError(one) !== undefined);
-      respond(
-        problem === undefined
-          ? array(found.map((one) => valueReply(one, protocol)))
-          : valueReply(problem, protocol),
-      );
+      const problem = found.map((one) => (one ? readError(one) : REPLY_TOO_LARGE)).find(Boolean);
+      respond(problem ?? array(found.map((one) => valueReply(one!, protocol))));
     },
   );
 }
@@ -128,12 +123,12 @@ function write(
 ): void {
   const { args, store, respond } = call;
   const key = parseKey(args[1]!);
-  const done = (written: StoreResult) => {
+  const done = (written: Result) => {
     respond(writeError(written) ?? OK);
   };
   const isExpired = expiresAt !== undefined && expiresAt <= Date.now();
-  if (isExpired && context === undefined) store.remove(key, done);
-  else store.put(key, value, expiresAt, done, context);
+  if (isExpired && context === undefined) store.submit(deleteCommand(key), done);
+  else store.submit(putCommand(key, value.toString('latin1'), expiresAt, 'at', context), done);
 }
 
 function set(call: CommandCall): void {
@@ -172,10 +167,10 @@ function setWith(option: ExpiryOption): RespCommand['run'] {
 function mset({ args, store, respond }: CommandCall): void {
   if (args.length % 2 === 0) throw new CommandError(arityError('mset'));
   const keys = args.filter((_, i) => i % 2 === 1).map(parseKey);
-  store.forEach<StoreResult>(
+  store.forEach<Result>(
     keys,
     (key, done, index) => {
-      store.put(key, args[2 * index + 2]!, undefined, done);
+      store.submit(putCommand(key, args[2 * index + 2]!.toString('latin1')), done);
     },
     (written) => {
       respond(multiWriteError(keys, written) ?? OK);

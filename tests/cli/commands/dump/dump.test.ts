@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { KeyPage, StoreResult } from '../../../../src/server/key-value-store';
+import type { KeyPage } from '../../../../src/server/key-value-store';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { forbidConnections } from '../../../support/forbid-connections';
 import { InMemoryStore } from '../../../support/in-memory-store';
@@ -8,6 +8,12 @@ import { LOOPBACK, RealNodes } from '../../../support/real-nodes';
 import { withServer, withStubServer } from '../../../support/resp-servers';
 import { runCli } from '../../../support/run-cli';
 import { FailingStore } from '../../../support/stub-stores';
+import {
+  type Command,
+  type Done,
+  failure,
+  putCommand,
+} from '../../../../src/node/requests/command';
 
 // Retry without the backoff.
 jest.mock('node:timers/promises', () => ({ setTimeout: () => Promise.resolve() }));
@@ -90,10 +96,9 @@ class UnsteadyStore extends InMemoryStore {
     else setImmediate(done, undefined);
   }
 
-  override put(...args: Parameters<InMemoryStore['put']>): void {
-    const unknown: StoreResult = { outcome: 'unknown', reason: 'no quorum' };
-    if (this.isRetry(args[0])) super.put(...args);
-    else setImmediate(args[3], unknown);
+  override write(command: Command, done: Done): void {
+    if (this.isRetry(command.key)) super.write(command, done);
+    else setImmediate(done, failure('unknown', 'no quorum'));
   }
 
   private isRetry(request: string | number): boolean {
@@ -123,7 +128,7 @@ describe('a dump that cannot be complete fails and keeps the previous file', () 
   test('if a listed key cannot be read', async () => {
     const store = new FailingStore();
     for (const key of ['a', 'unknown'])
-      InMemoryStore.prototype.put.call(store, key, 'v', undefined, () => undefined);
+      InMemoryStore.prototype.write.call(store, putCommand(key, 'v'), () => undefined);
     await withServer(store, (port) => expectFailure(port, 'the value could not be read'));
   });
 

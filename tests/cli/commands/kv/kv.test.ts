@@ -81,9 +81,9 @@ test('kv and load authenticate with a password', async () => {
 });
 
 test.each([
-  ['put failed x', 1, 'the write failed and had no effect: too few replicas'],
-  ['put unknown x', 1, 'the write may or may not have taken effect: too few replicas'],
-  ['get unknown', 1, 'the value could not be read: too few replicas'],
+  ['put failed x', 1, 'the write failed and had no effect: no quorum'],
+  ['put unknown x', 1, 'the write may or may not have taken effect: no quorum'],
+  ['get unknown', 1, 'the value could not be read: no quorum'],
   [
     'set k v',
     2,
@@ -149,7 +149,7 @@ test('piped commands run in order, and the exit code reflects the worst result',
     expect(await piped(port, 'get failed\nget k\nexit\nget k\n')).toEqual([
       1,
       '  VALUE: v\n',
-      '  ERROR: the value could not be read: too few replicas\n',
+      '  ERROR: the value could not be read: no quorum\n',
     ]);
     const latin = Buffer.from('put k \xe9\n', 'latin1');
     expect(await piped(port, latin)).toEqual([2, '', 'line 1: is not valid UTF-8\n']);

@@ -3,21 +3,24 @@ import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-
 import { stepResult } from '../../../../src/node/messages/client-messages';
 import { NO_VERSION, tombstone } from '../../../../src/node/data/record';
 import { FakeHost } from '../../../support/fake-host';
+import type { RequestContext } from '../../../../src/node/requests/request-context';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });
 
 /** The reply of node 1 to a read for which a quorum returned version 2. */
 function replyOf({ stored = 2, known = 0, replicas = [1], canStamp = true }) {
   const host = new FakeHost(1);
-  const node = {
-    canStamp: () => canStamp,
-    recordOf: () => tombstone(at(stored)),
-    replicasOf: () => replicas,
-  };
+  const context = {
+    host,
+    options: { replicas: 1 },
+    clock: { wall: { isTrusted: () => canStamp } },
+    replica: { peek: () => tombstone(at(stored)) },
+    ring: () => ({ preferenceList: () => replicas.map((address) => ({ address })) }),
+  } as unknown as RequestContext;
   const cache = { known: at(known), reader: 1 };
   const read = { kind: 'clientRead', cluster: 0, client: 1, request: 1, key: 'k', cache } as const;
   const result = stepResult('ok', '', { value: 'value', version: at(2), expiresAt: 100 });
-  return new CacheableReads(host, node, 1, new ReaderTable(host)).replyTo(read, result, 0)!;
+  return new CacheableReads(context, new ReaderTable(host)).replyTo(read, result, 0)!;
 }
 
 test('omits the value only if the client has its version', () => {

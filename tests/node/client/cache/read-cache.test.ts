@@ -4,19 +4,20 @@ import {
   type CacheOptions,
   PREFETCHES_MAX,
 } from '../../../../src/node/client/cache/cache-options';
-import { ReadCache } from '../../../../src/node/client/cache/read-cache';
+import { type CacheableResult, ReadCache } from '../../../../src/node/client/cache/read-cache';
 import { LEASE_TICKS } from '../../../../src/node/client/cache/subscriptions';
 import { stepResult } from '../../../../src/node/messages/client-messages';
-import type { CallResult, ClientCall } from '../../../../src/node/client/cluster-client';
+import type { ClientCall } from '../../../../src/node/client/cluster-client';
 import { NO_VERSION } from '../../../../src/node/data/record';
+import { putCommand } from '../../../../src/node/requests/command';
 
 const NODE = 'n1:1';
 const SESSION = 7;
-const PUT: ClientCall = { kind: 'put', key: 'k', value: 'new', ttlTicks: 0, expiresAt: 0 };
+const PUT: ClientCall = putCommand('k', 'new');
 
 const terms = (session = SESSION, lifetimeTicks = 0) => ({ node: NODE, session, lifetimeTicks });
 
-function found(value: string, timestamp = 1, more: Partial<CallResult> = {}): CallResult {
+function found(value: string, timestamp = 1, more: Partial<CacheableResult> = {}): CacheableResult {
   const result = stepResult('ok', '', { value, version: { ...NO_VERSION, timestamp } });
   return { ...result, cache: terms(), ...more };
 }
@@ -25,7 +26,10 @@ function found(value: string, timestamp = 1, more: Partial<CallResult> = {}): Ca
 class Fixture {
   now = 0;
   readonly cache: ReadCache;
-  readonly calls: { readonly call: ClientCall; readonly done: (result: CallResult) => void }[] = [];
+  readonly calls: {
+    readonly call: ClientCall;
+    readonly done: (result: CacheableResult) => void;
+  }[] = [];
   readonly polls: ClientWatch[] = [];
   readonly results: string[] = [];
   private requests = 0;
@@ -56,7 +60,7 @@ class Fixture {
   }
 
   /** Answers a call in flight; by default, the oldest. */
-  reply(result: CallResult, index = 0): void {
+  reply(result: CacheableResult, index = 0): void {
     this.calls.splice(index, 1)[0]!.done(result);
   }
 

@@ -2,16 +2,13 @@ import { cluster } from '../../../../src/experiment/cluster';
 import type { Address } from '../../../../src/node/base/address';
 import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/node/data/change';
-import type {
-  Accept,
-  AtomicMessage,
-  ChangeResponse,
-} from '../../../../src/node/requests/linearizable/messages';
+import type { Accept, AtomicMessage } from '../../../../src/node/requests/linearizable/messages';
 import { Promises } from '../../../../src/node/replica/promises';
 import type { ReplicaRequest } from '../../../../src/node/messages/store-messages';
 import { type Version, versionAt } from '../../../../src/node/data/record';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
-import { ProductionCluster } from '../../../support/production-cluster';
+import { commandOf, ProductionCluster } from '../../../support/production-cluster';
+import { changeCommand, putCommand, type Result } from '../../../../src/node/requests/command';
 
 const INCREMENT = changeOf({ action: 'increment', operand: '1' });
 const lose = (...messages: string[]): Action => ({ link: { loss: 1 }, messages, for: 400 });
@@ -20,17 +17,17 @@ function start(nodes = 3): ProductionCluster {
   return new ProductionCluster({ nodes }).wait(3);
 }
 
-function change(sim: ProductionCluster, node: Address, what: Change): ChangeResponse {
+function change(sim: ProductionCluster, node: Address, what: Change): Result {
   return sim.await((done) => {
-    sim.active(node)!.router.change({ key: 'k', change: what }, done);
+    sim.submit(node, changeCommand('k', what), done);
   });
 }
 
 /** Starts an increment without waiting for it. The returned list receives its response. */
-function beginIncrement(sim: ProductionCluster, node: Address): ChangeResponse[] {
-  const responses: ChangeResponse[] = [];
+function beginIncrement(sim: ProductionCluster, node: Address): Result[] {
+  const responses: Result[] = [];
   sim.await<undefined>((done) => {
-    sim.active(node)!.router.change({ key: 'k', change: INCREMENT }, (r) => responses.push(r));
+    sim.submit(node, changeCommand('k', INCREMENT), (r) => responses.push(r));
     done(undefined);
   });
   return responses;
@@ -39,7 +36,7 @@ function beginIncrement(sim: ProductionCluster, node: Address): ChangeResponse[]
 const replicasOf = (sim: ProductionCluster) =>
   sim.active(1)!.node.replicasOf('k', 3) as [Address, Address, Address];
 const acceptorOf = (sim: ProductionCluster, node: Address) =>
-  sim.active(node)!.node.atomic!.acceptor;
+  sim.active(node)!.store.linearizable!.coordinator.acceptor;
 
 test('uncontended puts and reads need no round of consensus', () => {
   const sim = start().inject({ link: { loss: 1 }, messages: ['keyPrepare'] });
@@ -51,14 +48,14 @@ test('uncontended puts and reads need no round of consensus', () => {
 
 test('increments of one key from all nodes are batched, and each gets its own sum', () => {
   const sim = start();
-  const responses = sim.await<ChangeResponse[]>((done) => {
-    const all: ChangeResponse[] = [];
+  const responses = sim.await<Result[]>((done) => {
+    const all: Result[] = [];
     for (let i = 0; i < 600; i++)
-      sim.active((i % 3) + 1)!.router.change({ key: 'k', change: INCREMENT }, (response) => {
+      sim.submit((i % 3) + 1, changeCommand('k', INCREMENT), (response) => {
         if (all.push(response) === 600) done(all);
       });
   });
-  const sums = responses.map(({ result }) => Number(result?.number)).sort((a, b) => a - b);
+  const sums = responses.map(({ number }) => Number(number)).sort((a, b) => a - b);
   expect(sums).toEqual(Array.from({ length: 600 }, (_, i) => i + 1));
   expect(new Set(responses.map(({ version }) => version.counter)).size).toBeLessThan(6);
 });
@@ -72,16 +69,15 @@ test.each([1, 2, 3])('contention causes no errors with skewed clocks and n%i dow
     const found: string[] = [];
     let left = 400;
     const next = (i: number) => {
-      const { router } = sim.active(nodes[i % 3]!)!;
       const onEnd = ({ reason }: { readonly reason: string }) => {
-        if (reason !== '' && reason !== 'no such key') found.push(reason);
+        if (reason !== '') found.push(reason);
         if (--left === 0) done(found);
         else if (i + 8 < 400) next(i + 8);
       };
       const operation = (['put', 'read', 'put', 'delete', 'put', 'increment', 'put'] as const)[
         i % 7
       ]!;
-      router.submit({ operation, key: 'k', value: '1' }, onEnd);
+      sim.submit(nodes[i % 3]!, commandOf(operation, 'k', '1'), onEnd);
     };
     for (let i = 0; i < 8; i++) next(i);
   });
@@ -95,7 +91,7 @@ test('competing coordinators cause no errors', () => {
   const responses = [beginIncrement(sim, second), beginIncrement(sim, third)];
   // The rounds overlap, because no accept arrives before both have begun.
   sim.inject({ ...lose('keyAccept'), for: 3_000 }).wait(5);
-  expect(responses.map(([first]) => first?.result?.number).sort()).toEqual(['1', '2']);
+  expect(responses.map(([first]) => first?.number).sort()).toEqual(['1', '2']);
 });
 
 test('a stream of puts does not starve a change from a node with a slow clock', () => {
@@ -103,16 +99,16 @@ test('a stream of puts does not starve a change from a node with a slow clock', 
   const [primary] = replicasOf(sim);
   const spare = [1, 2, 3, 4].find((node) => !replicasOf(sim).includes(node))!;
   sim.inject({ clock: { nodes: [spare] }, stepTicks: -2_000 });
-  const responses = sim.await<ChangeResponse[]>((done) => {
-    const all: ChangeResponse[] = [];
+  const responses = sim.await<Result[]>((done) => {
+    const all: Result[] = [];
     const put = () => {
       if (all.length > 0) done(all);
-      else sim.active(primary)!.router.submit({ operation: 'put', key: 'k', value: '1' }, put);
+      else sim.submit(primary, putCommand('k', '1'), put);
     };
     put();
-    sim.active(spare)!.router.change({ key: 'k', change: INCREMENT }, (r) => all.push(r));
+    sim.submit(spare, changeCommand('k', INCREMENT), (r) => all.push(r));
   });
-  expect(responses).toMatchObject([{ outcome: 'ok', result: { number: '2' } }]);
+  expect(responses).toMatchObject([{ outcome: 'ok', number: '2' }]);
 });
 
 test('an increment is applied once if its coordinator crashes before it responds', () => {
@@ -123,7 +119,7 @@ test('an increment is applied once if its coordinator crashes before it responds
     .wait(0.1)
     .inject({ crash: { nodes: [primary] } })
     .wait(4);
-  expect(responses.map(({ result }) => result?.number)).toEqual(['1']);
+  expect(responses.map(({ number }) => number)).toEqual(['1']);
   expect(sim.request(second, 'read', 'k')).toBe('1');
 });
 
@@ -151,7 +147,7 @@ describe('the receipts of a key that has been changed many times', () => {
 
   test('survive a duplicate of an accept', () => {
     const sim = withReceipts().inject({ ...lose('keyAccepted'), for: 100 });
-    expect(change(sim, 1, INCREMENT).result?.number).toBe('141');
+    expect(change(sim, 1, INCREMENT).number).toBe('141');
     for (const node of [1, 2, 3])
       expect(acceptorOf(sim, node).heldReceiptsOf('k')!.list).toHaveLength(127);
   });
@@ -233,10 +229,10 @@ test('a finished round leaves no promise on disk and no timer', () => {
   const sim = start();
   change(sim, 1, INCREMENT);
   sim.wait(20);
-  const timers = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.node.atomic!, 'onTimer'));
+  const timers = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.store, 'onTimer'));
   sim.wait(1);
   const names = timers.flatMap(({ mock }) => mock.calls.map(([{ name }]) => name));
-  expect(names).not.toContain('consensusSweep');
+  expect(names).not.toContain('requestTimer');
   const onRecovered = jest.spyOn(Promises.prototype, 'onRecovered');
   sim.inject({ crash: { nodes: [1, 2, 3] }, restartAfter: 100 }).wait(4);
   const recovered = [...onRecovered.mock.calls];
@@ -327,9 +323,9 @@ describe('a delayed message', () => {
 
   test('with a command is refused once its receipt may have been purged', () => {
     const { sim, earlier } = withDeletedKey();
-    const retry = { type: 'change', key: 'k', change: INCREMENT, isRetry: true } as const;
-    const response = sim.wait(20).await<ChangeResponse>((done) => {
-      sim.active(1)!.node.atomic!.operations.submit({ ...retry, stamp: earlier }, done);
+    const retry = { ...changeCommand('k', INCREMENT), isRetry: true };
+    const response = sim.wait(20).await<Result>((done) => {
+      sim.submit(1, { ...retry, stamp: earlier }, done);
     });
     expect(response).toMatchObject({ outcome: 'unknown', reason: 'stale' });
     expect(sim.request(1, 'read', 'k')).toBe('no such key');
@@ -341,7 +337,7 @@ test('promises stop piling up while rounds fail, and writes resume afterward', (
   const increment = (prefix: string, keys: number) => {
     sim.await<undefined>((done) => {
       for (let i = 0; i < keys; i++)
-        sim.active(1)!.router.change({ key: prefix + String(i), change: INCREMENT }, jest.fn());
+        sim.submit(1, changeCommand(prefix + String(i), INCREMENT), jest.fn());
       done(undefined);
     });
   };
@@ -350,7 +346,7 @@ test('promises stop piling up while rounds fail, and writes resume afterward', (
   increment('late', 100);
   expect(acceptorOf(sim.wait(0.5), 1).promises.size).toBe(10_000);
   expect(acceptorOf(sim.wait(15), 1).promises.size).toBe(0);
-  expect(change(sim, 1, INCREMENT).result?.number).toBe('1');
+  expect(change(sim, 1, INCREMENT).number).toBe('1');
 });
 
 test('a key that a fast clock has seen expire does not reappear', () => {
@@ -418,8 +414,8 @@ test('fencing tokens grow across deletions, nodes and clock skew', () => {
   const lock = changeOf({ condition: 'absent', action: 'set', operand: 'me', returns: 'token' });
   const tokens = replicasOf(sim).map((node, i) => {
     sim.inject({ clock: { nodes: [node] }, stepTicks: -2_000 * i });
-    const token = BigInt(change(sim, node, lock).result!.number);
-    expect(change(sim, node, lock).result).toMatchObject({ status: 'unmet', number: '' });
+    const token = BigInt(change(sim, node, lock).number);
+    expect(change(sim, node, lock)).toMatchObject({ status: 'unmet', number: '' });
     sim.request(node, 'delete', 'k');
     return token;
   });
@@ -428,7 +424,7 @@ test('fencing tokens grow across deletions, nodes and clock skew', () => {
 
 test('a change of a missing key that does nothing leaves no tombstone', () => {
   const sim = start();
-  expect(change(sim, 1, changeOf({ condition: 'present' })).result?.status).toBe('unmet');
+  expect(change(sim, 1, changeOf({ condition: 'present' })).status).toBe('unmet');
   expect(sim.wait(1).active(1)!.node.recordOf('k')).toBeUndefined();
 });
 
@@ -438,7 +434,7 @@ test('at the memory limit, only changes that add data fail', () => {
   const append = changeOf({ action: 'append', operand: 'x'.repeat(1_000) });
   const reasons = Array.from({ length: 5 }, () => change(sim, 1, append).reason);
   expect([reasons[0], reasons[4]]).toEqual(['', 'out of memory']);
-  expect(change(sim, 1, changeOf({ action: 'delete' })).result?.existed).toBe(true);
+  expect(change(sim, 1, changeOf({ action: 'delete' })).existed).toBe(true);
 });
 
 test('changes are refused if the settings rule them out', () => {
@@ -478,13 +474,9 @@ test('a rolling upgrade enables changes after the last node, and then refuses ol
   }
   old.delete(3);
   restart(3);
-  expect([1, 2, 3].map((node) => change(sim, node, INCREMENT).result?.number)).toEqual([
-    '3',
-    '4',
-    '5',
-  ]);
+  expect([1, 2, 3].map((node) => change(sim, node, INCREMENT).number)).toEqual(['3', '4', '5']);
   old.add(3);
   restart(3);
   expect(sim.active(1)!.identityStore.peers.isConnected(3)).toBe(false);
-  expect(change(sim, 1, INCREMENT).result?.number).toBe('6');
+  expect(change(sim, 1, INCREMENT).number).toBe('6');
 });

@@ -2,6 +2,8 @@ import { recordBytes } from '../../../../src/node/data/record-size';
 import { ReplyCache } from '../../../../src/node/replica/reply-cache';
 import { FullNodes } from '../../../support/full-nodes';
 import { recordOf } from '../../../support/store-world';
+import { RetryMemory } from '../../../../src/node/replica/retry-memory';
+import { ExpiringTable } from '../../../../src/node/replica/expiring-table';
 
 const VALUE = 'v'.repeat(10_000);
 const RECORD = recordBytes('k10', { value: VALUE });
@@ -99,11 +101,17 @@ test('finished operations do not wait for a dead replica beyond their allowance'
   expect([world.store(1).operations, world.store(2).operations]).toEqual([2, 1]);
 });
 
-test('the reply cache is bounded in bytes', () => {
-  const replies = new ReplyCache(() => 1_000_000, 4_000_000);
-  const all = Array.from({ length: 9 }, (_, request) => ({ client: 1, request }));
-  for (const reply of all) replies.add(reply);
-  expect(all.filter((reply) => replies.get(reply) !== undefined)).toHaveLength(3);
+test('the tables that detect retries share 15% of the memory limit', () => {
+  const memory = new RetryMemory({ maxMemoryBytes: 100_000_000 });
+  const replies = new ReplyCache(() => 1_000_000, memory);
+  const ids = new ExpiringTable<true>({ monotonicNow: () => 0 }, memory, 1);
+  for (let request = 1; request <= 40; request++) {
+    replies.add({ client: 1, request });
+    ids.set(String(request), true, 1_000_000);
+    expect(replies.bytes + ids.bytes).toBeLessThanOrEqual(15_000_000);
+  }
+  expect([replies.get({ client: 1, request: 40 })?.request, ids.get('40')]).toEqual([40, true]);
+  expect(replies.bytes + ids.bytes).toBeGreaterThan(7_500_000);
 });
 
 test('hints and requested copies are sent in bounded bursts', () => {

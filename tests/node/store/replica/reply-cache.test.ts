@@ -11,14 +11,16 @@ const MEGABYTE = 1024 * 1024;
 
 /** Caches `count` replies of the given size and reports which requests were evicted. */
 function remembering(count: number, characters: number) {
-  const replies = new ReplyCache<Reply>((reply) => reply.characters);
   const forgotten: number[] = [];
-  for (let request = 1; request <= count; request++) {
-    const client = request % 3;
-    for (const old of replies.add({ client, request, characters }) ?? []) {
-      forgotten.push(old.request);
-    }
-  }
+  const replies = new ReplyCache<Reply>(
+    (reply) => reply.characters,
+    undefined,
+    (evicted) => {
+      for (const { request } of evicted) forgotten.push(request);
+    },
+  );
+  for (let request = 1; request <= count; request++)
+    replies.add({ client: request % 3, request, characters });
   const isKnown = (request: number) => replies.get({ client: request % 3, request }) !== undefined;
   return { isKnown, forgotten };
 }
@@ -29,7 +31,7 @@ test('recent replies are kept', () => {
   expect([isKnown(1), isKnown(2 * MANY - 1)]).toEqual([true, true]);
 });
 
-test('older replies are evicted and returned to the caller', () => {
+test('older replies are evicted and reported', () => {
   const { isKnown, forgotten } = remembering(2 * MANY, 100);
   expect(forgotten.sort((a, b) => a - b)).toEqual(Array.from({ length: MANY }, (_, i) => i + 1));
   expect([isKnown(MANY), isKnown(MANY + 1)]).toEqual([false, true]);

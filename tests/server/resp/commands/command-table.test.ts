@@ -244,27 +244,27 @@ describe('keys and values', () => {
 
 describe('errors say whether a write took effect', () => {
   test.each([
-    ['SET failed 1', 'UNAVAILABLE the write failed and had no effect: too few replicas'],
-    ['SET unknown 1', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
-    ['DEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
-    ['INCR failed', 'UNAVAILABLE the write failed and had no effect: too few replicas'],
-    ['GETDEL unknown', 'UNKNOWN the write may or may not have taken effect: too few replicas'],
-    ['GET unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
-    ['MGET a unknown', 'UNAVAILABLE the value could not be read: too few replicas'],
-    ['EXISTS a failed', 'UNAVAILABLE the value could not be read: too few replicas'],
-    ['TTL failed', 'UNAVAILABLE the value could not be read: too few replicas'],
+    ['SET failed 1', 'UNAVAILABLE the write failed and had no effect: no quorum'],
+    ['SET unknown 1', 'UNKNOWN the write may or may not have taken effect: no quorum'],
+    ['DEL unknown', 'UNKNOWN the write may or may not have taken effect: no quorum'],
+    ['INCR failed', 'UNAVAILABLE the write failed and had no effect: no quorum'],
+    ['GETDEL unknown', 'UNKNOWN the write may or may not have taken effect: no quorum'],
+    ['GET unknown', 'UNAVAILABLE the value could not be read: no quorum'],
+    ['MGET a unknown', 'UNAVAILABLE the value could not be read: no quorum'],
+    ['EXISTS a failed', 'UNAVAILABLE the value could not be read: no quorum'],
+    ['TTL failed', 'UNAVAILABLE the value could not be read: no quorum'],
     [
       'DEL a unknown1 b failed1 unknown2',
       'UNKNOWN the write may or may not have taken effect for "unknown1" "unknown2"; these keys were not changed: "failed1"; ' +
-        'the write succeeded for all other keys. Cause: too few replicas',
+        'the write succeeded for all other keys. Cause: no quorum',
     ],
     [
       'MSET a 1 failed1 2',
-      'PARTIAL these keys were not changed: "failed1"; the write succeeded for all other keys. Cause: too few replicas',
+      'PARTIAL these keys were not changed: "failed1"; the write succeeded for all other keys. Cause: no quorum',
     ],
     [
       'MSET failed1 1 failed2 2',
-      'UNAVAILABLE these keys were not changed: "failed1" "failed2". Cause: too few replicas',
+      'UNAVAILABLE these keys were not changed: "failed1" "failed2". Cause: no quorum',
     ],
   ])('%s', async (line, expected) => {
     expect(await answers([line], new FailingStore())).toBe(`-${expected}\r\n`);

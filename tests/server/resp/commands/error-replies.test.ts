@@ -1,17 +1,17 @@
-import type { StoreResult } from '../../../../src/server/key-value-store';
 import {
+  type Ending,
   readError,
   writeError,
   multiWriteError,
 } from '../../../../src/server/resp/commands/error-replies';
 
-const FULL = { outcome: 'failed', reason: 'out of memory' } as const;
-const UNCERTAIN: StoreResult = { ...FULL, outcome: 'unknown' };
+const FULL = { outcome: 'fail', reason: 'out of memory' } as const;
+const UNCERTAIN: Ending = { ...FULL, outcome: 'unknown' };
 
-test.each<[string, StoreResult[]]>([
+test.each<[string, Ending[]]>([
   ['OOM', [FULL]],
   ['OOM', [FULL, FULL]],
-  ['PARTIAL', [FULL, { outcome: 'ok', value: '' }]],
+  ['PARTIAL', [FULL, { outcome: 'ok', reason: '' }]],
   ['UNKNOWN', [UNCERTAIN]],
   ['UNKNOWN', [FULL, UNCERTAIN]],
 ])('OOM is only for writes that had no effect: %s for %j', (code, answers) => {
@@ -21,7 +21,7 @@ test.each<[string, StoreResult[]]>([
 
 test('clock skew points to /healthz', () => {
   for (const reply of [readError, writeError]) {
-    expect(reply({ outcome: 'failed', reason: 'clock skew' })).toMatch(/^-UNAVAILABLE .*\/healthz/);
+    expect(reply({ outcome: 'fail', reason: 'clock skew' })).toMatch(/^-UNAVAILABLE .*\/healthz/);
   }
 });
 
@@ -33,7 +33,7 @@ test('an error names at most 1,000 keys', () => {
 
 test.each([
   ['cache with vector clocks', 'ERR'],
-  ['too few replicas', 'UNAVAILABLE'],
+  ['no quorum', 'UNAVAILABLE'],
 ])('a read that fails with "%s" has the error code %s', (reason, code) => {
-  expect(readError({ outcome: 'failed', reason })).toMatch(new RegExp(`^-${code} `));
+  expect(readError({ outcome: 'fail', reason })).toMatch(new RegExp(`^-${code} `));
 });

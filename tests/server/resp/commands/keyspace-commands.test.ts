@@ -17,9 +17,9 @@ class PagedStore extends FailingStore {
     setImmediate(done, keys && { keys, next: (from + 1) % this.pages.length });
   }
 
-  override remove(...args: Parameters<InMemoryStore['remove']>): void {
+  override write(...args: Parameters<InMemoryStore['write']>): void {
     setTimeout(() => {
-      super.remove(...args);
+      super.write(...args);
     });
   }
 }
@@ -43,7 +43,7 @@ test('FLUSHDB scans each page once, and blocks later commands until it ends', as
 test.each([
   [[undefined], /^-UNAVAILABLE the flush stopped after deleting 0 .* too few nodes/],
   [[['a'], undefined], /^-PARTIAL the flush stopped after deleting 1 .* too few nodes/],
-  [[['failed', 'a'], []], /^-PARTIAL the flush stopped after deleting 1 .* too few replicas/],
+  [[['failed', 'a'], []], /^-PARTIAL the flush stopped after deleting 1 .* no quorum/],
   [[['failed', 'unknown']], /^-UNKNOWN the flush stopped after deleting at least 0 /],
 ])('FLUSHDB reports its effect if it fails on the pages %j', async (pages, expected) => {
   expect((await replies(new PagedStore(pages), 'SET a 1', 'FLUSHDB'))[1]).toMatch(expected);

@@ -1,0 +1,144 @@
+/**
+ * What a client asks of one key, and what it is told. Redis, gRPC, the client library and simulated
+ * clients all use these two types.
+ */
+
+import { type Change, changeOf, type ChangeResult } from '../data/change';
+import { NO_VERSION, type StoredRecord, type Version } from '../data/record';
+import type {
+  OperationName,
+  OperationOptions,
+  Outcome,
+  Reason,
+  RequestId,
+  SiblingSet,
+} from '../messages/store-messages';
+
+export interface Command {
+  /**
+   * The operation that `change` amounts to, or `change` if it has no name. The eventual engine
+   * executes only `read`, `put`, `delete`, `create` and `update`.
+   */
+  readonly operation: OperationName | 'change';
+  readonly key: string;
+  readonly change: Change;
+  /** With vector clocks, the context of the read that the write is based on. */
+  readonly context?: StoredRecord | undefined;
+  /**
+   * A gRPC client's request ID, of up to 64 bytes. Commands with the same ID, key and change are
+   * attempts of one request.
+   */
+  readonly id?: string | undefined;
+  /**
+   * The write's stamp, if the client keeps it for its retries. A stamp from outside the cluster has
+   * storage ID 0.
+   */
+  readonly stamp?: Version | undefined;
+  /** Whether the client has sent the write with this stamp before. */
+  readonly isRetry?: boolean | undefined;
+  /** The client's number for the request, under which it appears in the history. */
+  readonly request?: RequestId | undefined;
+  /** Passed to the eventual engine's coordinator unchanged, such as a quorum size. */
+  readonly options?: OperationOptions | undefined;
+}
+
+/** The fields of `ChangeResult` are meaningful only if the outcome is `ok`. */
+export interface Result extends ChangeResult {
+  /** `ok` means that the command was executed, even if the key is missing or a condition was not met. */
+  readonly outcome: Outcome;
+  readonly reason: Reason;
+  /** The version that was read or written. After `stale`, the version that a new stamp must exceed. */
+  readonly version: Version;
+  /** The expiry time of the value that was read, on the wall clock; 0 if there is none. */
+  readonly expiresAt: number;
+  /** For a read under vector clocks, all of the key's values; `previous` is the newest. */
+  readonly siblings: SiblingSet | undefined;
+}
+
+export type Done = (result: Result) => void;
+
+/** A read is a change that keeps the key as it is and returns its value. */
+export const READ = changeOf({ returns: 'previous' });
+export const DELETE = changeOf({ action: 'delete', condition: 'present' });
+/** The result of a put, which reveals nothing about the key, and of a read that finds nothing. */
+export const APPLIED: ChangeResult = {
+  status: 'applied',
+  existed: false,
+  previous: '',
+  number: '',
+};
+export const NOT_FOUND: ChangeResult = { ...APPLIED, status: 'unmet' };
+
+export function readCommand(key: string): Command {
+  return { operation: 'read', key, change: READ };
+}
+
+/** @param time a TTL (`after`) or a wall-clock time (`at`); 0 if the value never expires */
+export function putCommand(
+  key: string,
+  value: string,
+  time = 0,
+  expiry: 'after' | 'at' = 'at',
+  context?: StoredRecord,
+): Command {
+  const change = changeOf({
+    action: 'set',
+    operand: value,
+    expiry: time === 0 ? 'never' : expiry,
+    time,
+  });
+  return { operation: 'put', key, change, context };
+}
+
+export function deleteCommand(key: string, context?: StoredRecord): Command {
+  return { operation: 'delete', key, change: DELETE, context };
+}
+
+export function changeCommand(key: string, change: Change, id?: string): Command {
+  return { operation: 'change', key, change, id };
+}
+
+/** Whether a write has a timestamp from outside the cluster, which it must keep. */
+export function isExternal({ stamp }: Command): boolean {
+  return stamp?.storageId === NO_VERSION.storageId;
+}
+
+/** When the value that a change sets expires, on the wall clock; 0 if it never does. */
+export function expiryTimeOf({ expiry, time }: Change, now: number): number {
+  if (expiry === 'after') return Math.min(now + time, Number.MAX_SAFE_INTEGER);
+  return expiry === 'at' ? time : 0;
+}
+
+export function success(
+  { status, existed, previous, number }: ChangeResult,
+  version: Version,
+  expiresAt = 0,
+  siblings?: SiblingSet,
+): Result {
+  return {
+    outcome: 'ok',
+    reason: '',
+    version,
+    expiresAt,
+    siblings,
+    status,
+    existed,
+    previous,
+    number,
+  };
+}
+
+export function failure(outcome: Outcome, reason: Reason, version = NO_VERSION): Result {
+  return { ...success(NOT_FOUND, version), outcome, reason };
+}
+
+/**
+ * The rule for uncertain outcomes: a failure is definite only if no attempt of the write can have
+ * taken effect, or can still do so.
+ */
+export function withUncertainty<R extends { readonly outcome: Outcome }>(
+  result: R,
+  mayBeApplied: boolean,
+): R {
+  return mayBeApplied && result.outcome === 'fail' ? { ...result, outcome: 'unknown' } : result;
+}

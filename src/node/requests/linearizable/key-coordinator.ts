@@ -1,0 +1,107 @@
+/** Coordinates the commands that nodes forward to this one, with a queue for each busy key. */
+
+import type { Address } from '../../base/address';
+import { isSameVersion } from '../../data/record';
+import { Attempts, requestIdOf } from '../attempts';
+import type { Done } from '../command';
+import type { RequestContext } from '../request-context';
+import { Acceptor } from './acceptor';
+import { FastPath } from './fast-path';
+import { KeyQueue, type QueueContext } from './key-queue';
+import type { AcceptorReply, KeyCommand, KeyResponse } from './messages';
+
+export class KeyCoordinator {
+  readonly acceptor: Acceptor;
+  readonly fastPath: FastPath;
+  private readonly context: QueueContext;
+  private readonly queues = new Map<string, KeyQueue>();
+  private readonly attempts: Attempts;
+  private isSweepScheduled = false;
+
+  constructor(node: RequestContext) {
+    const context = { ...node, scheduleSweep: this.scheduleSweep.bind(this) };
+    this.fastPath = new FastPath(context);
+    this.acceptor = new Acceptor(context);
+    this.attempts = new Attempts(node.replica.retryMemory);
+    this.context = {
+      ...context,
+      fastPath: this.fastPath,
+      rounds: new Map(),
+      floorOf: (key) => this.acceptor.promises.floorOf(key),
+      heldReceiptsOf: (key) => this.acceptor.heldReceiptsOf(key),
+      onIdle: (key) => this.queues.delete(key),
+    };
+  }
+
+  onCommand(from: Address, command: KeyCommand): void {
+    const { host, clock } = this.context;
+    const { stamp, key, type, isRetry } = command;
+    const respond: Done = ({
+      outcome,
+      reason,
+      version,
+      expiresAt,
+      status,
+      existed,
+      previous,
+      number,
+    }) => {
+      const result = outcome === 'ok' ? { status, existed, previous, number } : undefined;
+      const response: KeyResponse = {
+        kind: 'keyResponse',
+        stamp,
+        outcome,
+        reason,
+        version,
+        expiresAt,
+        result,
+      };
+      host.send(from, response);
+    };
+    clock.observe(stamp);
+    this.attempts.run(
+      requestIdOf(stamp),
+      type === 'read' ? type : isRetry ? 'retry' : 'first',
+      respond,
+      (done) => {
+        this.queueOf(key).add(command, done);
+      },
+    );
+  }
+
+  onReply(from: Address, reply: AcceptorReply): void {
+    const round = this.context.rounds.get(reply.ballot.counter);
+    if (round !== undefined && isSameVersion(round.prepare.ballot, reply.ballot))
+      round.onReply(from, reply);
+  }
+
+  /** Restarts the rounds that use the previous ring version. */
+  onRing(): void {
+    for (const round of [...this.context.rounds.values()]) round.check();
+  }
+
+  private sweep(): void {
+    const { acceptor, queues } = this;
+    this.isSweepScheduled = false;
+    for (const queue of [...queues.values()]) queue.sweep();
+    acceptor.sweep((key) => {
+      this.queueOf(key).settle();
+    });
+    if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
+  }
+
+  private queueOf(key: string): KeyQueue {
+    const known = this.queues.get(key);
+    if (known !== undefined) return known;
+    const queue = new KeyQueue(this.context, key);
+    this.queues.set(key, queue);
+    this.scheduleSweep();
+    return queue;
+  }
+
+  private scheduleSweep(): void {
+    if (this.isSweepScheduled) return;
+    this.isSweepScheduled = true;
+    this.context.after(this.context.sweepTicks, this.sweep.bind(this));
+  }
+}
