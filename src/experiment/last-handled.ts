@@ -4,8 +4,11 @@ import { nodeName } from '../node/base/address';
 import type { Catalog } from '../node/base/message';
 import type { EventSink, EventView } from '../node/base/events';
 
+/** The kinds of event for which a node's handler is called. */
+export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'];
+
 export class LastHandled implements EventSink {
-  readonly kinds = ['started', 'delivered', 'timer', 'stored', 'command'];
+  readonly kinds = HANDLER_KINDS;
   private readonly types: ReadonlyMap<number, string>;
   /** A copy of the latest event's fields. It is formatted only on demand, because that is slow. */
   private readonly last = {

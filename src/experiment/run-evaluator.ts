@@ -96,7 +96,7 @@ function evaluateGrade(grade: Grade): RunEvaluation {
     const reason = `${row.points} of ${row.of} points: ${expected}; found ${found}`;
     const verb = 'lost points';
     const line = `${name}: ${reason}`;
-    return [{ name, verb, reason, line, isUndecided: false, isExplainable: false, index }];
+    return [{ name, verb, reason, line, isUndecided: false, isExplainable: true, index }];
   });
   return {
     grade,

@@ -9,23 +9,27 @@ import { SinkRegistry } from '../checks/sink-registry';
 import { type ReadResult, ReadsAreMonotone } from '../checks/store/reads-are-monotone';
 import { SiblingTracker } from '../checks/trackers/sibling-tracker';
 import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
-import type { SimulationEvent } from '../../history/event';
+import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mayReadStale } from '../../scenario/parts/client-cache';
-import type { EventSink } from '../../node/base/events';
+import { EVENT_LEVELS } from '../../history/history';
+import type { EventSink, EventView } from '../../node/base/events';
 import type { Version } from '../../node/data/record';
 import { KeyHolders } from './consistency/key-holders';
 import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
 import type { Explainer, RenderedExplanation } from './types';
-import { Explanation } from './explanation';
+import { Explanation, keyOf, type Scope } from './explanation';
+import { CombinedExplainer } from './combined-explainer';
+import { KeyStory } from './consistency/key-story';
+import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
-import { explainerFor, roundsToKeep } from './select-explainer';
+import { explainerFor, outcomeExplainer, roundsToKeep } from './select-explainer';
 import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 import { AtomicOutcomeExplainer } from './operations/atomic-outcome';
-import { CustomStoreExplainer } from './operations/custom-store';
+import { CustomStoreExplainer, LatestWriteFinder } from './operations/custom-store';
 
 /**
  * A request to replay the scenario with the given event listeners attached. The replay stops when
@@ -42,59 +46,123 @@ export interface Pass {
  */
 export type Passes<T> = Generator<Pass, T, RunRecord>;
 
+/** What a failed check adds to the explanation of its first event. */
+export interface Evidence {
+  /** IDs of the other events that the check cites. */
+  readonly cited: readonly number[];
+  /** ID of a later event up to which the explanation follows the run. */
+  readonly last?: number | undefined;
+}
+
 /** Explains the event with this id. If there is no such event, returns the run's event count. */
 export function* explainEvent(
   scenario: Scenario,
   id: number,
+  { cited, last }: Evidence = { cited: [] },
 ): Passes<RenderedExplanation | { readonly events: number }> {
-  const ledger = new StaleReadDetector(earlyExpiryTicks(scenario));
-  const purges = new SinkRegistry(scenario.cluster).purgeTracker();
-  const earlierReads = new Map<number, ReadResult>();
-  const reads = new ReadsAreMonotone(purges, (read, earlier) => {
-    if (read === id) earlierReads.set(read, earlier);
-  });
-  const siblings = new SiblingTracker(earlyExpiryTicks(scenario));
-  const ancestry = yield* firstPass(scenario, id, [ledger, purges, reads, siblings]);
+  const reads = new ReadFindings(scenario, id);
+  const found: SimulationEvent[] = [];
+  const on = (view: EventView) => {
+    if (view.id < id && cited.includes(view.id)) found.push(toSimulationEvent(view));
+  };
+  const sinks = [...reads.sinks, { kinds: cited.length === 0 ? [] : EVENT_LEVELS.messages, on }];
+  const ancestry = yield* firstPass(scenario, id, sinks);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
-  const stale = ledger.staleReads.find((read) => read.event === id);
-  if (scenario.cluster.customStore && (event.kind === 'answered' || event.kind === 'completed'))
-    return yield* explainWith(scenario, event, ancestry, new CustomStoreExplainer(event, stale));
-  const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, id) : undefined;
-  const isAtomic = scenario.cluster.store?.atomic === true && hit === undefined;
-  if (isAtomic && (event.kind === 'answered' || event.kind === 'completed'))
-    return yield* explainWith(scenario, event, ancestry, new AtomicOutcomeExplainer(event));
-  const earlier = earlierReads.get(id);
-  const wrong = siblings.wrongReads.find((read) => read.event === id);
-  const hasSiblings = scenario.cluster.store?.clock === 'vector';
+  // The evidence of a check can span several violations, so keep only the events on the same key.
+  const key = keyOf(event) ?? keyOf(found.find((each) => each.id === cited[0]));
+  const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
+  const specific = yield* explainWrongRead(scenario, event, reads);
+  const explainers = [specific ?? (yield* explainOutcome(scenario, ancestry))];
+  if (isOperationEnd(event) && scenario.cluster.store?.clock === 'vector')
+    explainers.push(new SiblingsExplainer(event));
+  if (specific === undefined && (earlier.length > 0 || last !== undefined))
+    explainers.push(new KeyStory(key, earlier, earlier[0]?.id ?? id));
+  const explainer = new CombinedExplainer(explainers);
+  return yield* explainWith(scenario, event, ancestry, explainer, { last, key, earlier });
+}
+
+/** What the consistency checks find about an event, if it is the end of a read. */
+class ReadFindings {
+  readonly sinks: readonly EventSink[];
+  /** An earlier read that returned a newer version. */
+  earlier: ReadResult | undefined;
+  private readonly ledger: StaleReadDetector;
+  private readonly siblings: SiblingTracker;
+
+  constructor(
+    scenario: Scenario,
+    private readonly id: number,
+  ) {
+    const purges = new SinkRegistry(scenario.cluster).purgeTracker();
+    const monotone = new ReadsAreMonotone(purges, (read, earlier) => {
+      if (read === id) this.earlier = earlier;
+    });
+    this.ledger = new StaleReadDetector(earlyExpiryTicks(scenario));
+    this.siblings = new SiblingTracker(earlyExpiryTicks(scenario));
+    this.sinks = [this.ledger, purges, monotone, this.siblings];
+  }
+
+  get stale() {
+    return this.ledger.staleReads.find((read) => read.event === this.id);
+  }
+
+  get wrong() {
+    return this.siblings.wrongReads.find((read) => read.event === this.id);
+  }
+}
+
+/** Returns the explainer for a read that was cached, stale or otherwise wrong. */
+function* explainWrongRead(
+  scenario: Scenario,
+  event: SimulationEvent,
+  { stale, wrong, earlier }: ReadFindings,
+): Passes<Explainer | undefined> {
+  if (!isOperationEnd(event)) return undefined;
+  const { store, customStore } = scenario.cluster;
+  if (customStore !== undefined) {
+    if (stale === undefined) return undefined;
+    const { supersededBy } = stale;
+    const write = supersededBy === 0 ? undefined : yield* findOperationEnd(scenario, supersededBy);
+    return new CustomStoreExplainer(event, write, stale);
+  }
+  const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, event.id) : undefined;
+  if (store?.atomic === true && hit === undefined) return undefined;
   // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
-  let newer = (hasSiblings ? wrong?.write : stale?.supersededBy) ?? 0;
-  if (newer === 0 && earlier !== undefined)
-    newer = yield* findWrite((event as OperationEndEvent).key, earlier.version);
+  let newer = (store?.clock === 'vector' ? wrong?.write : stale?.supersededBy) ?? 0;
+  if (newer === 0 && earlier !== undefined) newer = yield* findWrite(event.key, earlier.version);
   if (newer === 0 && wrong?.winner !== undefined) {
     const lost = yield* findOperationEnd(scenario, wrong.write);
-    const winner = yield* findOperationEnd(scenario, wrong.winner);
-    const update = new LostUpdateExplainer(event as OperationEndEvent, lost, winner);
-    return yield* explainWith(scenario, event, ancestry, update);
+    return new LostUpdateExplainer(event, lost, yield* findOperationEnd(scenario, wrong.winner));
   }
-  if (hit !== undefined) {
-    const write = newer === 0 ? undefined : yield* findOperationEnd(scenario, newer);
-    return yield* explainWith(scenario, event, ancestry, new CachedReadExplainer(hit, write));
+  const write = newer === 0 ? undefined : yield* findOperationEnd(scenario, newer);
+  if (hit !== undefined) return new CachedReadExplainer(hit, write);
+  if (write === undefined && earlier === undefined) return undefined;
+  const hints = yield* collectHints(scenario, event.key);
+  const missed = write ? new StaleReadExplainer(event, write, hints) : outcomeExplainer(event, hints);
+  if (earlier === undefined) return missed;
+  const read = yield* findOperationEnd(scenario, earlier.event);
+  return new ReadRegressionExplainer(read, missed, hints);
+}
+
+/** Returns the explainer for any other event. */
+function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Passes<Explainer> {
+  const event = ancestry.event!;
+  const { store, customStore } = scenario.cluster;
+  if (isOperationEnd(event) && customStore !== undefined) {
+    const latest = new LatestWriteFinder(event);
+    // An earlier write has no bearing on a timeout.
+    if (event.outcome !== 'unknown') yield* firstPass(scenario, event.id, [latest]);
+    return new CustomStoreExplainer(event, latest.write, undefined);
   }
-  const hintTracker = 'key' in event ? yield* collectHints(scenario, event.key) : undefined;
-  let explainer =
-    newer === 0
-      ? explainerFor(scenario, ancestry, hintTracker)
-      : new StaleReadExplainer(
-          event as OperationEndEvent,
-          yield* findOperationEnd(scenario, newer),
-          hintTracker,
-        );
-  if (earlier !== undefined) {
-    const read = yield* findOperationEnd(scenario, earlier.event);
-    explainer = new ReadRegressionExplainer(read, explainer, hintTracker);
-  }
-  return yield* explainWith(scenario, event, ancestry, explainer);
+  if (isOperationEnd(event) && store?.atomic === true) return new AtomicOutcomeExplainer(event);
+  const key = keyOf(event);
+  const hints = key === undefined ? undefined : yield* collectHints(scenario, key);
+  return explainerFor(scenario, ancestry, hints);
+}
+
+function isOperationEnd(event: SimulationEvent): event is OperationEndEvent {
+  return event.kind === 'answered' || event.kind === 'completed';
 }
 
 /** Returns the ID of the event that reports the write of a version, or 0 if there is none. */
@@ -131,12 +199,12 @@ export function* explainWith(
   event: SimulationEvent,
   ancestry: Ancestry,
   explainer: Explainer,
-  last = event.id,
+  scope: Scope,
 ): Passes<RenderedExplanation> {
-  const explanation = new Explanation(scenario, event, ancestry.chain(), explainer, last);
+  const explanation = new Explanation(scenario, event, ancestry.chain(), explainer, scope);
   const { trace } = explanation;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  return explanation.render(plan);
+  return yield* explanation.render(plan);
 }
 
 /** Replays the run up to event `id` to find that event and the IDs of its causes. */

@@ -43,7 +43,7 @@ export function* explainReplicas(
   const hintTracker = yield* collectHints(scenario, key);
   const explainer = new ReplicaDivergenceExplainer(newest, placement, holders, hintTracker);
   const ancestry = yield* firstPass(scenario, newest.id, []);
-  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, events);
+  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { last: events });
 }
 
 /** Finds the write that produced the newest version held by any of these nodes. */

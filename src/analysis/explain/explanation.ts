@@ -4,7 +4,8 @@
 
 import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
-import { parseAddress } from '../../node/base/address';
+import { type Address, parseAddress } from '../../node/base/address';
+import type { EventView } from '../../node/base/events';
 import { escapeControlCharacters } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { formatCausalChain } from './format/causal-chain';
@@ -28,6 +29,9 @@ import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from './trace/fault-steps';
 import { timeOf } from './format/times';
 import { formatHeadline } from './format/describe-event';
+import { findDisruptions } from './disruptions/disruptions';
+import type { Passes } from './explain-event';
+import { NO_EXPLAINER } from './select-explainer';
 import { wrapLine } from './format/wrap-line';
 
 const CHANGES_SHOWN = 5;
@@ -36,53 +40,98 @@ const DRAWN_MAX = 40;
 /** Events that do not depend on the state of the ring or the store. */
 const MEMBERSHIP_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain', 'removed', 'left'];
 
+/** What an explanation covers besides the event itself. */
+export interface Scope {
+  /** ID of the event that ends the replay; by default, the event being explained. */
+  readonly last?: number | undefined;
+  /** The key concerned; by default, the event's own key. */
+  readonly key?: string | undefined;
+  /** Earlier events that belong to the same failure, oldest first. */
+  readonly earlier?: readonly SimulationEvent[];
+}
+
 /** Traces an event during the final replay of the run, and renders the explanation. */
 export class Explanation {
   readonly trace: EventTrace;
+  private readonly key: string | undefined;
+  /** The nodes that have stored the key or executed an operation on it. */
+  private readonly keyHolders = new Set<Address>();
 
-  /**
-   * @param chain ids of the event and its causes, latest first
-   * @param last id of the event that ends the replay; by default, the event being explained
-   */
+  /** @param chain ids of the event and its causes, latest first */
   constructor(
     private readonly scenario: Scenario,
     private readonly event: SimulationEvent,
     chain: readonly number[],
     private readonly explainer: Explainer,
-    last = event.id,
+    private readonly scope: Scope,
   ) {
-    this.trace = new EventTrace(scenario, chain, explainer, last);
+    this.key = scope.key ?? keyOf(event);
+    const on = (view: EventView, sendOrder: () => number) => {
+      const isHeld = view.kind === 'served' || view.kind === 'copied';
+      if (isHeld && keyOf(view.data as object) === this.key) this.keyHolders.add(view.node);
+      explainer.on(view, sendOrder);
+    };
+    this.trace = new EventTrace(scenario, chain, { on }, scope.last ?? event.id);
   }
 
   /**
    * Renders the explanation as text and as a diagram.
    * @param plan the faults that were applied up to the end of the replay
    */
-  render(plan: RunRecord['plan']): RenderedExplanation {
-    const { event, trace, scenario } = this;
-    const changes = new ActiveFaults(plan, trace.changes);
-    const { tickMicros } = scenario;
-    const context: ExplainContext = { scenario, faults: plan.faults, tickMicros, trace, changes };
+  *render(plan: RunRecord['plan']): Passes<RenderedExplanation> {
+    const { event, trace, scenario, key } = this;
+    const context = contextOf(scenario, plan, trace);
     const analysis = this.explainer.analyze(context);
     const { chain, lines } = this.chainOf(analysis, context);
     const causes = chain.slice(0, DRAWN_MAX).flatMap((id) => trace.causes.get(id) ?? []);
     const nodes = this.nodesOf(analysis, causes);
+    const since = this.startOf(analysis);
+    const isMembership = MEMBERSHIP_KINDS.includes(event.kind);
+    // A custom store may keep a key on any node.
+    const involved =
+      scenario.cluster.customStore !== undefined && !isMembership
+        ? undefined
+        : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
+    const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
     const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
-    const parts: Section[] = [
-      ...(scenario.cluster.store === undefined || MEMBERSHIP_KINDS.includes(event.kind)
+    const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
+    // The only disruption at the instant of a crash, for example, is that crash.
+    const isAlone = since === trace.now && analysis.why === '';
+    const circumstances: Section[] = [
+      { title: `Disruptions ${interval}:`, lines: isAlone ? [] : disruptions.lines },
+      ...(scenario.cluster.store === undefined || isMembership
         ? []
         : [clusterStateSection(nodes, context)]),
       { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
-      { title: 'Causal chain, latest first:', lines },
     ];
+    const parts = [...circumstances, { title: 'Causal chain, latest first:', lines }];
     const prose = [title, ...[...analysis.parts, ...parts].flatMap(formatSection)];
     const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
     if (nodes.length === 0) return { lines: text };
     const drawing = this.drawingOf(analysis, nodes, causes, context);
+    const earlier = this.scope.earlier?.map(({ id }) => id) ?? [];
     return {
       lines: [...text, '', ...renderDiagram(drawing)],
       picture: { title, parts, ...drawing },
+      findings: {
+        event: event.id,
+        last: trace.last,
+        sections: [...analysis.parts, ...circumstances],
+        keyEvents: [...earlier, ...(analysis.events ?? [])],
+        chain: causes.map(({ id }) => id),
+        disruptions,
+      },
     };
+  }
+
+  /** Returns the tick at which the interval that the explanation covers begins. */
+  private startOf({ marks, start }: EventAnalysis): number {
+    // A mark that is always shown can be an old fault, which should not stretch the interval.
+    const times = marks.flatMap(({ time, weight, message }) => {
+      return message?.sentAt ?? (weight < 4 ? time : []);
+    });
+    const events = [this.event, ...(this.scope.earlier ?? []), ...(start ? [start] : [])];
+    return [...times, ...events.map(({ time }) => time)].reduce((a, b) => Math.min(a, b));
   }
 
   /** Returns the nodes involved, most relevant first. */
@@ -148,6 +197,33 @@ export class Explanation {
   }
 }
 
+/** Lists the disruptions of a whole run, for a failure that no single event shows. */
+export function* explainWholeRun(scenario: Scenario, events: number): Passes<RenderedExplanation> {
+  const trace = new EventTrace(scenario, [], NO_EXPLAINER, events);
+  const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
+  const context = contextOf(scenario, plan, trace);
+  const found = yield* findDisruptions({ nodes: undefined, key: undefined, since: 0 }, context);
+  const active = found.faults.flatMap(({ text, start, end }) => {
+    return end === undefined ? `${text}, since ${timeOf(start.time, context)}` : [];
+  });
+  const sections = [
+    { title: 'Disruptions during the run:', lines: found.lines },
+    { title: 'Active faults:', lines: active },
+  ].flatMap(formatSection);
+  const rest = sections.length === 0 ? ' The run had no faults or ring changes.' : '';
+  const prose = [`No single event shows this failure.${rest}`, ...sections];
+  return { lines: prose.map(escapeControlCharacters).flatMap(wrapLine) };
+}
+
+export function keyOf(event: object | undefined): string | undefined {
+  return (event as { readonly key?: string } | undefined)?.key;
+}
+
+function contextOf(scenario: Scenario, plan: RunRecord['plan'], trace: EventTrace): ExplainContext {
+  const changes = new ActiveFaults(plan, trace.changes);
+  return { scenario, faults: plan.faults, tickMicros: scenario.tickMicros, trace, changes };
+}
+
 function formatSection({ title, lines }: Section): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
@@ -163,10 +239,10 @@ function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined):
 
 /**
  * Whether to omit an event of the causal chain from the diagram. Message and operation events are
- * omitted if the explainer supplies its own diagram entries, which already show them.
+ * omitted if the explainer draws messages itself.
  */
 function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis): boolean {
-  return marks.length > 0 && COVERED_KINDS.includes(kind);
+  return COVERED_KINDS.includes(kind) && marks.some(({ message }) => message !== undefined);
 }
 
 const COVERED_KINDS = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
@@ -203,6 +279,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   repairing: 'repair',
   purged: 'purged',
   synced: 'compared',
+  invariantViolated: 'VIOLATION',
 };
 
 /**
@@ -249,6 +326,8 @@ function textOf(event: SimulationEvent, sign: string): string {
       return event.ending === undefined ? sign : 'END';
     case 'answered':
       return `=${event.outcome}`;
+    case 'storeEvent':
+      return event.name;
     case 'hinted':
       return hintLabel(event.home);
     case 'hintDelivered':

@@ -1,6 +1,6 @@
 /** Selects the explainer for each kind of event. */
 
-import type { MemberEvent, SuspicionEvent } from '../../history/event';
+import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
 import { asHeartbeat } from '../../node/membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Ancestry } from './trace/ancestry';
@@ -9,6 +9,7 @@ import { HintExplainer } from './hints/hint-explainer';
 import { MessageLossExplainer } from './network/message-loss';
 import { HeartbeatTimeoutExplainer } from './membership/heartbeat-timeout';
 import { CoordinatorOutcomeExplainer } from './operations/coordinator-outcome';
+import { StoreEventExplainer } from './operations/store-events';
 import { RumorExplainer } from './membership/rumor';
 import { SwimSuspicionExplainer } from './membership/swim-suspicion';
 import type { EventAnalysis, Explainer } from './types';
@@ -62,9 +63,8 @@ export function explainerFor(
         event.member,
       );
     case 'answered':
-      return new ClientOutcomeExplainer(event, hintTracker);
     case 'completed':
-      return new CoordinatorOutcomeExplainer(event, hintTracker);
+      return outcomeExplainer(event, hintTracker);
     case 'hinted':
     case 'hintDelivered':
     case 'hintExpired': {
@@ -73,12 +73,25 @@ export function explainerFor(
         ? NO_EXPLAINER
         : new HintExplainer(event, hint, hintTracker!.writeOf(hint));
     }
+    case 'storeEvent':
+    case 'invariantViolated':
+      return new StoreEventExplainer(event);
     case 'lost':
     case 'dropped':
       return new MessageLossExplainer(event);
     default:
       return NO_EXPLAINER;
   }
+}
+
+/** Returns the explainer for the end of an operation in the built-in store, without consensus. */
+export function outcomeExplainer(
+  event: AnsweredEvent | OutcomeEvent,
+  hintTracker: HintTracker | undefined,
+): Explainer {
+  return event.kind === 'answered'
+    ? new ClientOutcomeExplainer(event, hintTracker)
+    : new CoordinatorOutcomeExplainer(event, hintTracker);
 }
 
 /** Returns the explainer for a suspicion or removal under the scenario's membership protocol. */

@@ -5,6 +5,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
 import type { TrackedMessage } from './trace/message-tracker';
+import type { Disruptions } from './disruptions/disruptions';
 import type { TickLength, TimedPlan } from './format/times';
 
 /** One entry in a space-time diagram. */
@@ -47,6 +48,23 @@ export interface RenderedExplanation {
   readonly lines: readonly string[];
   /** The content of the SVG diagram; undefined if the explanation involves no nodes. */
   readonly picture?: Picture;
+  /** What the viewer needs besides the picture; undefined if there is no picture. */
+  readonly findings?: Findings;
+}
+
+/** The events and evidence behind an explanation. */
+export interface Findings {
+  /** ID of the explained event. */
+  readonly event: number;
+  /** ID of the last event that the explanation covers. */
+  readonly last: number;
+  /** Every section except the causal chain. */
+  readonly sections: readonly Section[];
+  /** IDs of the other events that the explanation depends on. */
+  readonly keyEvents: readonly number[];
+  /** IDs of the event and its nearest causes, latest first. */
+  readonly chain: readonly number[];
+  readonly disruptions: Disruptions;
 }
 
 /** The content of the SVG version of an explanation. */
@@ -65,6 +83,8 @@ export interface EventAnalysis {
   readonly marks: readonly DiagramMark[];
   /** The nodes involved, most relevant first. */
   readonly nodes: readonly string[];
+  /** IDs of other events that the explanation depends on. */
+  readonly events?: readonly number[];
   /** The start of the explained operation. If set, the causal chain omits other requests. */
   readonly start?: SimulationEvent | undefined;
 }

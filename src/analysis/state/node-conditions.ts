@@ -32,6 +32,7 @@ export class NodeConditions implements EventSink {
     ...['startup', 'groupStarted', 'joinTried', 'recovered', 'storageDamaged', 'served', 'rebuilt'],
   ];
   private readonly responsive = new Set<Address>();
+  private readonly paused = new Set<Address>();
   /** Nodes that lost their storage and have not yet regained both their data and their vote. */
   private readonly voteless = new Set<Address>();
   private readonly fullDisks = new Set<Address>();
@@ -43,6 +44,10 @@ export class NodeConditions implements EventSink {
   /** Whether a node is running and not paused. */
   isUp(node: Address): boolean {
     return this.responsive.has(node);
+  }
+
+  isPaused(node: Address): boolean {
+    return this.paused.has(node);
   }
 
   /** Whether a node lost its Paxos state along with its data, and so cannot vote on ring changes. */
@@ -71,12 +76,15 @@ export class NodeConditions implements EventSink {
         // A rebuild resumes after a restart, so it does not end here.
         this.end(event, 'recovering');
         this.end(event, 'starting');
+        this.paused.delete(node);
         this.responsive.delete(node);
         return;
       case 'paused':
+        this.paused.add(node);
         this.responsive.delete(node);
         return;
       case 'resumed':
+        this.paused.delete(node);
         this.responsive.add(node);
         return;
       case 'changed':

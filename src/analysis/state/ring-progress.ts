@@ -49,6 +49,8 @@ export interface UnfinishedRingChange {
     /** The kind of problem, such as `noMajority` or `movementStuck`. */
     readonly cause: string;
     readonly nodes: readonly Address[];
+    /** Those of `nodes` that are paused rather than down. Absent if there are none. */
+    readonly paused?: readonly Address[];
   }[];
 }
 
@@ -206,15 +208,29 @@ export class RingProgress implements EventSink {
       isUp: (node) => nodes.isUp(node) && nodes.of(node).every(({ kind }) => kind !== 'starting'),
       conditionsOf: (node) => this.conditionsOf(node),
     };
-    return diagnose(facts).filter((problem) => {
+    const blocking = diagnose(facts).filter((problem) => {
       if (!isMoving(state)) return BLOCKS_AGREEMENT.includes(problem.cause);
       return problem.cause === 'noQuorum' ? this.isAffectedByOutage(facts) : isBlocking(problem);
+    });
+    return blocking.map(({ cause, nodes: all }) => {
+      // The diagnosis names every node that is down, but only the awaited ones stall the streaming.
+      const awaited = all.filter((node) => facts.awaited.includes(node));
+      const isStreaming = cause === 'noQuorum' || cause === 'movementStuck';
+      const problem =
+        isStreaming && awaited.length > 0 && (cause !== 'noQuorum' || !this.lacksSources(facts))
+          ? { cause: 'movementStuck', nodes: awaited }
+          : { cause, nodes: all };
+      const paused = problem.nodes.filter((node) => nodes.isPaused(node));
+      return paused.length === 0 ? problem : { ...problem, paused };
     });
   }
 
   /** Whether the change streams to a node that is down, or moves a range with too few sources. */
   private isAffectedByOutage(facts: RingFacts): boolean {
-    const { state, awaited, isUp, replicas, readQuorum, writeQuorum } = facts;
+    return !facts.awaited.every(facts.isUp) || this.lacksSources(facts);
+  }
+
+  private lacksSources({ state, isUp, replicas, readQuorum, writeQuorum }: RingFacts): boolean {
     const version = this.versionAt(state.epoch);
     const { current, next } = version;
     const lacksSources = ({ last }: TokenRange) => {
@@ -226,7 +242,7 @@ export class RingProgress implements EventSink {
       return !hasQuorum && !version.replacedAt(last, replicas).every(hasSource);
     };
     const moved = splitRanges(changedRanges(current, next!, replicas), [current]);
-    return !awaited.every(isUp) || moved.some(lacksSources);
+    return moved.some(lacksSources);
   }
 
   private conditionsOf(node: Address): RingCondition[] {

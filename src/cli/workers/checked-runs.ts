@@ -53,7 +53,7 @@ export async function* runAndCheckAll(
         // existing logs.
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
-          isExplainable ? explainCommand(file, seed, name, flags) : undefined;
+          isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
         yield {
           file,
           name: scenario.name,

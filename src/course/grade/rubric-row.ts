@@ -1,9 +1,12 @@
 import { type LogLines, LineSample, sanitizeLine } from './line-sample';
+import { purposeOf } from './test-purposes';
 
 /** The result of one test in a rubric. */
 export interface RubricRow {
   /** The name of the test in the rubric. */
   readonly test: string;
+  /** The behavior that the test verifies, such as `no live node is removed`. */
+  readonly purpose: string;
   /** The points earned for this test. */
   readonly points: number;
   /** The maximum points for this test. */
@@ -39,6 +42,7 @@ export function createRow(
   if (points < of) explain(lines);
   return {
     test,
+    purpose: purposeOf(test),
     points,
     of,
     expected: sanitizeLine(expected),

@@ -122,7 +122,7 @@ describe('an operation', () => {
   test('whose replicas are paused', () => {
     const scenario = store([{ id: 'still', at: 79, pause: { nodes: [2, 3, 4, 5] } }]);
     const text = textOf(scenario, '1', idOf(scenario, '1', 'completed', {}));
-    expect(text).toMatch(/n\d: the request was still in flight\./);
+    expect(text).toMatch(/n\d: the request was still in flight \(n\d was paused\)\./);
   });
 
   test('that succeeds', () => {

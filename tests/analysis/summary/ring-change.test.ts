@@ -25,7 +25,7 @@ const REMOVE = '{ at: 3s, removeOwner: n4 }';
 test.each([
   ['crash: [n4, n5]', 'started', 'n4 and n5 are down, so too few replicas remain to stream from'],
   ['crash: n5', 'started', 'n5 is down, so not every new replica can stream its token ranges'],
-  ['pause: n5', 'started', 'n5 is down, so not every new replica can stream its token ranges'],
+  ['pause: n5', 'started', 'n5 is paused, so not every new replica can stream its token ranges'],
   [
     'crash: [n3, n4, n5]',
     'requested',

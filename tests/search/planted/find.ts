@@ -10,6 +10,7 @@ import {
   failureSignature,
 } from '../../../src/search/failure-signature';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
+import { auditCheck } from '../../support/audit-explanation';
 import { runGenerated } from '../run-generated';
 import { compileModule } from '../../../src/io/compile-module';
 import { evaluateModule } from '../../../src/page/compiled-module';
@@ -25,6 +26,8 @@ export interface SearchResult {
   readonly cpuSeconds: number;
   /** The checks that failed. */
   readonly checks: readonly string[];
+  /** What is wrong with the explanation of the first failure. */
+  readonly explanationFaults: readonly string[];
 }
 
 interface Search {
@@ -71,11 +74,20 @@ function matters({ failure, seeds, cpuSeconds }: Search): boolean {
 // Interleave the searches, so that they share the JIT warm-up cost.
 while (searches.some(matters)) searches.filter(matters).forEach(tryNextSeed);
 
+/** Explains the first failure, as `explain --faults` does. A crash has no check to explain. */
+function auditFirstFailure(): string[] {
+  const found = searches.find(({ failure }) => failure !== undefined && failure.check !== 'crash');
+  if (found === undefined) return [];
+  const seed = String(found.firstSeed + found.seeds - 1);
+  return auditCheck(runGenerated(scenarioFor(seed), seed).scenario, seed, found.failure!.check);
+}
+
 const checks = searches.flatMap(({ failure }) => failure?.check ?? []);
 const searched: SearchResult = {
   isFound: checks.length > SEARCHES / 2,
   seeds: median('seeds'),
   cpuSeconds: median('cpuSeconds'),
   checks: [...new Set(checks)],
+  explanationFaults: auditFirstFailure(),
 };
 console.log(JSON.stringify(searched));

@@ -73,9 +73,11 @@ async function main(): Promise<void> {
   printRow('bug', 'seeds', 'CPU s', ['found by']);
   let missed = 0;
   for (const bug of bugs) {
-    const { isFound, seeds, cpuSeconds, checks } = await searchesFor(bug);
+    const { isFound, seeds, cpuSeconds, checks, explanationFaults } = await searchesFor(bug);
     if (!isFound) missed++;
     printRow(bug.name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
+    for (const fault of explanationFaults) console.log(`  Bad explanation of ${fault}`);
+    if (explanationFaults.length > 0) process.exitCode = 1;
   }
   console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
   if (missed > 0) process.exitCode = 1;

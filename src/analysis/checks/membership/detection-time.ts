@@ -38,6 +38,10 @@ export function detectionTime(
   now: number,
   wanted: DetectionTime,
 ): RawVerdict {
+  return checkDeadlines('detectionTime', detectionDeadlines(detection, wanted), now);
+}
+
+function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime): Deadline[] {
   const { of = 'removal', firstTicks, allTicks } = wanted;
   const deadlines = detection.failures().flatMap((failure): Deadline[] => {
     const { first, all } = of === 'removal' ? failure.removed : failure.suspected;
@@ -47,8 +51,7 @@ export function detectionTime(
       { ...common, what: `${of} by all nodes`, atMost: allTicks ?? Infinity, took: all },
     ];
   });
-  const given = deadlines.filter(({ atMost }) => atMost < Infinity);
-  return checkDeadlines('detectionTime', given, now);
+  return deadlines.filter(({ atMost }) => atMost < Infinity);
 }
 
 /**
@@ -60,13 +63,32 @@ export function disseminationTime(
   now: number,
   atMost: number,
 ): RawVerdict {
-  const deadlines = detection.failures().map((failure): Deadline => {
+  return checkDeadlines('disseminationTime', disseminationDeadlines(detection, atMost), now);
+}
+
+function disseminationDeadlines(detection: DetectionTracker, atMost: number): Deadline[] {
+  return detection.failures().map((failure): Deadline => {
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
     const what = 'dissemination of the removal';
     return { failure, what, atMost, since, took: disseminationTicks(failure) };
   });
-  return checkDeadlines('disseminationTime', deadlines, now);
+}
+
+/** Returns the first crash that missed a time limit, and the tick of its late detection, if any. */
+export function firstMissedDeadline(
+  detection: DetectionTracker,
+  now: number,
+  wanted: Extract<Expectation, { readonly check: 'detectionTime' | 'disseminationTime' }>,
+): (MeasuredFailure & { readonly metAt: number | undefined }) | undefined {
+  const deadlines =
+    wanted.check === 'detectionTime'
+      ? detectionDeadlines(detection, wanted)
+      : disseminationDeadlines(detection, wanted.atMostTicks);
+  const missed = deadlines.find((each) => isLate(each, now));
+  if (missed === undefined) return undefined;
+  const { failure, since, took } = missed;
+  return { ...failure, metAt: took === undefined ? undefined : since! + took };
 }
 
 function checkDeadlines(check: string, deadlines: readonly Deadline[], now: number): RawVerdict {

@@ -35,28 +35,34 @@ export function describeBlockers(
   faults: ActiveFaults,
 ): string[] {
   return [
-    ...blockers.map(({ cause, nodes }) => describeBlocker(cause, nodes)),
+    ...blockers.map(describeBlocker),
     ...faults
       .cutsAmong(participants)
       .map((step) => `${formatStepName(step)} cuts links between the nodes involved`),
   ];
 }
 
-function describeBlocker(cause: string, nodes: readonly Address[]): string {
+function describeBlocker({ cause, nodes, paused = [] }: UnfinishedRingChange['blockers'][number]): string {
   const names = formatNodes(nodes);
-  const [is, has] = nodes.length === 1 ? ['is', 'has'] : ['are', 'have'];
+  const has = nodes.length === 1 ? 'has' : 'have';
+  const inState = (state: string, some: readonly Address[]) =>
+    some.length === 0 ? [] : [`${formatNodes(some)} ${some.length === 1 ? 'is' : 'are'} ${state}`];
+  const down = nodes.filter((node) => !paused.includes(node));
+  const outage = [...inState('down', down), ...inState('paused', paused)].join(' and ');
   switch (cause) {
     case 'noMajority':
-      return `${names} ${is} down, so no majority of the owners can vote`;
+      return `${outage}, so no majority of the owners can vote`;
     case 'votesLost':
       return `${names} ${has} lost the ring state, so no majority of the owners can vote`;
     case 'noQuorum':
-      return `${names} ${is} down, so too few replicas remain to stream from`;
+      return `${outage}, so too few replicas remain to stream from`;
     case 'rebuildStuck':
-      return `${names} ${is} down, so another node cannot finish rebuilding its data`;
+      return `${outage}, so another node cannot finish rebuilding its data`;
     case 'diskFull':
       return `${names} ${has} no disk space for the ring state`;
+    case 'memoryFull':
+      return `${names} ${has} reached the memory limit`;
     default:
-      return `${names} ${is} down, so not every new replica can stream its token ranges`;
+      return `${outage}, so not every new replica can stream its token ranges`;
   }
 }

@@ -10,6 +10,8 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { durationOf } from '../format/times';
 
 export interface DetectorTraits {
+  /** Whether the protocol gossips heartbeats or refutations in a known format. */
+  readonly hasKnownGossip: boolean;
   /** Message types that can show that a member is alive. */
   readonly carriers: readonly string[];
   /**
@@ -34,6 +36,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
   if (heartbeat !== undefined) {
     const { failTicks, removeTicks } = heartbeat;
     return {
+      hasKnownGossip: true,
       carriers: ['gossip', 'joinReply', 'joinRequest'],
       usesDirectHeartbeats: false,
       usesRefutation: false,
@@ -45,6 +48,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
   if (known.protocol === 'phi') {
     const { threshold, removeTicks } = known;
     return {
+      hasKnownGossip: false,
       carriers: ['beat'],
       usesDirectHeartbeats: true,
       usesRefutation: false,
@@ -56,6 +60,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
     .messages.kinds()
     .map(({ name }) => name);
   return {
+    hasKnownGossip: hasProbes(membership),
     carriers,
     usesDirectHeartbeats: false,
     usesRefutation: hasProbes(membership),

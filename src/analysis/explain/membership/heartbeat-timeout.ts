@@ -16,6 +16,7 @@ import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../t
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
+import { SignsOfLife } from './signs-of-life';
 import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../format/node-state';
 import { timeOf } from '../format/times';
@@ -41,6 +42,7 @@ export class LivenessTracker {
   readonly statusChanges: SimulationEvent[] = [];
   /** The tick since which the observer has had no evidence that the member is alive. */
   since: number;
+  readonly signs: SignsOfLife;
   private messages = new MessageTracker();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
@@ -58,16 +60,22 @@ export class LivenessTracker {
     this.since = from;
     this.observerAddress = parseAddress(observer)!;
     this.memberAddress = parseAddress(member)!;
+    this.signs = new SignsOfLife(this.observerAddress, this.memberAddress);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, time, node } = event;
+    if (this.traits.hasKnownGossip) this.signs.on(event);
     if (time < this.since) return;
     if (kind === 'sent') {
       if (this.isCarrier(event)) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
-      const message = this.messages.recordFate(event);
-      if (this.traits.usesDirectHeartbeats && message?.fate === 'arrived') this.beginAt(time);
+      this.messages.recordFate(event);
+      // A delayed heartbeat counts too, although it was sent before the tracking began.
+      const isDirect = node === this.observerAddress && event.a === this.memberAddress;
+      const { usesDirectHeartbeats, carriers } = this.traits;
+      const isBeat = usesDirectHeartbeats && isDirect && carriers.includes(messageTypeOf(event));
+      if (kind === 'delivered' && isBeat) this.beginAt(time);
     } else if (node === this.observerAddress && kind in STATUS_SYMBOLS) this.onStatusChange(event);
   }
 
@@ -132,10 +140,10 @@ export class LivenessTracker {
   }
 
   private describeUnhelpfulArrivals(messages: readonly TrackedMessage[]): string {
-    if (!messages.some(({ fate }) => fate === 'arrived')) return '';
-    return this.traits.usesRefutation
-      ? ' None carried a refutation.'
-      : ` None carried a newer heartbeat for ${this.member}.`;
+    const { traits, signs, since } = this;
+    if (!traits.hasKnownGossip || !messages.some(({ fate }) => fate === 'arrived')) return '';
+    if (traits.usesRefutation) return signs.hasRefutation ? '' : ' None carried a refutation.';
+    return signs.newestAt > since ? '' : ` None carried a newer heartbeat for ${this.member}.`;
   }
 
   private onStatusChange(event: EventView): void {
@@ -170,9 +178,10 @@ export class HeartbeatTimeoutExplainer implements Explainer {
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const { since } = this.liveness;
+    const { since, signs } = this.liveness;
     const { node, member } = this.event;
-    const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(since, context)}.`;
+    const silentSince = Math.max(since, signs.newestAt);
+    const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(silentSince, context)}.`;
     const restarts = this.restarts.flatMap((restart) => restart.describe(since, context));
     return { why: [why, ...restarts].join(' '), ...this.liveness.report(context) };
   }

@@ -78,7 +78,8 @@ export class SwimSuspicionExplainer implements Explainer {
       ...livenessReport.parts.flatMap((part) => part.lines),
     ];
     const ticks = event.time - (own?.event.time ?? event.time);
-    const timedOut = `No refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
+    const refutation = liveness?.signs.hasRefutation === true ? 'A' : 'No';
+    const timedOut = `${refutation} refutation reached ${event.node} during the ${durationOf(ticks, context)} that it suspected ${event.member}.`;
     return {
       why: informant === undefined ? timedOut : `It learned of the removal from ${informant}.`,
       parts: [

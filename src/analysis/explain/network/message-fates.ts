@@ -76,7 +76,7 @@ const FATE_LABELS: Readonly<Record<string, string>> = {
  */
 export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
   const { changes, scenario } = context;
-  const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'hold') => {
+  const deciding = (setting: 'cut' | 'loss' | 'capacity') => {
     return changes.findLinkRule(setting, linkOf(message), message.id);
   };
   switch (message.fate) {
@@ -84,8 +84,8 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
       return '';
     case 'under way': {
       if (isUnrecorded(message, context)) return `the recordings of ${message.to} are incomplete`;
-      const holding = deciding('hold');
-      return holding?.rule.hold === true ? `held by ${formatStepName(holding.step)}` : '';
+      const isPaused = lifecycleOf(message.to, context).at(-1)?.kind === 'paused';
+      return isPaused ? `${message.to} was paused` : describeDelay(message, context);
     }
     case 'lost':
       if (scenario.cluster.recorded !== undefined) return 'no working connection';
@@ -115,6 +115,13 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'unknown kind':
       return `${message.to} does not support this message type`;
   }
+}
+
+/** Names the fault step that held or delayed a message. Returns an empty string if none did. */
+export function describeDelay(message: TrackedMessage, { changes }: ExplainContext): string {
+  const step = changes.findHoldOrDelay(linkOf(message), message.id);
+  if (step === undefined) return '';
+  return `${'link' in step && step.link.hold === true ? 'held' : 'delayed'} by ${formatStepName(step)}`;
 }
 
 function describeLossCause(

@@ -5,6 +5,7 @@
 
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
 import { toSimulationEvent } from '../../../history/event';
+import { isClient, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { isBallot } from '../../../node/requests/linearizable/ballot';
 import type { Reason } from '../../../node/messages/store-messages';
@@ -13,7 +14,7 @@ import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { describeConditions } from '../format/node-condition';
 import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
-import { MessageTracker } from '../trace/message-tracker';
+import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
 
@@ -99,7 +100,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
     );
     return {
-      why: [this.reason(), ...this.details(context)].join(' '),
+      why: [this.reason(context.scenario.cluster.store!.replicas), ...this.details(context)].join(' '),
       parts: [
         { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
         { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
@@ -133,14 +134,19 @@ export class AtomicOutcomeExplainer implements Explainer {
     return text === '' ? [] : [`The operation ${text}.`];
   }
 
-  private reason(): string {
+  private reason(replicas: number): string {
     const { event, end } = this;
     if (event.reason === 'mismatch')
       return `The key did not have the expected value${this.expected} when the operation took effect.`;
     if (event.reason !== '') return CAUSES[event.reason] ?? '';
     if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
-    if (event.operation === 'read') return 'A majority of the replicas had stored this value.';
+    const isHeard = ({ fate, from, to }: TrackedMessage) =>
+      fate === 'arrived' && !isClientName(from) && !isClientName(to);
+    const repliers = new Set([...this.messages.all.values()].filter(isHeard).map(({ from }) => from));
+    if (2 * repliers.size <= replicas)
+      return `The history shows messages about the key from only ${repliers.size} node${repliers.size === 1 ? '' : 's'}, and the key has ${replicas} replicas.`;
+    if (event.operation === 'read') return 'A majority of the replicas answered the read.';
     return event.operation === 'put' && end !== undefined && !isBallot(end.version)
       ? 'A majority of the replicas stored the value in one round trip.'
       : 'A majority of the replicas promised a round of consensus and stored its result.';
@@ -152,6 +158,10 @@ export class AtomicOutcomeExplainer implements Explainer {
       ? "The operation was still waiting for the key's coordinator or a majority of its replicas."
       : 'No node had started to execute the request.';
   }
+}
+
+function isClientName(name: string): boolean {
+  return isClient(parseAddress(name)!);
 }
 
 function requestOf({ client, request, stamp, ballot = stamp }: References): string {

@@ -1,16 +1,23 @@
 /**
  * Explains the end of an operation in a custom store. The store's messages and versions have no
- * known meaning, so the explanation lists what clients and replicas reported about the key.
+ * known meaning, so the explanation lists what clients and replicas reported about the key, and
+ * what happened to those replicas.
  */
 
 import { type AnsweredEvent, type OutcomeEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
-import type { EventView } from '../../../node/base/events';
+import { parseAddress } from '../../../node/base/address';
+import type { EventSink, EventView } from '../../../node/base/events';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { StaleRead } from '../../checks/trackers/stale-read-detector';
-import { describeEvent, describeEventWithTime } from '../format/describe-event';
+import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
+import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../format/times';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
+import type { TrackedMessage } from '../trace/message-tracker';
+import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import { OperationMessages } from './operation-messages';
+import { StoreEventLog } from './store-events';
 
 /** Maximum number of earlier events to list. */
 const LISTED_MAX = 12;
@@ -19,40 +26,144 @@ type ResultEvent = AnsweredEvent | OutcomeEvent;
 
 export class CustomStoreExplainer implements Explainer {
   private readonly recent: ResultEvent[] = [];
-  private missedWrite: ResultEvent | undefined;
+  /** The replicas' results for the explained operation, and for the write. */
+  private readonly served: OutcomeEvent[] = [];
+  private readonly applied: OutcomeEvent[] = [];
+  private readonly operations: OperationMessages;
+  private readonly storeEvents: StoreEventLog;
 
-  /** @param stale set if the event is a stale read */
+  /**
+   * @param write the acknowledged write that a stale read missed, or else the key's latest one
+   * @param stale set if the event is a stale read
+   */
   constructor(
     private readonly event: ResultEvent,
+    private readonly write: ResultEvent | undefined,
     private readonly stale: StaleRead | undefined,
-  ) {}
+  ) {
+    this.operations = new OperationMessages(write === undefined ? [event] : [write, event]);
+    this.storeEvents = new StoreEventLog(event.key);
+  }
 
-  on(view: EventView): void {
-    if (!['served', 'completed', 'answered'].includes(view.kind) || view.id >= this.event.id)
-      return;
+  on(view: EventView, sendOrder: () => number): void {
+    if (view.id >= this.event.id) return;
+    this.operations.on(view, sendOrder);
+    this.storeEvents.on(view);
+    if (!['served', 'completed', 'answered'].includes(view.kind)) return;
     const payload = view.data as StoreCompletedEvent;
     if (payload.key !== this.event.key) return;
     if (view.kind !== 'served' && view.kind !== endEventKind(payload)) return;
     const event = toSimulationEvent(view) as ResultEvent;
-    if (view.id === this.stale?.supersededBy) this.missedWrite = event;
     if (this.recent.push(event) > LISTED_MAX) this.recent.shift();
+    if (event.kind !== 'served') return;
+    if (isSameOperation(event, this.event)) this.served.push(event);
+    else if (isSameOperation(event, this.write) && event.outcome === 'ok') this.applied.push(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const lines = this.recent.map((event) => describeEventWithTime(event, context));
+    const { event, write, served, applied } = this;
+    const messages = [...this.operations.messages.all.values()];
+    const ends = write === undefined ? [event] : [write, event];
+    const lines = this.recent.map((each) => describeEventWithTime(each, context));
+    const recorded = this.storeEvents.report(messages[0]?.sentAt ?? ends[0]!.time, context);
+    const why = [
+      ...this.describeWrite(context),
+      ...this.describeOutages(context),
+      ...this.describeReplicas(),
+      ...this.describeUndelivered(messages, context),
+    ];
     return {
-      why: this.reason(context),
-      parts: [{ title: 'Latest results for this key, oldest first:', lines }],
-      marks: [],
-      nodes: [this.event.node],
+      why: why.join(' '),
+      parts: [...recorded.parts, { title: 'Latest results for this key, oldest first:', lines }],
+      marks: [
+        ...recorded.marks,
+        ...ends.map(({ time, node, outcome }): DiagramMark => {
+          return { time, node, text: `=${outcome}`, weight: 4 };
+        }),
+        ...marksOf(messages, { arrived: 2, failed: 3 }),
+        ...faultMarksOf(messages, context),
+      ],
+      nodes: [
+        ...[...ends, ...served, ...applied].map(({ node }) => node),
+        ...messages.flatMap(({ from, to }) => [from, to]),
+        ...recorded.nodes,
+      ],
+      events: [...[...ends, ...served, ...applied].map(({ id }) => id), ...recorded.events],
     };
   }
 
-  private reason(context: ExplainContext): string {
-    const { stale, missedWrite } = this;
-    if (stale === undefined) return '';
-    if (missedWrite === undefined) return 'No client wrote this value to the key.';
-    const write = `${describeEvent(missedWrite, context)} at ${eventTimeOf(missedWrite, context)}`;
-    return `The read is stale: ${write}, before the read began.`;
+  private describeWrite(context: ExplainContext): string[] {
+    const { stale, write, applied } = this;
+    if (write === undefined) return stale ? ['No client wrote this value to the key.'] : [];
+    const what = `${describeEvent(write, context)} at ${eventTimeOf(write, context)}`;
+    return [
+      stale ? `The read is stale: ${what}, before the read began.` : `Before that, ${what}.`,
+      ...(applied.length === 0 ? [] : [`${namesOf(applied)} applied that write.`]),
+    ];
   }
+
+  /** Names the nodes that went down since the write. Replicas that report nothing may be any node. */
+  private describeOutages({ trace }: ExplainContext): string[] {
+    const { write, applied } = this;
+    if (write === undefined) return [];
+    const outages = trace.disruptions.outagesSince(write.time).filter(({ start }) => {
+      const isReplica = applied.length === 0 || applied.some(({ node }) => node === start.node);
+      return isReplica && start.id > write.id && ['crashed', 'stopped'].includes(start.kind);
+    });
+    const restarted = outages.flatMap(({ start, end }) => (end === undefined ? [] : start));
+    const down = outages.flatMap(({ start, end }) => (end === undefined ? start : []));
+    const facts = [
+      ...(restarted.length === 0 ? [] : [`${namesOf(restarted)} restarted`]),
+      ...(down.length === 0 ? [] : [`${namesOf(down)} went down`]),
+    ];
+    return facts.length === 0 ? [] : [`Since the write, ${facts.join(', and ')}.`];
+  }
+
+  private describeReplicas(): string[] {
+    const { served, applied, event } = this;
+    const results = [...new Set(served.map(describeResult))].map((result) => {
+      const nodes = namesOf(served.filter((each) => describeResult(each) === result));
+      return `${result} on ${nodes}`;
+    });
+    const others = served.filter(({ node }) => !applied.some((each) => each.node === node));
+    return [
+      ...(results.length === 0 ? [] : [`The ${event.operation} ${results.join(', and ')}.`]),
+      ...(others.length === 0 || applied.length === 0
+        ? []
+        : [`${namesOf(others)} had not reported applying the write.`]),
+    ];
+  }
+
+  private describeUndelivered(all: readonly TrackedMessage[], context: ExplainContext): string[] {
+    const failed = all.filter(({ fate }) => fate !== 'arrived' && fate !== 'under way');
+    if (failed.length === 0 && this.event.outcome !== 'unknown') return [];
+    const whose = this.write === undefined ? 'the operation' : 'both operations';
+    if (all.length === 0) return [];
+    return [`Messages of ${whose}: ${summarizeFates(all, context)}.`];
+  }
+}
+
+/** Finds the latest acknowledged write of a key before an event. */
+export class LatestWriteFinder implements EventSink {
+  readonly kinds = ['completed', 'answered'];
+  write: ResultEvent | undefined;
+
+  constructor(private readonly before: ResultEvent) {}
+
+  on(view: EventView): void {
+    const { before } = this;
+    const result = view.data as StoreCompletedEvent;
+    if (view.id >= before.id || result.key !== before.key || view.kind !== endEventKind(result))
+      return;
+    if (result.operation !== 'read' && result.outcome === 'ok' && !isSameOperation(result, before))
+      this.write = toSimulationEvent(view) as ResultEvent;
+  }
+}
+
+function isSameOperation(a: Pick<ResultEvent, 'client' | 'request'>, b?: ResultEvent): boolean {
+  return a.client === b?.client && a.request === b.request;
+}
+
+function namesOf(events: readonly { readonly node: string | undefined }[]): string {
+  return formatNodes(events.map(({ node }) => parseAddress(node!)!).sort((a, b) => a - b));
 }

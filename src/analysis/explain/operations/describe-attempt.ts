@@ -8,7 +8,7 @@ import { marksOfHints } from '../hints/describe-hints';
 import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
 import { describeConditions } from '../format/node-condition';
 import { describeStuckRingChange } from './cluster-state';
-import { describeNodeState } from '../format/node-state';
+import { describeNodeState, lifecycleOf } from '../format/node-state';
 import {
   type Attempt,
   hasAnswered,
@@ -17,7 +17,7 @@ import {
   type ReplicaResult,
 } from './operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
-import { quoteValue } from '../format/describe-event';
+import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import type { OperationResultEvent } from './write-versions';
 
 /**
@@ -40,8 +40,10 @@ export function explainAttemptOutcome(
     const steps = `read a quorum of ${quorum} and then be stored by one replica`;
     return `With vector clocks, a write must first ${steps}. That step ended with "${attempt.end?.reason ?? 'no quorum'}".`;
   }
-  if (exchanges.length === 0)
-    return `The coordinator's ring had too few replicas for a quorum of ${quorum}.`;
+  if (exchanges.length === 0) {
+    const reason = attempt.end?.reason ?? '';
+    return `The coordinator contacted no replica${reason === '' ? '' : ` and reported "${reason}"`}.`;
+  }
   const served = (part: ReplicaExchange) => operationTrace.served.get(part.request.to);
   const answered = exchanges.filter((part) => hasAnswered(part, attempt));
   // A replica on a different ring epoch rejects the request without executing it, so infer that
@@ -60,10 +62,15 @@ export function explainAttemptOutcome(
     return isHinted(part) ? `${part.request.to} (as a hint)` : part.request.to;
   };
   const names = (some: readonly ReplicaExchange[]) => joinWithAnd(some.map(name));
+  if (outcome === 'ok' && good.length < quorum)
+    return `The quorum was ${quorum}, but ${good.length === 0 ? 'no replica' : `only ${names(good)}`} had confirmed it.`;
   if (outcome === 'ok') return `The quorum of ${quorum} was met by ${names(good)}.`;
+  if (outcome === 'fail' && (isRead ? good : rejected).length === 0)
+    return `The coordinator reported "${attempt.end?.reason ?? ''}".`;
   if (outcome === 'fail') {
     if (isRead) return `${names(good)} replied, and the key was not found.`;
-    const replicas = exchanges.length > 1 ? `All ${exchanges.length} replicas` : 'The replica';
+    const all = exchanges.length > 1 ? `All ${exchanges.length} replicas` : 'The replica';
+    const replicas = rejected.length === exchanges.length ? all : names(rejected);
     return `${replicas} rejected it (${joinWithAnd(why)}).`;
   }
   const what = isRead ? ['reply', 'replies'] : ['acknowledgment', 'acknowledgments'];
@@ -82,8 +89,16 @@ export function explainAttemptOutcome(
   return [
     `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`,
     ...exchanges.flatMap((part) => explainIgnoredRequest(part, operationTrace, context)),
+    ...exchanges.flatMap((part) => describePause(part, attempt, context)),
     ...describeStuckRingChange(context),
   ].join(' ');
+}
+
+/** Describes a replica that had not answered because it was paused. */
+function describePause(part: ReplicaExchange, attempt: Attempt, context: ExplainContext): string[] {
+  const last = lifecycleOf(part.request.to, context).at(-1);
+  if (last?.kind !== 'paused' || hasAnswered(part, attempt)) return [];
+  return [`${describeEventWithTime(last, context)} and had not resumed.`];
 }
 
 /** Whether a replica received a request but neither executed nor answered it. */
@@ -118,8 +133,10 @@ export function describeRejection(served: ReplicaResult | undefined): string {
       return "timestamp too far ahead of the replica's clock";
     case 'exists':
       return 'key already exists';
-    default:
+    case 'no such key':
       return 'key not found';
+    default:
+      return served!.reason;
   }
 }
 

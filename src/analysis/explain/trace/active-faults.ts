@@ -24,7 +24,18 @@ interface ActiveStep {
   readonly rules: readonly LinkRule[];
 }
 
+interface StepSpan {
+  readonly step: ResolvedFault;
+  readonly start: FaultStart;
+  readonly end: FaultStart | undefined;
+}
+
+type Link = { readonly from: number; readonly to: number } & Partial<FilteredMessage>;
+
 export class ActiveFaults {
+  /** The active steps, by the number of steps that have taken effect. Lookups repeat per message. */
+  private readonly active = new Map<number, ActiveStep[]>();
+
   /** @param changes when each step took effect, by step id */
   constructor(
     private readonly plan: Pick<RunRecord['plan'], 'faults'>,
@@ -55,13 +66,29 @@ export class ActiveFaults {
    * ends of the link are among the nodes, unless only one node is given.
    */
   affecting(event: number, nodes: readonly number[]): ResolvedFault[] {
-    const isAmong = (address: number) => nodes.includes(address);
-    const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
-    const isTouched = ({ from, to }: LinkRule) =>
-      nodes.length === 1 ? isEnd(from) || isEnd(to) : isEnd(from) && isEnd(to);
     return this.activeAt(event)
-      .filter(({ step, rules }) => rules.some(isTouched) || machinesOf(step).some(isAmong))
+      .filter((active) => affects(active, nodes))
       .map(({ step }) => step);
+  }
+
+  /**
+   * Returns when each fault that affects the given nodes began and ended, oldest first.
+   * @param nodes undefined for all nodes
+   */
+  spansAffecting(nodes: readonly number[] | undefined): StepSpan[] {
+    const applied = this.plan.faults.filter(({ id }) => this.changes.has(id));
+    return applied.flatMap((step, i) => {
+      if ('heal' in step || isHealthyDisk(step)) return [];
+      if (nodes !== undefined && !affects({ step, rules: rulesOf(step) }, nodes)) return [];
+      const ending = applied.slice(i + 1).find((later) => isEndedBy(step, later));
+      return { step, start: this.changeOf(step)!, end: ending && this.changeOf(ending) };
+    });
+  }
+
+  /** Returns the step that held a message or, failing that, the one that set its latency. */
+  findHoldOrDelay(link: Link, message: number): ResolvedFault | undefined {
+    const holding = this.findLinkRule('hold', link, message);
+    return (holding?.rule.hold === true ? holding : this.findLinkRule('delay', link, message))?.step;
   }
 
   /** Returns the steps that cut a link between two of the nodes and have not been healed. */
@@ -80,7 +107,7 @@ export class ActiveFaults {
    */
   findLinkRule(
     setting: keyof LinkSettings,
-    link: { readonly from: number; readonly to: number } & Partial<FilteredMessage>,
+    link: Link,
     message: number,
   ): { readonly step: ResolvedFault; readonly rule: LinkRule } | undefined {
     const has = (end: LinkRule['from'], node: number) => end === 'all' || end.includes(node);
@@ -101,6 +128,14 @@ export class ActiveFaults {
   }
 
   private activeAt(event: number): ActiveStep[] {
+    let applied = 0;
+    for (const { id } of this.changes.values()) applied += Number(id < event);
+    const active = this.active.get(applied) ?? this.findActive(event);
+    this.active.set(applied, active);
+    return active;
+  }
+
+  private findActive(event: number): ActiveStep[] {
     let active: ActiveStep[] = [];
     for (const step of this.plan.faults) {
       const change = this.changes.get(step.id);
@@ -110,6 +145,14 @@ export class ActiveFaults {
     }
     return active;
   }
+}
+
+function affects({ step, rules }: ActiveStep, nodes: readonly number[]): boolean {
+  const isAmong = (address: number) => nodes.includes(address);
+  const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
+  const isTouched = ({ from, to }: LinkRule) =>
+    new Set(nodes).size === 1 ? isEnd(from) || isEnd(to) : isEnd(from) && isEnd(to);
+  return rules.some(isTouched) || machinesOf(step).some(isAmong);
 }
 
 function rulesOf(step: ResolvedFault): LinkRule[] {

@@ -11,6 +11,7 @@ import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
+import { DisruptionLog } from '../disruptions/disruption-log';
 import type { FaultStart } from './active-faults';
 
 /** Receives every event of the final replay of the run. */
@@ -45,6 +46,7 @@ export class EventTrace implements EventSink {
   readonly changes = new Map<string, FaultStart>();
   readonly nodes: NodeConditions;
   readonly ring: RingProgress;
+  readonly disruptions = new DisruptionLog();
   /** The tick of the latest event. */
   now = 0;
   private readonly lifecycles = new Map<Address, SimulationEvent[]>();
@@ -92,6 +94,7 @@ export class EventTrace implements EventSink {
     this.now = time;
     this.nodes.on(event);
     this.ring.on(event);
+    this.disruptions.on(event);
     this.watcher.on(event, this.sendOrder);
     this.isComplete = id === this.last;
   }

@@ -37,7 +37,7 @@ import {
 } from '../recordings/arguments';
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
-import { type ExplainRequest, parseEventId, printCheck, printEvent } from './print-explanation';
+import { type ExplainRequest, parseEventId, printCheck, printEvent, printFirstProblem } from './print-explanation';
 
 export const explain = command({
   name: 'explain',
@@ -59,7 +59,7 @@ export const explain = command({
       .option('check', {
         type: 'string',
         requiresArg: true,
-        describe: 'Name of the check to explain',
+        describe: 'Name of the check or course test to explain (default: the first failure)',
       } as const)
       .option('key', {
         type: 'string',
@@ -140,10 +140,10 @@ export const explain = command({
     try {
       if (event !== undefined) await printEvent(request, parseEventId(event));
       else if (check !== undefined) await printCheck(request, check);
-      else
+      else if (!(await printFirstProblem(request)))
         throw new InputError(
           PROGRAM,
-          `the explain command requires --event or --check, for example: ${example}`,
+          `nothing failed in this run, so the explain command requires --event or --check, for example: ${example}`,
         );
       return 0;
     } finally {

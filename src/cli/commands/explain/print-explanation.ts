@@ -1,11 +1,16 @@
 /** Prints the explanation of an event or of a check's result, for a simulated or a recorded run. */
 
-import { explainCheck } from '../../../analysis/explain/explain-check';
+import { explainCheck, explainSiblings } from '../../../analysis/explain/explain-check';
 import { explainEvent, type Passes } from '../../../analysis/explain/explain-event';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
 import type { RenderedExplanation } from '../../../analysis/explain/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
+import { explainTest } from '../../../course/explain-test';
+import type { RubricRow } from '../../../course/grade/rubric-row';
+import { HANDLER_KINDS } from '../../../experiment/last-handled';
+import { pickCheckToExplain, type RunEvaluation, RunEvaluator } from '../../../experiment/run-evaluator';
+import type { EventSink, EventView } from '../../../node/base/events';
 import { readViewerAsset } from '../../../io/viewer-html';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
@@ -67,7 +72,10 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
   const { scenario, runPasses, printTitle, again } = request;
   const found = await runPasses(explainCheck(scenario, name));
   if ('names' in found) {
-    const hint = suggestName(name, found.names);
+    const rows = scenario.rubric ? (await runPasses(evaluate(scenario))).grade!.rows : [];
+    const row = rows.find(({ test }) => test === name);
+    if (row !== undefined) return printTest(request, row);
+    const hint = suggestName(name, [...found.names, ...rows.map(({ test }) => test)]);
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
   printTitle(name);
@@ -85,6 +93,46 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
     );
     printProse(escapeControlCharacters(`${said}. Rerun:`), `${again} ${formatFlag('check', name)}`);
   }
+}
+
+async function printTest(request: ExplainRequest, row: RubricRow): Promise<void> {
+  const { scenario, runPasses, printTitle, again } = request;
+  const { test, purpose, points, of, expected, found } = row;
+  const explanation = points < of ? await runPasses(explainTest(scenario, test)) : undefined;
+  printTitle(test);
+  printProse(`This test verifies that ${purpose}.`);
+  if (explanation !== undefined) printAll(['', ...explanation.lines, '']);
+  writeDiagram(request, explanation, test);
+  const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;
+  printProse(result, `${again} ${formatFlag('check', test)}`);
+}
+
+/**
+ * Explains what went wrong in a run: its crash, its first failure, or else its identical siblings.
+ * Returns false if there is nothing of the kind.
+ */
+export async function printFirstProblem(request: ExplainRequest): Promise<boolean> {
+  const { scenario, runPasses, printTitle, again } = request;
+  const last = { handled: 0, hasCrashed: false };
+  const on = ({ id }: EventView) => (last.handled = id);
+  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }]);
+  const failure = pickCheckToExplain(await runPasses(passes, () => (last.hasCrashed = true)));
+  if (last.hasCrashed) await printEvent(request, last.handled);
+  else if (failure !== undefined) await printCheck(request, failure.name);
+  else {
+    const siblings = await runPasses(explainSiblings(scenario));
+    if (siblings === undefined) return false;
+    printTitle('the identical siblings');
+    printAll(['', ...siblings.lines, '']);
+    writeDiagram(request, siblings, 'the siblings');
+    printLine(`No check failed. Rerun: ${again}`);
+  }
+  return true;
+}
+
+function* evaluate(scenario: Scenario, sinks: readonly EventSink[] = []): Passes<RunEvaluation> {
+  const evaluator = new RunEvaluator(scenario);
+  return evaluator.finish(yield { sinks: [...evaluator.sinks, ...sinks], isEnough: () => false });
 }
 
 function printAll(lines: readonly string[]): void {

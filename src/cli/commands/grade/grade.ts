@@ -194,11 +194,14 @@ interface LostPoints {
   readonly test: string;
   readonly seed: string;
   readonly lost: number;
+  readonly purpose: string;
   readonly expected: string;
   readonly found: string;
   readonly missing: LogLines;
   readonly instead: LogLines;
   readonly replay: string;
+  /** The command that explains the lost points. */
+  readonly explain: string | undefined;
 }
 
 /** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
@@ -252,7 +255,8 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
     total.runs++;
     if (points === of) total.passed++;
     else if (lost.length < REPORTED_MAX) {
-      lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay });
+      const explain = run.explain(run.evaluation.unmet.find(({ name }) => name === test)!);
+      lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay, explain });
     }
   }
 }
@@ -280,10 +284,11 @@ async function printGrades(
     `${((100 * full) / all).toFixed(1)}%`,
   ]);
   printLine(formatTable(COLUMNS, rows));
-  for (const { scenario, test, seed, lost: points, replay, ...reasons } of lost) {
+  for (const { scenario, test, seed, lost: points, replay, explain, ...reasons } of lost) {
     printLine(`\n${scenario}, ${test}, seed ${seed}: ${points} points lost`);
     for (const line of formatLostPoints(reasons)) printLine(line);
     printLine(`  replay   ${replay}`);
+    if (explain !== undefined) printLine(`  explain  ${explain}`);
   }
   const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
   if (failed > lost.length)

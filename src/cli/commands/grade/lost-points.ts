@@ -9,12 +9,14 @@ export const PLACEHOLDER_LEGEND =
 
 /** Formats the reasons for a test's lost points as indented lines, to print below its name. */
 export function formatLostPoints({
+  purpose,
   expected,
   found,
   missing,
   instead,
-}: Pick<RubricRow, 'expected' | 'found' | 'missing' | 'instead'>): string[] {
+}: Pick<RubricRow, 'purpose' | 'expected' | 'found' | 'missing' | 'instead'>): string[] {
   return [
+    `  verifies that ${purpose}`,
     `  expected ${expected}`,
     `  found    ${found}`,
     ...formatSample('missing', missing),

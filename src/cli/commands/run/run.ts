@@ -279,7 +279,8 @@ async function runOne(
     const recorded = await record(scenario, seed, files, saver, isShown);
     const { file } = named;
     const own = formatFaultFlag(faults) + formatPluginFlags(paths);
-    const check = pickCheckToExplain(recorded.evaluation);
+    // `explain` has no `--part` flag.
+    const check = part === undefined ? pickCheckToExplain(recorded.evaluation) : undefined;
     const report = {
       file,
       drawn: named.drawnFor(seed),

@@ -166,10 +166,10 @@ test.each(['swim', 'lifeguard', 'phi'] as const)(
     expect(text).toContain("When the run ended at 60 s, n2 was still in n1's view.");
     expect(text).toContain('n2 crashed at 55.5 s');
     if (protocol === 'phi') {
-      expect(text).toContain("n1's failure detector had not yet timed out.");
+      expect(text).toContain("n1 had not suspected n2 since the failure.");
       expect(text).toContain('No messages were sent directly from n2 to n1');
     } else {
-      expect(text).toContain('The removal timeout had not yet expired: n1 suspected n2');
+      expect(text).toContain(' s. n1 suspected n2 at ');
       expect(text).toMatch(
         /n\d pinged n2 at [\d.]+ s .*: the ping was dropped at [\d.]+ s because n2 crashed/,
       );

@@ -63,6 +63,7 @@ describe('one log', () => {
     expect(firstLine).toBe('Grading dbg.log as read, 10 nodes: it has READ operations');
     expect(stdout).toContain(`
 T2: 9 points lost
+  verifies that an operation succeeds with a quorum after one replica fails
   expected 3 success lines with its key and value from time 175
   found    2
   missing  A [176] server: read success at time 176, transID=n, key=ZqAAx, value=value0

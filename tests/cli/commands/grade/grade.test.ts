@@ -66,12 +66,15 @@ test('explains each lost point and prints a replay command', async () => {
   expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0% *$/m);
   expect(result.stdout).toContain(
     '\nshort, T5, seed 4: 3 points lost\n' +
+      '  verifies that an operation on a missing key fails\n' +
       '  expected 3 or 4 fail lines for invalidKey from time 285\n' +
       '  found    1\n' +
       '  missing  A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '           A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '  replay   ./Application run short.conf --seed 4 --no-logs\n',
   );
+  const explained = await runCliCommand(here, /^ {2}explain +(.*)$/m.exec(result.stdout)![1]!);
+  expect(explained.stdout).toMatch(/This test verifies that re-replication.*\nAt tick 275 /s);
   expect(result.lastLine).toMatch(/^2 of 4 runs lost points\. Replay the first: /);
   const again = await runCliCommand(here, result.replay);
   expect(again.code).toBe(1);

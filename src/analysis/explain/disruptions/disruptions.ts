@@ -1,0 +1,125 @@
+/**
+ * Lists what disturbed some nodes during an interval: crashes, restarts, pauses, ring changes,
+ * faults and held messages. These are facts from the history, so none is presented as the cause.
+ */
+
+import type { SimulationEvent } from '../../../history/event';
+import { type Address, parseAddress } from '../../../node/base/address';
+import type { Passes } from '../explain-event';
+import { abridge } from '../format/abridge';
+import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
+import { describeFault } from '../format/describe-fault';
+import { formatNodes } from '../format/describe-ring-change';
+import { type Moment, timeOf } from '../format/times';
+import { formatStepName, stepOf } from '../trace/fault-steps';
+import type { ExplainContext } from '../types';
+import type { Outage } from './disruption-log';
+import { HeldMessages } from './held-messages';
+
+/** A period in which a network, clock or disk fault was active. */
+export interface FaultSpan {
+  readonly text: string;
+  readonly start: Moment;
+  /** Undefined if the fault was still active at the end of the interval. */
+  readonly end: Moment | undefined;
+}
+
+export interface Disruptions {
+  readonly outages: readonly Outage[];
+  readonly ringChanges: readonly SimulationEvent[];
+  readonly faults: readonly FaultSpan[];
+  /** The report. It omits the faults that are still active, which have their own section. */
+  readonly lines: readonly string[];
+}
+
+/** What an explanation is about. The interval ends with the last event of the replay. */
+export interface Subject {
+  /** The nodes and clients involved; undefined for all of them. */
+  readonly nodes: readonly Address[] | undefined;
+  readonly key: string | undefined;
+  readonly since: number;
+}
+
+const LINES_MAX = 10;
+
+export function* findDisruptions(
+  { nodes, key, since }: Subject,
+  context: ExplainContext,
+): Passes<Disruptions> {
+  const { trace, changes, tickMicros } = context;
+  const isInvolved = (node: Address) => nodes?.includes(node) ?? true;
+  const outages = trace.disruptions
+    .outagesSince(since)
+    .filter(({ start }) => isInvolved(parseAddress(start.node!)!));
+  const ringChanges = trace.disruptions.ringChangesSince(since);
+  const touching = changes.spansAffecting(nodes);
+  const spans = touching.filter(({ end }) => end === undefined || end.time >= since);
+  const ended = spans.flatMap(({ step, start, end }) => {
+    if (end === undefined) return [];
+    const when = `from ${timeOf(start.time, context)} to ${timeOf(end.time, context)}`;
+    const text = `${describeFault(step, tickMicros)}, ${when} (${formatStepName(step)}).`;
+    return { id: start.id, text: text[0]!.toUpperCase() + text.slice(1) };
+  });
+  const dated = [
+    ...describeOutages(outages, context),
+    ...ringChanges.map((event) => ({
+      id: event.id,
+      text: `${describeEventWithTime(event, context)}.`,
+    })),
+    ...ended,
+  ].sort((a, b) => a.id - b.id);
+  // A delayed message can outlive its fault, so faults that ended before the interval count too.
+  const held = new HeldMessages(context, isInvolved, key, since);
+  if (touching.some(({ step }) => 'link' in step && (step.link.hold ?? step.link.delay)))
+    yield { sinks: [held], isEnough: () => held.isOver };
+  return {
+    outages,
+    ringChanges,
+    faults: spans.map(({ step, ...span }) => ({ text: describeFault(step, tickMicros), ...span })),
+    lines: [
+      ...abridge(
+        dated.map(({ text }) => text),
+        LINES_MAX,
+      ),
+      ...abridge(held.finish(), LINES_MAX),
+    ],
+  };
+}
+
+/** Describes outages, with one sentence for the nodes that went down and came back together. */
+function describeOutages(outages: readonly Outage[], context: ExplainContext) {
+  const groups = new Map<string, Outage[]>();
+  for (const outage of outages) {
+    const { start, end, isWiped } = outage;
+    const name = `${describeStart(start, 1, context)} ${start.time}${formatStepSuffix(start, context)} ${end?.kind} ${end?.time} ${isWiped}`;
+    const group = groups.get(name) ?? [];
+    groups.set(name, group);
+    group.push(outage);
+  }
+  return [...groups.values()].map((group) => {
+    const outage = group[0]!;
+    const { id, time } = outage.start;
+    const names = formatNodes(group.map(({ start }) => parseAddress(start.node!)!));
+    const when = `${timeOf(time, context)} (event ${id}${formatStepSuffix(outage.start, context)})`;
+    const start = describeStart(outage.start, group.length, context);
+    return { id, text: `${names} ${start} at ${when} and ${describeEnd(outage, context)}.` };
+  });
+}
+
+function describeStart(event: SimulationEvent, count: number, context: ExplainContext): string {
+  if (event.kind === 'paused') return count === 1 ? 'was paused' : 'were paused';
+  if (event.kind === 'stopped') return 'left the cluster';
+  const ending = event.kind === 'crashed' ? event.ending : undefined;
+  if (ending !== undefined) return ending === 'exited' ? ending : 'stopped recording';
+  const step = stepOf(event, context);
+  const isPowerFailure = step !== undefined && 'unsynced' in step;
+  return isPowerFailure ? 'lost power' : 'crashed';
+}
+
+function describeEnd({ start, end, isWiped }: Outage, context: ExplainContext): string {
+  if (end === undefined) return start.kind === 'paused' ? 'had not resumed' : 'had not restarted';
+  const when = timeOf(end.time, context);
+  if (end.kind === 'resumed') return `resumed at ${when}`;
+  if (start.kind === 'paused') return `went down at ${when}`;
+  return `restarted at ${when}${isWiped === true ? ' with an empty disk' : ''}`;
+}

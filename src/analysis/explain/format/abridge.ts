@@ -1,0 +1,8 @@
+/** Shortens a list to at most `max` lines, by omitting lines from the middle. */
+export function abridge(lines: readonly string[], max: number): string[] {
+  if (lines.length <= max) return [...lines];
+  const first = Math.floor(max / 2);
+  const last = max - first - 1;
+  const omitted = `... ${lines.length - first - last} more`;
+  return [...lines.slice(0, first), omitted, ...lines.slice(-last)];
+}

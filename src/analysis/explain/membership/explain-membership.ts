@@ -1,0 +1,134 @@
+/** Explains the verdicts of the membership checks. */
+
+import type { LifecycleEvent, MemberEvent, SimulationEvent } from '../../../history/event';
+import { toSimulationEvent } from '../../../history/event';
+import type { Verdict } from '../../../history/verdict';
+import { type Address, nodeName, parseAddress } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
+import type { Expectation } from '../../../scenario/model/expectation';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { firstMissedDeadline } from '../../checks/membership/detection-time';
+import { ViewTracker } from '../../checks/membership/view-tracker';
+import { DetectionTracker } from '../../measures/detection';
+import { explainWith, firstPass, type Passes } from '../explain-event';
+import type { RenderedExplanation } from '../types';
+import { detectorTraitsOf } from './detector-traits';
+import { MissingMemberExplainer } from './missing-member';
+import { RumorExplainer } from './rumor';
+import { UndetectedFailureExplainer } from './undetected-failure';
+
+type Explained = Passes<RenderedExplanation | undefined>;
+
+/**
+ * Explains a failed node that stayed in a view, or a live node that is missing from one.
+ * @param about the node to explain; by default, the first affected node
+ */
+export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Address): Explained {
+  const views = new ViewTracker();
+  const { counts } = yield { sinks: [views], isEnough: () => false };
+  const up = views.up();
+  const viewOf = (node: Address) => views.boots.get(node)!.view;
+  for (const observer of verdict.check === 'viewsAgree' ? up : []) {
+    const member = up.find((node) => !viewOf(observer).has(node) && (about ?? node) === node);
+    if (member === undefined) continue;
+    const ancestry = yield* firstPass(scenario, views.missingSince(observer, member), []);
+    const event = ancestry.event as LifecycleEvent | MemberEvent;
+    const traits = detectorTraitsOf(scenario);
+    const missing = new MissingMemberExplainer(event, nodeName(observer), nodeName(member), traits);
+    return yield* explainWith(scenario, event, ancestry, missing, { last: counts.events });
+  }
+  const first = (about && views.boots.get(about)?.changedBy) ?? verdict.evidence[0];
+  for (const [node, { failedAt, changedBy }] of views.boots) {
+    if (failedAt === undefined || changedBy !== first) continue;
+    const observer = up.find((each) => viewOf(each).has(node));
+    if (observer !== undefined)
+      return yield* explainFailure(scenario, changedBy, observer, counts.events);
+  }
+  for (const [node, { event, failedAt }] of views.slowestRemovals) {
+    if (event === first) return yield* explainSlowDetection(scenario, node, failedAt, event);
+  }
+  return undefined;
+}
+
+/** Explains the first crash whose detection or dissemination missed its time limit. */
+export function* explainDetectionTime(
+  scenario: Scenario,
+  expectation: Extract<Expectation, { check: 'detectionTime' | 'disseminationTime' }>,
+): Explained {
+  const detection = new DetectionTracker();
+  yield { sinks: [detection], isEnough: () => false };
+  const missed = firstMissedDeadline(detection, scenario.durationTicks, expectation);
+  if (missed === undefined) return undefined;
+  const isSuspicion = expectation.check === 'detectionTime' && expectation.of === 'suspicion';
+  const kinds = isSuspicion ? ['suspected', 'removed', 'left'] : ['removed', 'left'];
+  return yield* explainSlowDetection(scenario, missed.node, missed.at, { kinds, at: missed.metAt });
+}
+
+/** Returns the ID of the first suspicion of a live node. */
+export function* findFalseSuspicion(): Passes<number | undefined> {
+  const detection = new DetectionTracker();
+  let first: number | undefined;
+  const on = (event: EventView) => {
+    detection.on(event);
+    if (detection.falseSuspicions > 0) first ??= event.id;
+  };
+  yield { sinks: [{ kinds: detection.kinds, on }], isEnough: () => first !== undefined };
+  return first;
+}
+
+/** The kinds of event that count as a detection, and its tick, which is undefined if none came. */
+interface WantedDetection {
+  readonly kinds: readonly string[];
+  readonly at: number | undefined;
+}
+
+/** @param wanted the ID of the event that detected the failure, or how to recognize that event */
+function* explainSlowDetection(
+  scenario: Scenario,
+  member: Address,
+  failedAt: number,
+  wanted: number | WantedDetection,
+): Explained {
+  const found: { failure?: number; restart?: number; detection?: SimulationEvent } = {};
+  /** The nodes that have been up since the failure and have not detected it. */
+  const unaware = new Set<Address>();
+  const on = (event: EventView) => {
+    const { kind, id, node, time, data } = event;
+    if (kind === 'started') {
+      if (found.failure === undefined) unaware.add(node);
+      else if (node === member) found.restart ??= id;
+    } else if (kind === 'crashed' || kind === 'stopped') {
+      if (found.restart === undefined) unaware.delete(node);
+      if (node === member && time === failedAt) found.failure = id;
+    } else if (found.failure !== undefined && (data as { member: Address }).member === member) {
+      const isWanted = typeof wanted === 'number' ? id === wanted : wanted.kinds.includes(kind);
+      if (!isWanted) return;
+      if (typeof wanted === 'number' || time === wanted.at)
+        found.detection ??= toSimulationEvent(event);
+      if (found.restart === undefined) unaware.delete(node);
+    }
+  };
+  const kinds = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'];
+  const { counts } = yield { sinks: [{ kinds, on }], isEnough: () => false };
+  const { failure, restart, detection } = found;
+  const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];
+  if (failure === undefined || observer === undefined) return undefined;
+  const last = detection?.id ?? restart ?? counts.events;
+  return yield* explainFailure(scenario, failure, observer, last, detection);
+}
+
+/** @param last ID of the event that ends the replay */
+function* explainFailure(
+  scenario: Scenario,
+  failure: number,
+  observer: Address,
+  last: number,
+  detection?: SimulationEvent,
+): Explained {
+  const ancestry = yield* firstPass(scenario, failure, []);
+  const event = ancestry.event as LifecycleEvent;
+  const name = nodeName(observer);
+  const late = new UndetectedFailureExplainer(event, name, detectorTraitsOf(scenario), detection);
+  const explainer = new RumorExplainer(late, name, event.node);
+  return yield* explainWith(scenario, event, ancestry, explainer, { last });
+}

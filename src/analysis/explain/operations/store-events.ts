@@ -1,0 +1,57 @@
+/** Reports the events that a custom store recorded, such as elections. */
+
+import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
+import type { EventView } from '../../../node/base/events';
+import { describeEvent, describeEventWithTime } from '../format/describe-event';
+import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+
+/** Events kept per name, so that frequent events do not crowd out rare ones. */
+const KEPT_PER_NAME = 4;
+
+export class StoreEventLog {
+  private readonly byName = new Map<string, SimulationEvent[]>();
+
+  /** @param key if given, events that name a different key are ignored */
+  constructor(private readonly key?: string) {}
+
+  on(view: EventView): void {
+    if (view.kind !== 'storeEvent') return;
+    const { name, key = this.key } = view.data as { name: string; key?: string };
+    if (key !== (this.key ?? key)) return;
+    const kept = this.byName.get(name)?.slice(1 - KEPT_PER_NAME) ?? [];
+    this.byName.set(name, [...kept, toSimulationEvent(view)]);
+  }
+
+  /** Reports the latest events from a tick on. */
+  report(since: number, context: ExplainContext): Required<Omit<EventAnalysis, 'why' | 'start'>> {
+    const all = [...this.byName].flatMap(([name, kept]) => kept.map((event) => ({ name, event })));
+    const latest = all.filter(({ event }) => event.time >= since);
+    const events = latest.map(({ event }) => event).sort((a, b) => a.id - b.id);
+    const lines = events.map((event) => `${describeEventWithTime(event, context)}.`);
+    return {
+      parts: [{ title: 'Latest events of the store, oldest first:', lines }],
+      marks: latest.map(({ name, event: { time, node } }): DiagramMark => {
+        return { time, node: node!, text: name, weight: 3 };
+      }),
+      nodes: events.map(({ node }) => node!),
+      events: events.map(({ id }) => id),
+    };
+  }
+}
+
+/** Explains a custom store's own event, or the violation of one of its invariants. */
+export class StoreEventExplainer implements Explainer {
+  private readonly log = new StoreEventLog();
+
+  constructor(private readonly event: SimulationEvent) {}
+
+  on(view: EventView): void {
+    if (view.id < this.event.id) this.log.on(view);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const cause = context.trace.causes.get(this.event.cause);
+    const why = cause === undefined ? '' : `This happened when ${describeEvent(cause, context)}.`;
+    return { why, ...this.log.report(0, context) };
+  }
+}

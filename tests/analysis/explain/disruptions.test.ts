@@ -1,0 +1,87 @@
+/** Explanations name the restarts, pauses, delays and retries that the history shows. */
+
+import { explanationOf } from '../../support/explained-runs';
+
+test('a paused replacement is not called down, and the node that it replaces is not blamed', () => {
+  const text = explanationOf(
+    `duration: 8s
+cluster: { nodes: 4, later: [n4], ring: { policy: operator, pending: inflate }, replication: { n: 3, r: 2, w: 2 } }
+workload: { operations: [{ at: 7s, operation: put, key: k, value: v, coordinator: n1 }] }
+faults:
+  - { at: 1s, crash: n3 }
+  - { at: 2s, start: n4 }
+  - { at: 6s, addOwner: { node: n4, replaces: n3 } }
+  - { when: ringChanged, from: 6s, pause: n4 }
+expect: [{ availability: { atLeast: 99% } }]`,
+    'availability',
+  );
+  expect(text).toContain('n4: the request was still in flight (n4 was paused).');
+  expect(text).toContain('Blocked: n4 is paused, so');
+  expect(text).not.toMatch(/(is|are) down/);
+});
+
+test('lists what happened between a write and the read that missed it, and nothing earlier', () => {
+  const text = explanationOf(
+    `duration: 10s
+cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }
+workload:
+  operations:
+    - { at: 2s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 8s, operation: read, key: k, coordinator: n1 }
+faults:
+  - { id: early, at: 1s, pause: { nodes: n1, for: 100ms } }
+  - { id: hold, at: 2s, link: { to: n3, hold: true, for: 1s } }
+  - { id: nap, at: 3500ms, pause: { nodes: n2, for: 100ms } }
+  - { id: all, at: 4s, crash: { nodes: [n1, n2, n3], restartAfter: 1s, wipe: true } }
+expect: [linearizable]`,
+    'linearizable',
+  );
+  const [section] = /Disruptions from.*/.exec(text)!;
+  expect(section.replace(/event \d+, /g, '')).toBe(
+    'Disruptions from 2 s to 8.002 s: ' +
+      'Messages held from all nodes to n3, from 2 s to 3 s (step "hold"). ' +
+      'n2 was paused at 3.5 s (step "nap") and resumed at 3.6 s. ' +
+      'n1, n2 and n3 crashed at 4 s (step "all") and restarted at 5 s with an empty disk. ' +
+      'The step "hold" held 1 message (replicaRequest) for up to 1.001 s.',
+  );
+});
+
+const LATE_HEARTBEATS = `duration: 120s
+cluster: { nodes: 3, membership: { protocol: phi } }
+faults:
+  - { id: slow, at: 20s, link: { from: n3, latency: { distribution: uniform, min: 1s, max: 60s } } }
+  - { at: 40s, crash: n3 }
+`;
+
+test('a late detection names the heartbeats that arrived after the crash', () => {
+  const yaml = `${LATE_HEARTBEATS}expect: [{ detectionTime: { first: 25s, of: suspicion } }]`;
+  expect(explanationOf(yaml, 'detectionTime')).toMatch(
+    /n1 suspected n3 at .* later\. \d+ heartbeats that n3 had sent earlier arrived after it went down\. The last .*\(delayed by step "slow"\)/,
+  );
+});
+
+test('a failure that is never detected exceeds the declared limit', () => {
+  const text = explanationOf(
+    `duration: 60s
+cluster: { nodes: 2 }
+faults: [{ at: 5s, crash: n2 }, { at: 5s, clock: { nodes: n1, drift: -900000ppm } }]
+expect: [failedRemoved]`,
+    'failedRemoved',
+  );
+  expect(text).toMatch(/55 s had passed, which exceeds the protocol's declared limit of \d/);
+});
+
+test('identical siblings are traced to the retries of one put', () => {
+  const text = explanationOf(
+    `duration: 20s
+cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2, clock: vector } }
+workload: { clients: 1, thinkTime: 1s, keys: 1, mix: { put: 50%, read: 50% }, stamp: coordinator, timeout: 200ms, retries: 5 }
+faults: [{ at: 10s, link: { messages: [dotReply], latency: 2s, for: 5s } }]
+expect: [acknowledgedWritesSurvive]`,
+    'acknowledgedWritesSurvive',
+  );
+  expect(text).toMatch(
+    /returned 6 siblings: "\S+" 6 times\. The put of "k1" \(request \d+\) was retried 5 times, and 6 of/,
+  );
+  expect(text).toContain('delayed 6 messages (dotReply)');
+});

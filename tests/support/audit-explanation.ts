@@ -1,0 +1,104 @@
+/** Compares the explanation of a failed check with the history of its run. */
+
+import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
+import { explainCheck } from '../../src/analysis/explain/explain-check';
+import { timeOf } from '../../src/analysis/explain/format/times';
+import { runScenario } from '../../src/experiment/application';
+import type { SimulationEvent } from '../../src/history/event';
+import { History } from '../../src/history/history';
+import type { Scenario } from '../../src/scenario/model/scenario';
+
+/** The events that a statement about a node's state needs, as the node's latest lifecycle event. */
+const STATES: Readonly<Record<string, readonly (string | undefined)[]>> = {
+  down: ['crashed', 'stopped', 'started', undefined],
+  paused: ['paused'],
+};
+const LIFECYCLE = ['started', 'crashed', 'stopped', 'paused', 'resumed'];
+const VERBS: Readonly<Record<string, string>> = {
+  crashed: 'crashed',
+  'lost power': 'crashed',
+  'was paused': 'paused',
+  'were paused': 'paused',
+  suspected: 'suspected',
+  removed: 'removed',
+};
+
+/** Returns the faults of the explanations of a failed check. It is empty if they are sound. */
+export function auditCheck(scenario: Scenario, seed: string, check: string): string[] {
+  const passes = explainCheck(scenario, check);
+  let pass = passes.next();
+  while (pass.done !== true) pass = passes.next(runScenario(scenario, seed, pass.value.sinks));
+  const all = 'names' in pass.value ? [] : pass.value;
+  const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
+  if (failed.length === 0) return [`${check} did not fail`];
+  const history = new History('messages');
+  runScenario(scenario, seed, [history]);
+  return failed.flatMap((each) => audit(each, history, scenario)).map((text) => `${check}: ${text}`);
+}
+
+function audit(explained: ExplainedVerdict, history: History, scenario: Scenario): string[] {
+  const { verdict, lines, picture, findings } = explained;
+  const text = lines.join('\n').replace(/\n +(?=\S)/g, ' ');
+  // The load of a whole run has no single event, so its explanation is a table.
+  if (verdict.check === 'messageLoad') return text.includes('By type') ? [] : ['no table'];
+  if (picture === undefined || findings === undefined) return ['no event is explained'];
+  const events = [...history].slice(0, findings.last);
+  const hasReason = /\. \S/.test(picture.title);
+  return [
+    ...(hasReason ? [] : [`only the event is described: ${picture.title}`]),
+    ...(/undefined|NaN|\[object/.test(text) ? [`a value is missing: ${text}`] : []),
+    ...wrongCitations(text, history, scenario),
+    ...wrongStates(text, events),
+    ...omissions(explained, events, text),
+  ];
+}
+
+/** Finds citations such as `n3 crashed at 10 s (event 14` that the history contradicts. */
+function wrongCitations(text: string, history: History, scenario: Scenario): string[] {
+  const verbs = Object.keys(VERBS).join('|');
+  const cited = new RegExp(
+    `(?:(${verbs})(?: n\\d+)? at )?(tick \\d+|[\\d.]+ [mu]?s) \\(event (\\d+)`,
+    'g',
+  );
+  return [...text.matchAll(cited)].flatMap(([citation, verb, time, id]) => {
+    const event = history.at(Number(id) - 1);
+    const isRight =
+      event !== undefined &&
+      timeOf(event.time, scenario) === time &&
+      (verb === undefined || event.kind.toLowerCase().endsWith(VERBS[verb]!));
+    return isRight ? [] : `wrong citation: ${citation}`;
+  });
+}
+
+/** Finds statements such as `n4 is down` that the history contradicts. */
+function wrongStates(text: string, events: readonly SimulationEvent[]): string[] {
+  const claims = text.matchAll(/((?:n\d+(?:, | and )?)+) (?:is|are) (down|paused)/g);
+  return [...claims].flatMap(([claim, names, state]) => {
+    const isRight = names!.match(/n\d+/g)!.every((name) => {
+      const last = events.findLast(({ node, kind }) => node === name && LIFECYCLE.includes(kind));
+      return STATES[state!]!.includes(last?.kind);
+    });
+    return isRight ? [] : `wrong state: ${claim}`;
+  });
+}
+
+/** Finds the outages and ring changes between the cited events that the explanation leaves out. */
+function omissions(
+  { picture, findings }: ExplainedVerdict,
+  events: readonly SimulationEvent[],
+  text: string,
+): string[] {
+  const { event, keyEvents, disruptions } = findings!;
+  const since = Math.min(...[event, ...keyEvents].map((id) => events[id - 1]!.time));
+  const listed = [...disruptions.outages.map(({ start }) => start), ...disruptions.ringChanges];
+  const due = events.filter((each) => {
+    if (each.time < since) return false;
+    if (each.kind === 'ringChanged')
+      return events.find((first) => 'epoch' in first && first.epoch === each.epoch) === each;
+    return ['crashed', 'stopped', 'paused'].includes(each.kind) && picture!.nodes.includes(each.node!);
+  });
+  return [
+    ...due.flatMap(({ id, kind }) => (listed.some((each) => each.id === id) ? [] : `omits event ${id} (${kind})`)),
+    ...(due.length > 0 && !text.includes('Disruptions from') ? ['prints no disruptions'] : []),
+  ];
+}
