@@ -23,7 +23,7 @@ export function mountRun(container: HTMLElement, run: ViewerRun, onEnd?: () => v
       onEnd?.();
       const player = new Player(controls, run.scenario.tickMicros, signal);
       const shown = new RunView(view, run, outcome, ask, player, signal);
-      shown.open(run.moment ?? run.scenario.durationTicks / 2);
+      shown.open();
       return shown;
     },
     ...(onEnd && { onFailure: onEnd }),

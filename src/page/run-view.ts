@@ -14,11 +14,16 @@ import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
 import { drawRing, hostNear, type HostPositions } from './panels/ring';
 import { showConflict } from './panels/conflict-timeline';
+import { showFailure } from './panels/failure';
+import { drawStoreStates } from './panels/store-states';
+import { findOpeningEvent } from './data/opening-event';
 import { showKeys } from './panels/key-table';
 import type { KeysResponse } from './worker/key-holdings';
 import { StateView } from './panels/node-state-tree';
 import type {
+  ExplanationResponse,
   FailureCause,
+  StoreStatesRequest,
   KeysRequest,
   NodeStateResponse,
   NodeStateRequest,
@@ -77,7 +82,12 @@ export class RunView implements PlayerListener {
   private positions: HostPositions = new Map();
   private readonly keys: RequestThrottle<KeysRequest>;
   private readonly states: RequestThrottle<NodeStateRequest>;
+  private readonly storeStates: RequestThrottle<StoreStatesRequest>;
   private readonly stateView: StateView;
+  /** The events that explain the failure being shown. */
+  private cause: FailureCause | undefined;
+  /** Whether failures have a panel of their own. Runs that are shown side by side have none. */
+  private hasFailurePanel = false;
   /** The node whose internal state is displayed. */
   private inspectedNode: Address | undefined;
 
@@ -88,7 +98,7 @@ export class RunView implements PlayerListener {
    */
   constructor(
     private readonly view: HTMLElement,
-    run: ViewerRun,
+    private readonly run: ViewerRun,
     private readonly outcome: ViewerOutcome,
     private readonly request: (what: WorkerRequest) => void,
     private readonly player: Player,
@@ -96,6 +106,7 @@ export class RunView implements PlayerListener {
   ) {
     this.keys = new RequestThrottle<KeysRequest>(request);
     this.states = new RequestThrottle<NodeStateRequest>(request);
+    this.storeStates = new RequestThrottle<StoreStatesRequest>(request);
     this.stateView = new StateView(view);
     const { columns } = outcome;
     const { cluster, durationTicks } = run.scenario;
@@ -129,17 +140,51 @@ export class RunView implements PlayerListener {
     });
   }
 
-  /** Jumps to the first failed check, or to the given time if no check failed. */
-  open(moment: number): void {
-    const { checks, columns } = this.outcome;
+  /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
+  open(): void {
+    const { checks, columns, faults } = this.outcome;
+    const { moment } = this.run;
     // In a large cluster, the diagram shows the events of only HOSTS_MAX hosts, so lengthen the
     // time range to show about as many events.
     const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
     this.player.begin([this], (this.durationTicks * events) / columns.at.length);
-    // Find the first failed check. The list has unexpected failures before expected ones.
-    const failed = checks.find(({ cause }) => cause !== undefined);
-    if (failed === undefined) this.player.goTo(moment);
-    else this.jump(failed.event!, failed.cause);
+    this.hasFailurePanel = true;
+    const event = moment === undefined ? findOpeningEvent(columns, faults[0]?.from) : undefined;
+    // The list has unexpected failures before expected ones.
+    const failed = checks.findIndex(({ hasFailed }) => hasFailed);
+    if (failed >= 0) {
+      // The explanation goes above the timeline, which would otherwise move when it arrives.
+      this.view.classList.add('explaining');
+      this.request({ explainCheck: failed });
+    }
+    if (event === undefined || failed >= 0) this.player.goTo(moment ?? this.durationTicks / 2);
+    else this.jump(event, undefined);
+  }
+
+  showFailure(response: ExplanationResponse): void {
+    this.cause = response.explanation.cause;
+    this.highlight = undefined;
+    if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
+    if (!this.hasFailurePanel) return;
+    showFailure(this.view, this.outcome.checks, response, this.run.exception?.source, {
+      explain: (check) => {
+        this.request({ explainCheck: check });
+      },
+      showTimeline: (event) => {
+        if (event !== undefined) this.jump(event, undefined);
+        findPart(this.view, event === undefined ? 'shown' : 'time').scrollIntoView();
+      },
+    });
+    if (!this.view.classList.contains('explaining'))
+      findPart(this.view, 'failure-panel').scrollIntoView({ block: 'nearest' });
+    this.view.classList.remove('explaining');
+  }
+
+  showStoreStates(states: readonly NodeStateResponse[]): void {
+    this.storeStates.next();
+    const panel = findPart(this.view, 'store-panel');
+    panel.replaceChildren(...drawStoreStates('Store state', states, this.keyText));
+    panel.hidden = panel.childElementCount === 0;
   }
 
   show(moment: number, range: TimeRange, isSelected: boolean): void {
@@ -222,11 +267,13 @@ export class RunView implements PlayerListener {
 
   private showChecks(): void {
     const rows = this.outcome.checks.map(
-      ({ name, result, isExpectedToFail, text, event, cause }) => {
-        const jump = () => {
-          this.jump(event!, cause);
+      ({ name, result, isExpectedToFail, text, event, hasFailed }, check) => {
+        const choose = () => {
+          if (hasFailed) this.request({ explainCheck: check });
+          else this.jump(event!, undefined);
         };
-        const named = event === undefined ? element('span', 'name', name) : link(name, jump);
+        const isLink = hasFailed || event !== undefined;
+        const named = isLink ? link(name, choose) : element('span', 'name', name);
         named.classList.add('name');
         const labels = isExpectedToFail === true ? EXPECTED_FAILURE_RESULTS : RESULTS;
         return element(
@@ -339,9 +386,8 @@ export class RunView implements PlayerListener {
 
   private highlightEvent(event: number): void {
     if (event === this.highlight?.event) return;
-    const { checks, columns } = this.outcome;
-    const failed = checks.find((check) => check.event === event && check.cause !== undefined);
-    this.highlight = findHighlight(columns, event, failed?.cause?.messages);
+    const messages = event === this.cause?.event ? this.cause.messages : undefined;
+    this.highlight = findHighlight(this.outcome.columns, event, messages);
     this.request({ describe: event, effects: this.highlight.effects });
   }
 
@@ -392,6 +438,8 @@ export class RunView implements PlayerListener {
     });
     if (this.inspectedNode !== undefined)
       this.states.request({ stateOf: this.inspectedNode, at: index });
-    if (columns.keys.length > 1) this.keys.request({ keysAt: index, text: this.keyText });
+    if (this.run.scenario.cluster.customStore !== undefined)
+      this.storeStates.request({ storeStatesAt: index });
+    else if (columns.keys.length > 1) this.keys.request({ keysAt: index, text: this.keyText });
   }
 }

@@ -4,15 +4,14 @@
 
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
-import { explainEvent } from '../analysis/explain/explain-event';
-import type { RenderedExplanation } from '../analysis/explain/types';
 import { describeEvent } from '../analysis/explain/format/describe-event';
 import { Application } from '../experiment/application';
-import { RunEvaluator, type RunEvaluation } from '../experiment/run-evaluator';
+import { HANDLER_KINDS } from '../experiment/last-handled';
+import { RunEvaluator } from '../experiment/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
-import { parseAddress } from '../node/base/address';
+import { type Address, isClient, parseAddress } from '../node/base/address';
 import { ringOf } from '../node/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
@@ -20,13 +19,21 @@ import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
 import { faultBands } from './data/fault-bands';
+import { ProgramError } from '../simulation/execution-context';
+import {
+  explainFailure,
+  explainOneEvent,
+  listChecks,
+  type ListedCheck,
+  listException,
+  replayPasses,
+} from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
 import { NodeInspector } from './worker/node-inspector';
 import type {
-  FailureCause,
+  NodeStateResponse,
   WorkerResponse,
   ViewerOutcome,
-  ViewerCheck,
   ViewerConflict,
   ViewerRun,
   WorkerRequest,
@@ -36,16 +43,17 @@ import { evaluateModule } from './compiled-module';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
-/**
- * Number of events processed in one batch. Between batches, the worker reports progress or checks
- * whether an explanation is complete.
- */
+/** Number of events processed between progress reports. */
 const SLICE_EVENTS = 20_000;
 /**
  * Maximum number of causes traced back from an event. Chains can be very long, because each firing
  * of a periodic timer is caused by the previous one.
  */
 const CAUSES_MAX = 10_000;
+/** Maximum number of nodes in the table of a custom store's state. */
+const STORE_STATES_MAX = 10;
+/** In a larger cluster, a failure shows the state of only the nodes involved. */
+const ALL_STATES_MAX = 5;
 const NO_RECORDED_STATE = {
   unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
 };
@@ -54,6 +62,7 @@ const history = new History('messages', HISTORY_EVENTS_MAX);
 let run: RunRecord | undefined;
 let keys: KeyHoldings | undefined;
 let states: NodeInspector | undefined;
+let checks: readonly ListedCheck[] = [];
 
 /** The worker's global scope, typed for the messages that it exchanges with the page. */
 const page = globalThis as unknown as {
@@ -66,11 +75,14 @@ page.onmessage = ({ data }) => {
     if ('run' in data) (data.run.recorded === undefined ? runOnce : loadRecorded)(data.run);
     else if ('describe' in data) sendEventDetails(data.describe, data.effects);
     else if ('explain' in data) explain(data.explain);
-    else if ('stateOf' in data) {
+    else if ('explainCheck' in data) explainCheck(data.explainCheck);
+    else if ('storeStatesAt' in data) {
+      const nodes = addressesOf(run!.scenario.cluster);
+      page.postMessage({ storeStates: storeStates(data.storeStatesAt, nodes) });
+    } else if ('stateOf' in data) {
       const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
-    } else if (run!.scenario.cluster.customStore === undefined) {
-      // The key table stays hidden for a custom store, whose replica contents are unknown.
+    } else {
       keys ??= new KeyHoldings(history, run!.scenario);
       page.postMessage({ keys: keys.at(data.keysAt, data.text) });
     }
@@ -105,23 +117,47 @@ function runOnce(given: ViewerRun): void {
     if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
   };
   application.simulation.subscribe({ kinds: history.kinds, on });
-  while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
+  const error = advanceToEnd(application);
   run = application.run();
-  const evaluation = evaluator.finish(run);
+  // Checks would misjudge a run that an exception cut short.
+  const evaluation = error === undefined ? evaluator.finish(run) : undefined;
+  const message = given.exception?.message ?? escapeControlCharacters(error?.message ?? '');
+  checks = evaluation ? listChecks(evaluation, run) : [listException(message, lastHandled(), run)];
   const columns = buildColumns(history);
+  const conflicts = evaluation === undefined ? [] : linearizable.map(conflictOf);
   const outcome: ViewerOutcome = {
     fingerprint: run.fingerprint,
     events: run.counts.events,
-    result: evaluation.result,
-    summary: evaluation.summary,
-    checks: checksOf(evaluation),
-    conflict: linearizable.map(conflictOf).find((conflict) => conflict !== undefined),
+    result: evaluation?.result ?? 'short',
+    summary: evaluation?.summary ?? 'stopped with an exception',
+    checks: checks.map(({ check }) => {
+      return (check.event ?? 0) < history.length ? check : { ...check, event: undefined };
+    }),
+    conflict: conflicts.find((conflict) => conflict !== undefined),
     faults: faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
     ring: ringOrder(scenario),
     columns,
     fingerprints: Int32Array.from(prints),
   };
   sendOutcome(outcome);
+}
+
+/** Runs the simulation to its end. Returns the exception of a node that ended it early. */
+function advanceToEnd(application: Application): ProgramError | undefined {
+  try {
+    while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
+    return undefined;
+  } catch (error) {
+    if (error instanceof ProgramError) return error;
+    throw error;
+  }
+}
+
+/** Returns the ID of the last event for which a handler was called. */
+function lastHandled(): number {
+  let id = history.length;
+  while (id > 1 && !HANDLER_KINDS.includes(history.at(id - 1)!.kind)) id--;
+  return id;
 }
 
 /** Loads the events of a real cluster. Checks are not evaluated, because they need the whole run. */
@@ -150,24 +186,6 @@ function sendOutcome(outcome: ViewerOutcome): void {
   const numbers = [at, node, kind, cause, peer, subtype, end, key, outcome.fingerprints];
   const buffers = numbers.map(({ buffer }) => buffer);
   page.postMessage({ outcome }, buffers);
-}
-
-const ORDER = ['short', 'unknown', 'good'];
-
-function checksOf({ grade, expected = [] }: RunEvaluation): ViewerCheck[] {
-  const tests = (grade?.rows ?? []).map((row): ViewerCheck => {
-    const text = `${row.points} of ${row.of} points: ${row.expected}; found ${row.found}`;
-    return { name: row.test, result: row.points === row.of ? 'good' : 'short', text };
-  });
-  const checks = expected.map(({ verdict, isToFail, result }): ViewerCheck => {
-    const { check: name, reason, evidence } = verdict;
-    const [first] = evidence;
-    const event = first === undefined || first > history.length ? undefined : first - 1;
-    const cause = verdict.verdict === 'fail' && event !== undefined ? findCause(event) : undefined;
-    const viewerResult = result === 'fail' ? 'short' : result === 'pass' ? 'good' : 'unknown';
-    return { name, result: viewerResult, isExpectedToFail: isToFail, text: reason, event, cause };
-  });
-  return [...tests, ...checks].sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
 }
 
 function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
@@ -210,33 +228,28 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
 }
 
 function explain(index: number): void {
-  page.postMessage({ explained: index, lines: explainFromHistory(index)?.lines ?? [] });
+  const { lines } = replayPasses(explainOneEvent(run!, index + 1), history, run!);
+  page.postMessage({ explained: index, lines });
 }
 
-function findCause(index: number): FailureCause {
-  const marks = explainFromHistory(index)?.picture?.marks ?? [];
-  const times = marks.map(({ time, message }) => message?.sentAt ?? time);
-  const from = times.reduce((first, time) => Math.min(first, time), history.at(index)!.time);
-  const messages = marks.flatMap(({ message }) => (message === undefined ? [] : message.id - 1));
-  return { from, messages };
+function explainCheck(check: number): void {
+  const explanation = explainFailure(checks[check]!, history, run!);
+  const { cause, sequence } = explanation;
+  const { cluster } = run!.scenario;
+  const involved = (sequence?.lanes ?? []).map((name) => parseAddress(name)!);
+  const nodes = cluster.nodes <= ALL_STATES_MAX ? addressesOf(cluster) : involved;
+  const hasStates = cause !== undefined && cluster.customStore !== undefined;
+  const found = hasStates ? storeStates(cause.event + 1, nodes) : [];
+  page.postMessage({ failure: { check, explanation, states: found } });
 }
 
-/**
- * Explains an event as the `explain` command does, but replays the stored events instead of
- * rerunning the simulation.
- */
-function explainFromHistory(index: number): RenderedExplanation | undefined {
-  const passes = explainEvent(run!.scenario, index + 1);
-  let pass = passes.next();
-  while (pass.done !== true) {
-    const { sinks, isEnough } = pass.value;
-    for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS) {
-      const to = Math.min(history.length, from + SLICE_EVENTS);
-      for (const sink of sinks) history.replayInto(sink, from, to);
-    }
-    pass = passes.next(run!);
-  }
-  return 'lines' in pass.value ? pass.value : undefined;
+/** Returns what a custom store's `inspect()` returns on each node after some number of events. */
+function storeStates(events: number, nodes: readonly Address[]): NodeStateResponse[] {
+  const shown = nodes.filter((node) => !isClient(node)).slice(0, STORE_STATES_MAX);
+  return shown.map((node) => {
+    const state = states!.at(events, node) as { readonly store?: unknown } | undefined;
+    return { node, state: state && (state.store ?? {}) };
+  });
 }
 
 // Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.

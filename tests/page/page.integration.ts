@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runCli } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
@@ -31,7 +32,10 @@ describeInBrowser('the viewer in a browser', () => {
     );
     expect(tab.requests.filter((each) => each !== url && !each.startsWith('blob:'))).toEqual([]);
 
-    await tab.page.getByText(/^n3's read of "cart"/).waitFor();
+    await tab.page
+      .locator('.shown')
+      .getByText(/^n3's read of "cart"/)
+      .waitFor();
     const causes = tab.page.locator('.story li');
     expect(await causes.first().textContent()).toContain('n3 received replicaReply');
     await tab.page.locator('.keys tr', { hasText: /^cart"v1" n1"v0" n2 n3$/ }).waitFor();
@@ -40,6 +44,58 @@ describeInBrowser('the viewer in a browser', () => {
     const check = ['--check', 'acknowledgedWritesSurvive'];
     const { stdout } = await runCli(a.here, 'explain', STALE, '--seed', '7', ...check);
     expect(stdout).toContain((await full.textContent())!);
+  });
+
+  test('shows the failure, its reason and readable arrows on the first screen', async () => {
+    const { page } = tab;
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await open(STALE);
+    const panel = page.locator('.failure-panel');
+    expect(await panel.innerText()).toMatch(
+      /^acknowledgedWritesSurvive failed\n.*The read is stale.*Fault: latency of 300 ms.*fault active/s,
+    );
+    const box = (await panel.boundingBox())!;
+    expect(box.y + box.height).toBeLessThan(900);
+    const labels = page.locator('.arrow .label');
+    expect(await labels.allTextContents()).toEqual([
+      ...['update "v1" (not yet arrived)', 'update "v1" (not yet arrived)'],
+      ...['read', 'reply (not yet arrived)', 'read', 'reply (not yet arrived)'],
+    ]);
+    const boxes = await Promise.all((await labels.all()).map((label) => label.boundingBox()));
+    for (const [i, each] of boxes.slice(1).entries())
+      expect(each!.y - boxes[i]!.y).toBeGreaterThanOrEqual(24);
+
+    await page.locator('.step', { hasText: 'update succeeds' }).click();
+    await page.locator('.event', { hasText: /^n1's update of "cart".* succeeded/ }).waitFor();
+    expect((await page.locator('.time-line').boundingBox())!.y).toBeLessThan(box.height);
+  });
+
+  test('explains a clicked course test', async () => {
+    a.here.write('short.conf', 'MAX_NNB: 5\nCRUD_TEST: READ\n');
+    await open('short.conf');
+    const panel = tab.page.locator('.failure-panel');
+    expect(await panel.innerText()).toMatch(/^T3 part 2 failed\s+This test verifies that re-repl/);
+    await tab.page.locator('.checks').getByText('T5', { exact: true }).click();
+    await panel.getByText(/^At tick \d+, n\d's read of "invalidKey"/).waitFor();
+  });
+
+  test("shows a custom store's events and state, and the line that throws", async () => {
+    const source = readFileSync('examples/raft-store.ts', 'utf8');
+    const elected = /^.*kind: 'elected'.*$/m.exec(source)![0];
+    a.here.write('mine.ts', source.replace(elected, `${elected}\nthrow new Error('oops');`));
+    await open(resolve('examples/raft.yaml'), '--store', 'mine.ts');
+    const { page } = tab;
+    expect(await page.locator('.verdict').textContent()).toBe('The run stopped with an exception.');
+    expect(await page.locator('.source').textContent()).toMatch(/^> +\d+ +throw new Error/m);
+    await page.locator('.failure-panel .store-states', { hasText: 'commitIndex' }).waitFor();
+    await page.locator('.store-panel', { hasText: 'commitIndex' }).waitFor();
+    expect(await page.locator('.time-line').getAttribute('aria-label')).toContain('1 elected');
+  });
+
+  test('opens a passing run at an operation', async () => {
+    await open(STALE.replace('fault', 'cure'));
+    await tab.page.locator('.event', { hasText: 'update of "cart"' }).waitFor();
+    expect(await tab.page.locator('.failure-panel').isVisible()).toBe(false);
   });
 
   test.each(['expect', 'expectFailure'])(

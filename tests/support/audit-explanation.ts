@@ -33,7 +33,9 @@ export function auditCheck(scenario: Scenario, seed: string, check: string): str
   if (failed.length === 0) return [`${check} did not fail`];
   const history = new History('messages');
   runScenario(scenario, seed, [history]);
-  return failed.flatMap((each) => audit(each, history, scenario)).map((text) => `${check}: ${text}`);
+  return failed
+    .flatMap((each) => audit(each, history, scenario))
+    .map((text) => `${check}: ${text}`);
 }
 
 function audit(explained: ExplainedVerdict, history: History, scenario: Scenario): string[] {
@@ -95,10 +97,14 @@ function omissions(
     if (each.time < since) return false;
     if (each.kind === 'ringChanged')
       return events.find((first) => 'epoch' in first && first.epoch === each.epoch) === each;
-    return ['crashed', 'stopped', 'paused'].includes(each.kind) && picture!.nodes.includes(each.node!);
+    return (
+      ['crashed', 'stopped', 'paused'].includes(each.kind) && picture!.nodes.includes(each.node!)
+    );
   });
   return [
-    ...due.flatMap(({ id, kind }) => (listed.some((each) => each.id === id) ? [] : `omits event ${id} (${kind})`)),
+    ...due.flatMap(({ id, kind }) =>
+      listed.some((each) => each.id === id) ? [] : `omits event ${id} (${kind})`,
+    ),
     ...(due.length > 0 && !text.includes('Disruptions from') ? ['prints no disruptions'] : []),
   ];
 }

@@ -173,4 +173,3 @@ function* explainAvailability(
   const all = operations.lines(scenario).map(escapeControlCharacters).flatMap(wrapLine);
   return { ...explanation, lines: [...explanation.lines, '', ...all] };
 }
-

@@ -139,7 +139,9 @@ function* explainWrongRead(
   if (hit !== undefined) return new CachedReadExplainer(hit, write);
   if (write === undefined && earlier === undefined) return undefined;
   const hints = yield* collectHints(scenario, event.key);
-  const missed = write ? new StaleReadExplainer(event, write, hints) : outcomeExplainer(event, hints);
+  const missed = write
+    ? new StaleReadExplainer(event, write, hints)
+    : outcomeExplainer(event, hints);
   if (earlier === undefined) return missed;
   const read = yield* findOperationEnd(scenario, earlier.event);
   return new ReadRegressionExplainer(read, missed, hints);

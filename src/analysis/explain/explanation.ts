@@ -116,6 +116,8 @@ export class Explanation {
       findings: {
         event: event.id,
         last: trace.last,
+        since,
+        key,
         sections: [...analysis.parts, ...circumstances],
         keyEvents: [...earlier, ...(analysis.events ?? [])],
         chain: causes.map(({ id }) => id),
@@ -159,7 +161,7 @@ export class Explanation {
     const { changes, tickMicros } = context;
     const addresses = nodes.map((node) => parseAddress(node)!);
     const own = event.kind === 'changed' ? event.step : '';
-    const all = changes.affecting(event.id, addresses).filter(({ id }) => id !== own);
+    const all = changes.affecting(this.trace.last, addresses).filter(({ id }) => id !== own);
     const shown = all.slice(-CHANGES_SHOWN).map((step) => {
       const { id, time } = changes.changeOf(step)!;
       return `${describeFault(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${formatStepName(step)})`;

@@ -58,6 +58,9 @@ export interface Findings {
   readonly event: number;
   /** ID of the last event that the explanation covers. */
   readonly last: number;
+  /** The tick at which the interval that the explanation covers begins. */
+  readonly since: number;
+  readonly key: string | undefined;
   /** Every section except the causal chain. */
   readonly sections: readonly Section[];
   /** IDs of the other events that the explanation depends on. */

@@ -20,11 +20,11 @@ import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
-import { PLUGIN_KINDS, type Plugins } from '../../scenario/builder/plugins';
+import { PLUGIN_KINDS, type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../workers/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
-import { endingAt } from '../../search/shrink/times';
+import { withException } from '../workers/viewer-exception';
 import {
   areRecordings,
   rejectOtherDirectories,
@@ -188,14 +188,13 @@ async function loadScenarioRun(
 ): Promise<GivenRun> {
   const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   const [named] = readScenarios([file], undefined, plugins);
-  const { scenario, crashTick = 0 } = await withGeneratedFaults(
+  const { scenario, crashTick } = await withGeneratedFaults(
     { scenario: named!.scenarioFor(seed), seed },
     faults,
   );
-  if (crashTick > 0)
-    printProse(`The run crashes at tick ${crashTick}, so the viewer ends just before it.`);
-  const shown = crashTick > 0 ? endingAt(scenario, crashTick) : scenario;
-  return { name: named!.name, files: [file], run: { scenario: shown, seed } };
+  const mayThrow = crashTick !== undefined || pluginSourcesOf(scenario).length > 0;
+  const run = mayThrow ? await withException({ scenario, seed }) : { scenario, seed };
+  return { name: named!.name, files: [file], run };
 }
 
 function loadSavedRun(given: string, plugins: Plugins): GivenRun {

@@ -12,6 +12,9 @@ const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
 
 /** An error in a plug-in. If the user's code made nested calls, a stack trace follows the message. */
 export class UserCodeError extends InputError {
+  /** The innermost stack frame in the user's files; undefined if the user's code did not throw. */
+  readonly frame: string | undefined;
+
   /** @param thrown what the user's code threw */
   constructor(
     origin: string,
@@ -21,6 +24,7 @@ export class UserCodeError extends InputError {
   ) {
     super(origin, problem);
     const frames = thrown instanceof Error ? userFrames(thrown) : [];
+    this.frame = frames[0];
     if (frames.length < 2) return;
     this.message += frames.map((frame) => `\n    ${escapeControlCharacters(frame)}`).join('');
   }

@@ -31,7 +31,8 @@ export interface EventColumns {
   /**
    * For a message event, the message type as an index into `types`. For the end of an operation,
    * its outcome as an index into `OUTCOMES`, plus 1. The start of an operation that never ends has
-   * the outcome `unknown`. Otherwise 0.
+   * the outcome `unknown`. For a custom store's event, an index into `storeEvents`, plus 1.
+   * Otherwise 0.
    */
   readonly subtype: Uint8Array<ArrayBuffer>;
   /**
@@ -53,6 +54,8 @@ export interface EventColumns {
   /** The store keys that events refer to, in order of first appearance. Index 0 is unused. */
   readonly keys: readonly string[];
   readonly types: readonly string[];
+  /** The names of a custom store's events, in order of first appearance. */
+  readonly storeEvents: readonly string[];
   /** Addresses of all nodes and clients that have events, in ascending order. */
   readonly hosts: readonly number[];
 }
@@ -84,6 +87,7 @@ export function buildColumns(history: History): EventColumns {
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];
+  const storeEvents: string[] = [];
   /** The index of the event that started each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
   const keys = new Map([['', 0]]);
@@ -107,6 +111,9 @@ export function buildColumns(history: History): EventColumns {
       columns.subtype[i] = event.c;
       types[event.c] ??= event.messages!.nameOf(event.c);
       if (event.kind !== 'sent') end[event.cause - 1] = i;
+    } else if (event.kind === 'storeEvent') {
+      const { name } = event.data as { readonly name: string };
+      columns.subtype[i] = storeEvents.indexOf(name) + 1 || storeEvents.push(name);
     } else if (typeof event.data === 'object') {
       const payload = event.data as EventPayload;
       peer[i] = payload.member ?? 0;
@@ -132,6 +139,7 @@ export function buildColumns(history: History): EventColumns {
     ...columns,
     lastEnds,
     hosts,
+    storeEvents,
     keys: [...keys.keys()],
     types: Array.from(types, (type) => type ?? ''),
   };

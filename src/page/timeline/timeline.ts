@@ -17,6 +17,7 @@ import { OUTCOMES } from '../data/outcomes';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
 import { COUNTED, type TimelineCounts, countByBucket } from '../data/time-counts';
+import { storeEventLanes } from './store-event-lanes';
 import { attachTooltip } from './tooltip';
 import { axisTicks, type TimeScale } from '../ui/time-scale';
 
@@ -64,6 +65,7 @@ export class Timeline {
     this.counts = counts;
     const lanes = [
       ...(faults.length === 0 ? [] : [faultLane(faults)]),
+      ...storeEventLanes(columns),
       ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
       ...(this.latencies.ticks.length === 0 ? [] : [latencyLane(this.latencies, tickMicros)]),
       membersLane(counts),

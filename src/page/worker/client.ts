@@ -37,6 +37,7 @@ export async function simulate(
   let shown: RunView | undefined;
   const fail = (problem: string) => {
     onFailure?.();
+    view.classList.remove('explaining');
     const verdict = findPart(view, 'verdict');
     verdict.textContent = `Simulation error: ${problem}`;
     verdict.classList.add('short');
@@ -67,6 +68,8 @@ export async function simulate(
     } else if ('story' in data) shown!.showEvent(data.story);
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown!.showState(data.nodeState);
+    else if ('failure' in data) shown!.showFailure(data.failure);
+    else if ('storeStates' in data) shown!.showStoreStates(data.storeStates);
     else if ('keys' in data) shown!.showKeys(data.keys);
     else fail(data.problem);
   });

@@ -2,9 +2,11 @@
 
 import type { Application } from '../../experiment/application';
 import type { Address } from '../../node/base/address';
+import { ProgramError } from '../../simulation/execution-context';
 
 export class NodeInspector {
   private application: Application | undefined;
+  private crashed: Application | undefined;
   /** The position in the run, as a number of events, that the previous query asked for. */
   private eventCount = 0;
 
@@ -21,8 +23,14 @@ export class NodeInspector {
       this.application = this.restart();
     this.eventCount = eventCount;
     const { simulation } = this.application;
-    if (eventCount > simulation.log.count)
-      this.application.advance(eventCount - simulation.log.count);
+    try {
+      if (eventCount > simulation.log.count && this.application !== this.crashed)
+        this.application.advance(eventCount - simulation.log.count);
+    } catch (error) {
+      // The run ends with this exception, so the state stays as the handler left it.
+      if (!(error instanceof ProgramError)) throw error;
+      this.crashed = this.application;
+    }
     return simulation.inspect(node);
   }
 }

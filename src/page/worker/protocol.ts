@@ -1,6 +1,7 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
+import type { Section } from '../../analysis/explain/types';
 import type { Address } from '../../node/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
@@ -23,8 +24,13 @@ export interface ViewerRun {
    * to show if the rerun has a different one.
    */
   readonly before?: { readonly fingerprint: string; readonly ifOther: string };
-  /** The tick at which the viewer opens if no check failed. Defaults to the middle of the run. */
+  /** The tick at which the viewer opens if no check failed. Defaults to an event of interest. */
   readonly moment?: number;
+  /**
+   * The exception that ends the run, as the CLI describes it, and the line of the user's code that
+   * threw. A browser has no source maps.
+   */
+  readonly exception?: { readonly message: string; readonly source?: string | undefined };
 }
 
 /**
@@ -42,11 +48,69 @@ export interface ViewerCheck {
   readonly text: string;
   /** Index of the first event that the check cites as evidence for its result, if any. */
   readonly event?: number | undefined;
-  /**
-   * The events that explain the failure. It is set if the check failed at `event`, even if the
-   * failure was expected.
-   */
-  readonly cause?: FailureCause | undefined;
+  /** Whether the check failed, even if that was expected. If so, the worker can explain it. */
+  readonly hasFailed: boolean;
+}
+
+/** The explanation of a failed check. */
+export interface ViewerExplanation {
+  /** What happened and why, in one paragraph. */
+  readonly reason: string;
+  /** The evidence that belongs on the first screen. */
+  readonly sections: readonly Section[];
+  /** The output of the `explain` command. */
+  readonly report: readonly string[];
+  /** The remaining fields are absent if no single event shows the failure. */
+  readonly cause?: FailureCause;
+  readonly key?: string | undefined;
+  readonly sequence?: Sequence;
+}
+
+export interface ExplanationResponse {
+  /** Index of the check in `ViewerOutcome.checks`. */
+  readonly check: number;
+  readonly explanation: ViewerExplanation;
+  /** The state of a custom store on the nodes involved, at the failure. */
+  readonly states: readonly NodeStateResponse[];
+}
+
+/** A sequence diagram, with one lane per node or client and one row per step. */
+export interface Sequence {
+  readonly lanes: readonly string[];
+  readonly rows: readonly SequenceRow[];
+  readonly bands: readonly SequenceBand[];
+  /** Number of steps that did not fit. */
+  readonly omitted: number;
+}
+
+export interface SequenceRow extends DescribedEvent {
+  readonly time: string;
+  readonly arrow: SequenceArrow | undefined;
+  readonly notes: readonly SequenceNote[];
+  /** A text that spans all lanes: the start or end of a fault, or the verdict. */
+  readonly banner: { readonly text: string; readonly tone: 'fault' | 'failure' } | undefined;
+}
+
+export interface SequenceArrow {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+  readonly fate: 'arrived' | 'pending' | 'lost';
+}
+
+/** An event on a node. */
+export interface SequenceNote extends DescribedEvent {
+  readonly node: string;
+  readonly label: string;
+  readonly tone: 'failure' | 'operation' | 'disruption' | 'custom' | 'plain';
+}
+
+/** The rows in which a node was down or paused, or a fault was active. */
+export interface SequenceBand {
+  readonly kind: 'down' | 'paused' | 'fault';
+  readonly node?: string;
+  readonly from: number;
+  readonly to: number;
 }
 
 /**
@@ -55,6 +119,8 @@ export interface ViewerCheck {
  * reached the replica.
  */
 export interface FailureCause {
+  /** Index of the event that shows the failure. */
+  readonly event: number;
   /** The earliest tick in the explanation. */
   readonly from: number;
   /** Indexes of the `sent` events of the messages in the explanation. */
@@ -113,6 +179,9 @@ export type WorkerRequest =
    */
   | { readonly describe: number; readonly effects: readonly number[] }
   | { readonly explain: number }
+  /** Requests the explanation of the failed check with this index. */
+  | { readonly explainCheck: number }
+  | StoreStatesRequest
   | KeysRequest
   | NodeStateRequest;
 
@@ -120,6 +189,11 @@ export type WorkerRequest =
 export interface NodeStateRequest {
   readonly stateOf: Address;
   readonly at: number;
+}
+
+/** Requests the state of a custom store on every node after the first `storeStatesAt` events. */
+export interface StoreStatesRequest {
+  readonly storeStatesAt: number;
 }
 
 export interface NodeStateResponse {
@@ -140,6 +214,8 @@ export type WorkerResponse =
   | { readonly outcome: ViewerOutcome }
   | { readonly story: EventDetails }
   | { readonly explained: number; readonly lines: readonly string[] }
+  | { readonly failure: ExplanationResponse }
+  | { readonly storeStates: readonly NodeStateResponse[] }
   | { readonly keys: KeysResponse }
   | { readonly nodeState: NodeStateResponse }
   | { readonly problem: string };

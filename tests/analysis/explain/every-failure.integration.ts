@@ -10,7 +10,9 @@ function auditFailures(yaml: string, seed: string): { checks: string[]; faults: 
   const scenario = scenarioOf(yaml, seed);
   const expectations = new Expectations(scenario);
   const results = expectations.finish(runScenario(scenario, seed, expectations.sinks));
-  const checks = results.flatMap(({ verdict }) => (verdict.verdict === 'fail' ? verdict.check : []));
+  const checks = results.flatMap(({ verdict }) =>
+    verdict.verdict === 'fail' ? verdict.check : [],
+  );
   return { checks, faults: checks.flatMap((check) => auditCheck(scenario, seed, check)) };
 }
 

@@ -103,7 +103,9 @@ test.each(['failedRemoved', 'viewsAgree'])(
     expect(text).toMatch(
       /^At tick 100 \(event \d+, step "late"\), n3 crashed\. .* n3 was still in n1's view/,
     );
-    expect(text).toMatch(/is within the protocol's declared limit of 21 ticks\. n1 suspected n3 at tick 10\d \(event \d+\)/);
+    expect(text).toMatch(
+      /is within the protocol's declared limit of 21 ticks\. n1 suspected n3 at tick 10\d \(event \d+\)/,
+    );
     expect(text).toContain(
       'A member is suspected after 5 ticks without a new heartbeat and removed after 20 ticks.',
     );

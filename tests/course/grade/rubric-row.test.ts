@@ -1,6 +1,12 @@
 import { createRow } from '../../../src/course/grade/rubric-row';
 
-const WORDS = { test: 'join', purpose: 'every node learns of every other node', of: 10, expected: 'all', found: 'some' };
+const WORDS = {
+  test: 'join',
+  purpose: 'every node learns of every other node',
+  of: 10,
+  expected: 'all',
+  found: 'some',
+};
 const NONE = { count: 0, first: [] };
 
 test('a row with full marks has no explanation', () => {

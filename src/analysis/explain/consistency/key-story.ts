@@ -56,9 +56,10 @@ export class KeyStory implements Explainer {
     const losses = this.losses.slice(0, NAMED_MAX);
     const why = [
       ...(key === undefined ? describeStuckRingChange(context) : []),
-      ...(cited.length === 0 ? [] : [`The check also cites: ${cited.join('; ')}.`]),
+      ...(cited.length === 0 ? [] : [`Earlier, ${cited.join('; ')}.`]),
       ...losses.map(
-        (loss) => `${loss.node} had ${quoteValue(key)} but ${loss.how} at ${eventTimeOf(loss, context)}.`,
+        (loss) =>
+          `${loss.node} had ${quoteValue(key)} but ${loss.how} at ${eventTimeOf(loss, context)}.`,
       ),
     ];
     const lines = changes.map((change) => `${describeEventWithTime(change, context)}.`);

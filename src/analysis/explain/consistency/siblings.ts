@@ -80,8 +80,18 @@ export class SiblingsExplainer implements Explainer {
       why: [...this.describeValues(), ...writes.flatMap(describeRetries)].join(' '),
       parts: [{ title: 'Origin of the siblings:', lines: abridge(lines, LINES_MAX) }],
       marks: [
-        ...attempts.map(({ time, node }): DiagramMark => ({ time, node, text: 'request', weight: 3 })),
-        ...stored.map(({ time, node }): DiagramMark => ({ time, node, text: 'sibling', weight: 3 })),
+        ...attempts.map(({ time, node }): DiagramMark => ({
+          time,
+          node,
+          text: 'request',
+          weight: 3,
+        })),
+        ...stored.map(({ time, node }): DiagramMark => ({
+          time,
+          node,
+          text: 'sibling',
+          weight: 3,
+        })),
       ],
       nodes: [...stored, ...attempts].map(({ node }) => node),
       events: [...attempts, ...stored].map(({ id }) => id),

@@ -42,7 +42,11 @@ export function describeBlockers(
   ];
 }
 
-function describeBlocker({ cause, nodes, paused = [] }: UnfinishedRingChange['blockers'][number]): string {
+function describeBlocker({
+  cause,
+  nodes,
+  paused = [],
+}: UnfinishedRingChange['blockers'][number]): string {
   const names = formatNodes(nodes);
   const has = nodes.length === 1 ? 'has' : 'have';
   const inState = (state: string, some: readonly Address[]) =>

@@ -100,7 +100,9 @@ export class AtomicOutcomeExplainer implements Explainer {
       (each) => `${each.from}'s ${each.type} to ${each.to} ${describeFate(each, context)}.`,
     );
     return {
-      why: [this.reason(context.scenario.cluster.store!.replicas), ...this.details(context)].join(' '),
+      why: [this.reason(context.scenario.cluster.store!.replicas), ...this.details(context)].join(
+        ' ',
+      ),
       parts: [
         { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
         { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
@@ -143,7 +145,9 @@ export class AtomicOutcomeExplainer implements Explainer {
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     const isHeard = ({ fate, from, to }: TrackedMessage) =>
       fate === 'arrived' && !isClientName(from) && !isClientName(to);
-    const repliers = new Set([...this.messages.all.values()].filter(isHeard).map(({ from }) => from));
+    const repliers = new Set(
+      [...this.messages.all.values()].filter(isHeard).map(({ from }) => from),
+    );
     if (2 * repliers.size <= replicas)
       return `The history shows messages about the key from only ${repliers.size} node${repliers.size === 1 ? '' : 's'}, and the key has ${replicas} replicas.`;
     if (event.operation === 'read') return 'A majority of the replicas answered the read.';

@@ -33,7 +33,9 @@ export class OperationMessages {
 
   private onOperation({ kind, cause, data }: EventView): void {
     const { client, request } = data as RequestId;
-    const own = [...this.unfinished].find((each) => each.client === client && each.request === request);
+    const own = [...this.unfinished].find(
+      (each) => each.client === client && each.request === request,
+    );
     if (own === undefined) return;
     if (kind === endEventKind(own)) this.unfinished.delete(own);
     else if (cause !== 0) this.owners.set(cause, own);

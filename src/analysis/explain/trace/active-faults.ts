@@ -88,7 +88,8 @@ export class ActiveFaults {
   /** Returns the step that held a message or, failing that, the one that set its latency. */
   findHoldOrDelay(link: Link, message: number): ResolvedFault | undefined {
     const holding = this.findLinkRule('hold', link, message);
-    return (holding?.rule.hold === true ? holding : this.findLinkRule('delay', link, message))?.step;
+    return (holding?.rule.hold === true ? holding : this.findLinkRule('delay', link, message))
+      ?.step;
   }
 
   /** Returns the steps that cut a link between two of the nodes and have not been healed. */

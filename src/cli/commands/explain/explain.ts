@@ -37,7 +37,13 @@ import {
 } from '../recordings/arguments';
 import { MOMENT_FORMS } from '../recordings/moments';
 import { explainRecordings } from './explain-recordings';
-import { type ExplainRequest, parseEventId, printCheck, printEvent, printFirstProblem } from './print-explanation';
+import {
+  type ExplainRequest,
+  parseEventId,
+  printCheck,
+  printEvent,
+  printFirstProblem,
+} from './print-explanation';
 
 export const explain = command({
   name: 'explain',

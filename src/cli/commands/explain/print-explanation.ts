@@ -9,7 +9,11 @@ import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../experiment/last-handled';
-import { pickCheckToExplain, type RunEvaluation, RunEvaluator } from '../../../experiment/run-evaluator';
+import {
+  pickCheckToExplain,
+  type RunEvaluation,
+  RunEvaluator,
+} from '../../../experiment/run-evaluator';
 import type { EventSink, EventView } from '../../../node/base/events';
 import { readViewerAsset } from '../../../io/viewer-html';
 import type { Scenario } from '../../../scenario/model/scenario';

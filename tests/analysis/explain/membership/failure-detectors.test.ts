@@ -166,7 +166,7 @@ test.each(['swim', 'lifeguard', 'phi'] as const)(
     expect(text).toContain("When the run ended at 60 s, n2 was still in n1's view.");
     expect(text).toContain('n2 crashed at 55.5 s');
     if (protocol === 'phi') {
-      expect(text).toContain("n1 had not suspected n2 since the failure.");
+      expect(text).toContain('n1 had not suspected n2 since the failure.');
       expect(text).toContain('No messages were sent directly from n2 to n1');
     } else {
       expect(text).toContain(' s. n1 suspected n2 at ');

@@ -1,0 +1,82 @@
+/** The first screen of a failed run: what failed, why, and the messages involved. */
+
+import { element, findPart, link } from '../ui/dom';
+import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
+import { drawSequence } from './sequence-diagram';
+import { drawStoreStates } from './store-states';
+
+export interface FailureActions {
+  /** Requests the explanation of the check with this index. */
+  readonly explain: (check: number) => void;
+  /** Scrolls to the timeline, and selects an event if one is given. */
+  readonly showTimeline: (event?: number) => void;
+}
+
+export function showFailure(
+  view: HTMLElement,
+  checks: readonly ViewerCheck[],
+  { check: index, explanation, states }: ExplanationResponse,
+  source: NonNullable<ViewerRun['exception']>['source'],
+  { explain, showTimeline }: FailureActions,
+): void {
+  const { name, text, isExpectedToFail } = checks[index]!;
+  const { reason, sections, report, sequence, key } = explanation;
+  const others = checks.flatMap((other, i) => {
+    const choose = () => {
+      explain(i);
+    };
+    return other.hasFailed && i !== index ? [' ', link(other.name, choose)] : [];
+  });
+  const timeline = element('button', 'to-timeline', 'Full timeline ↓');
+  timeline.addEventListener('click', () => {
+    showTimeline();
+  });
+  const complete = element('pre', '', report.join('\n'));
+  const words = [
+    element(
+      'h2',
+      'short',
+      `${name}${name === 'exception' ? '' : ' failed'}${isExpectedToFail === true ? ', as expected' : ''}`,
+    ),
+    element(
+      'p',
+      'symptom',
+      /^verifies /.test(text) ? `This test ${text}.` : sentence(keepUnits(text)),
+    ),
+    ...(source === undefined ? [] : [element('pre', 'source', source)]),
+    ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),
+    ...(reason === ''
+      ? []
+      : [element('h3', '', 'What happened'), element('p', 'reason', keepUnits(reason))]),
+    ...sections.flatMap(({ title, lines }) => [
+      element('h3', '', title),
+      element('ul', '', ...lines.map((line) => element('li', '', keepUnits(line)))),
+    ]),
+  ];
+  const details = element('details', 'report', element('summary', '', 'Complete report'), complete);
+  const picture =
+    sequence === undefined
+      ? [complete]
+      : [
+          ...drawSequence(sequence, showTimeline),
+          ...drawStoreStates('Store state at the failure', states, key),
+        ];
+  const title = element('h2', '', sequence === undefined ? 'Report' : 'Messages involved');
+  const section = findPart(view, 'failure-panel');
+  section.replaceChildren(
+    element('div', 'words', ...words),
+    element('div', 'picture', element('div', 'head', title, timeline), ...picture),
+    ...(sequence === undefined ? [] : [details]),
+  );
+  section.hidden = false;
+}
+
+/** Keeps a number and its time unit on one line. */
+function keepUnits(text: string): string {
+  return text.replace(/(?<=\d) (?=[mu]?s\b)/g, '\u00a0');
+}
+
+/** Capitalizes a leading word, but not a name such as `n3`. */
+function sentence(text: string): string {
+  return `${text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.`;
+}
