@@ -145,7 +145,8 @@ export class Application {
     if (clients !== undefined) new ClientRunner(this.simulation, clients);
     for (const client of clientsOf(coordinator, clients)) {
       this.simulation.at(0, 'application', () => {
-        this.simulation.start(client);
+        // Skip a client that a fault step has already started.
+        if (!this.simulation.isUp(client)) this.simulation.start(client);
       });
     }
   }

@@ -60,6 +60,16 @@ expect: [viewsAgree, noFalseRemovals]`),
   expect(unmetOf(run)).toEqual([]);
 });
 
+test('a fault step can start a client before the run does', () => {
+  const run = runScenario(
+    scenarioOf(`duration: 1s
+cluster: { nodes: 3, replication: {}, coordinator: server }
+workload: { clients: 1, thinkTime: 100ms }
+faults: [{ at: 0s, start: [c0, c1] }]`),
+  );
+  expect(run.events.where({ kind: 'clientStarted' })).toHaveLength(2);
+});
+
 test('cached reads of counters are checked against the sums that increments return', () => {
   const run = runScenario(
     scenarioOf(`duration: 3s
