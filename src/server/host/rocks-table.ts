@@ -25,11 +25,6 @@ import {
 } from './rocks-files';
 import type { RocksBinding, RocksDatabase } from './rocksdb';
 
-/**
- * There is only one writer, but an optimistic commit must still be repeated if it overlaps the end
- * of a flush.
- */
-const TRANSACTION = { disableSnapshot: true, retryOnBusy: true, maxRetries: 100 };
 /** Resuming after a full disk blocks the node while RocksDB flushes, so it is rate-limited. */
 const RESUME_INTERVAL_MS = 1_000;
 
@@ -252,13 +247,26 @@ export class RocksTable implements Table {
     }
   }
 
-  private write(changes: readonly TableChange[]): Promise<void> {
-    return this.writable().transaction((batch) => {
-      for (const [key, value] of changes) {
-        if (value === undefined) batch.removeSync(bytesOf(key));
-        else batch.putSync(bytesOf(key), value);
-      }
-    }, TRANSACTION);
+  private async write(changes: readonly TableChange[]): Promise<void> {
+    try {
+      await this.commit(changes);
+    } catch (error) {
+      // There is only one writer, but an optimistic commit also fails if it overlaps a flush.
+      if ((error as { code?: unknown }).code !== 'ERR_TRY_AGAIN') throw error;
+      await this.write(changes);
+    }
+  }
+
+  private commit(changes: readonly TableChange[]): Promise<void> {
+    return this.writable().transaction(
+      (batch) => {
+        for (const [key, value] of changes) {
+          if (value === undefined) batch.removeSync(bytesOf(key));
+          else batch.putSync(bytesOf(key), value);
+        }
+      },
+      { disableSnapshot: true },
+    );
   }
 }
 

@@ -17,7 +17,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RocksTable } from '../../../src/server/host/rocks-table';
-import { loadRocksDb, type RocksBinding } from '../../../src/server/host/rocksdb';
+import {
+  loadRocksDb,
+  type RocksBinding,
+  type RocksDatabase,
+  type RocksTransaction,
+} from '../../../src/server/host/rocksdb';
 import { describeDamage } from '../../support/damage-matrix';
 import { until } from '../../support/node-client';
 import { corruptTable, tableFiles } from '../../support/table-files';
@@ -101,8 +106,8 @@ describe('the table', () => {
       [' ', value.subarray(0, 1)],
       ['~', value.subarray(0, 1)],
     ] as const;
-    await subject.perform({ kind: 'tableWrite', changes: rows });
-    return subject.perform({ kind: 'tableFlush' });
+    const written = await subject.perform({ kind: 'tableWrite', changes: rows });
+    return written === 'ok' ? subject.perform({ kind: 'tableFlush' }) : written;
   }
 
   function pathsOf(pattern: RegExp): string[] {
@@ -154,15 +159,29 @@ describe('the table', () => {
     expect(result).toBe('failed');
   });
 
-  test('batches succeed while flushes complete', async () => {
-    const changes = Array.from({ length: 500 }, (_, i) => [`key${i}`, randomBytes(9)] as const);
-    const results: Promise<string>[] = [];
-    for (let i = 0; i < 60; i++) {
-      results.push(subject.perform({ kind: 'tableFlush' }));
-      results.push(subject.perform({ kind: 'tableWrite', changes }));
-      await results.at(-1);
-    }
-    expect(new Set(await Promise.all(results))).toEqual(new Set(['ok']));
+  test('a batch succeeds although flushes complete before its commit', async () => {
+    const open = jest.spyOn(binding, 'open');
+    await writeAndFlush('key', 9);
+    await subject.crash();
+    await subject.perform({ kind: 'tableOpen' });
+    await subject.perform({ kind: 'tableFlush' });
+    const database = open.mock.results.at(-1)!.value as RocksDatabase &
+      RocksTransaction & { flushSync(): void };
+    const transaction = database.transaction.bind(database);
+    let attempts = 0;
+    jest.spyOn(database, 'transaction').mockImplementation((write, options) =>
+      transaction((batch) => {
+        write(batch);
+        if (++attempts > 1) return;
+        for (const key of 'xyz') {
+          database.putSync(Buffer.from(key), new Uint8Array(1));
+          database.flushSync();
+        }
+      }, options),
+    );
+    expect(await writeAndFlush('later', 9)).toBe('ok');
+    expect(attempts).toBe(2);
+    expect(subject.table.get('later')).toHaveLength(9);
   });
 
   test('a flush that waits for compaction counts as a stall', async () => {
