@@ -33,6 +33,7 @@ export class FakeStreams {
   /** Completes every session from a source. */
   complete(source: number, whole = true): void {
     for (const begun of this.open.filter((each) => each.source === source)) {
+      if (!this.open.includes(begun)) continue;
       this.open.splice(this.open.indexOf(begun), 1);
       begun.onDone(whole);
     }

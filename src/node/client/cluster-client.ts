@@ -399,6 +399,9 @@ export class ClusterClient {
     const probed = new Set(this.ring === undefined ? nodes : silent);
     if (++this.rounds % ROUNDS_PER_REFRESH === 0)
       probed.add([...nodes][(this.rounds / ROUNDS_PER_REFRESH) % nodes.size]!);
+    // A silent node may have moved, so also ask a node that responds for the current addresses.
+    const others = silent.size === 0 ? [] : [...nodes].filter((node) => !silent.has(node));
+    if (others.length > 0) probed.add(others[this.rounds % others.length]!);
     for (const node of probed) host.send(node, RING_REQUEST);
   }
 }

@@ -106,6 +106,8 @@ const RING_RETRY: TimerKind = { name: 'ringRetry', layer: 'store' };
  * this is 30 s, as in Cassandra.
  */
 const JOINER_DOWN_PERIODS_MAX = 150;
+/** The number of streaming reports that go only to the leader. */
+const LEADER_REPORTS = 4;
 /** Upper bound on the bytes that a Paxos message adds to the state it carries. */
 const HEADER_BYTES = 100;
 /**
@@ -148,6 +150,8 @@ export class OperatorRing implements RingPolicy {
    * which that change began.
    */
   private streamedSince = 0;
+  /** How often this node has reported that. */
+  private reports = 0;
   /**
    * A member that has just restarted. The next gossip message goes to it instead of a random
    * member.
@@ -277,6 +281,7 @@ export class OperatorRing implements RingPolicy {
   onStreamingDone(name: string): void {
     if (name !== this.version.name || this.version.next === undefined) return;
     this.streamedSince = this.published.since;
+    this.reports = 0;
     this.reportStreamed();
   }
 
@@ -478,15 +483,19 @@ export class OperatorRing implements RingPolicy {
     }
   }
 
-  /** Notifies the leader if this node has finished streaming for the active ring change. */
+  /**
+   * Notifies the leader if this node has finished streaming for the active ring change. A leader
+   * that is up may still be unable to act, so later reports also go to each other owner in turn.
+   */
   private reportStreamed(): void {
     const { since } = this.published;
     if (!isMoving(this.published) || this.streamedSince !== since) return;
-    const leader = this.leader();
-    if (leader === this.host.self) this.onStreamed(leader, since);
-    else if (leader !== undefined) {
-      const report: RingMessage = { kind: 'ringStreamed', epoch: since };
-      this.host.send(leader, report);
+    const turn = this.reports++ - LEADER_REPORTS;
+    const owners = turn < 0 ? [] : votersOf(this.consensus.newest);
+    const report: RingMessage = { kind: 'ringStreamed', epoch: since };
+    for (const owner of new Set([this.leader(), owners[turn % owners.length]])) {
+      if (owner === this.host.self) this.onStreamed(owner, since);
+      else if (owner !== undefined) this.host.send(owner, report);
     }
   }
 

@@ -5,7 +5,8 @@
  * Streaming from the replica being replaced transfers every write that it acknowledged, so the new
  * replica can take its place in any quorum (Cassandra's "consistent range movement"). Any other
  * source may lack some of those writes (scenario S13). If the replaced replica is down, the node
- * streams from enough others to cover them.
+ * streams from enough others to cover them. Either choice can fail later, so when a source goes down
+ * or stalls, the node uses both and takes whichever finishes first.
  *
  * A source responds only once it uses the movement's ring version and has stored all writes
  * accepted under the previous one. Coordinators send later writes to the pending replica directly.
@@ -45,9 +46,16 @@ export interface StreamingView {
   streamed(version: string): void;
 }
 
+/** The streaming of some token ranges. It is complete once either choice of sources has finished. */
+interface Transfer {
+  readonly sessions: StreamSession[];
+  /** Also starts streaming from the other choice of sources, unless that has been done. */
+  widen(): void;
+}
+
 export class RangeStreamer {
   private version: RingVersion | undefined;
-  private sessions: StreamSession[] = [];
+  private readonly transfers = new Set<Transfer>();
 
   constructor(
     private readonly options: StreamingOptions,
@@ -56,40 +64,64 @@ export class RangeStreamer {
   ) {}
 
   onRing(version: RingVersion): void {
-    if (version.name !== this.version?.name) this.restart(version);
+    if (version.name !== this.version?.name) {
+      for (const { sessions } of this.transfers) this.streams.cancel(sessions);
+      this.transfers.clear();
+      if (version.next !== undefined) this.begin(version);
+    }
     this.version = version;
   }
 
-  /**
-   * Called when a node goes down. If this node was streaming from it, restarts with new sources.
-   */
   onDown(node: Address): void {
-    const isSource = this.sessions.some(({ source }) => source === node);
-    if (isSource && this.version !== undefined) this.restart(this.version);
-  }
-
-  private restart(version: RingVersion): void {
-    this.streams.cancel(this.sessions);
-    this.sessions = [];
-    if (version.next !== undefined) this.begin(version);
+    for (const transfer of this.transfers)
+      if (transfer.sessions.some(({ source }) => source === node)) transfer.widen();
   }
 
   /** Starts streaming all token ranges that this node gains in a ring change. */
   private begin(version: RingVersion): void {
-    const { epoch, name } = version;
     const groups = version.isForcedMovement
       ? this.groupsToRestore(version)
       : this.groupsGained(version);
-    let left = groups.length + 1;
-    const onDone = () => {
-      if (--left === 0) this.view.streamed(name);
-    };
+    let left = groups.length;
+    if (left === 0) this.view.streamed(version.name);
     for (const group of groups) {
-      this.sessions.push(...startStreamGroup(this.streams, group, epoch, onDone));
+      this.beginTransfer(version, group, () => {
+        if (--left === 0) this.view.streamed(version.name);
+      });
     }
-    // The counter includes one extra count for this call, so that completion is also reported when
-    // there is nothing to stream.
-    onDone();
+  }
+
+  private beginTransfer(version: RingVersion, group: StreamGroup, onDone: () => void): void {
+    const { streams, transfers } = this;
+    const sessions: StreamSession[] = [];
+    const finish = () => {
+      streams.cancel(sessions);
+      transfers.delete(transfer);
+      onDone();
+    };
+    let mayWiden = !version.isForcedMovement;
+    const widen = () => {
+      const others = mayWiden ? this.otherGroups(version, group) : [];
+      mayWiden = false;
+      let left = others.length;
+      const onGroupDone = () => {
+        if (--left === 0) finish();
+      };
+      for (const other of others) sessions.push(...startStreamGroup(streams, other, version.epoch, onGroupDone));
+    };
+    const transfer = { sessions, widen };
+    transfers.add(transfer);
+    sessions.push(...startStreamGroup(streams, group, version.epoch, finish, widen));
+  }
+
+  /** Regroups a group's ranges by their other sources. Returns nothing if some range has none. */
+  private otherGroups(version: RingVersion, { ranges, sources }: StreamGroup): StreamGroup[] {
+    const groups = groupBySource(splitRanges(ranges, [version.current, version.next!]), (position) => {
+      const other = this.choicesAt(version, position).find((each) => each.sources.join() !== sources.join());
+      return other ?? { sources: [], needed: 0 };
+    });
+    if (groups.some((group) => group.sources.length === 0)) return [];
+    return groups.map((group) => ({ ...group, partial: false }));
   }
 
   /** Returns the token ranges that this node gains, grouped by the nodes to stream them from. */
@@ -99,7 +131,7 @@ export class RangeStreamer {
     const had = current.rangesOf(this.view.self, replicas);
     const pieces = splitRanges(next!.rangesOf(this.view.self, replicas), [current, next!]);
     const gained = pieces.filter(({ last }) => !rangesContain(had, last));
-    const groups = groupBySource(gained, (position) => this.sourcesOf(version, position));
+    const groups = groupBySource(gained, (position) => this.choicesAt(version, position)[0]!);
     const asked = groups.filter(({ sources }) => sources.length > 0);
     return asked.map((group) => ({ ...group, partial: false }));
   }
@@ -125,8 +157,8 @@ export class RangeStreamer {
     return asked.map((group) => ({ ...group, partial: false }));
   }
 
-  /** Selects the nodes from which to stream the keys at a ring position. */
-  private sourcesOf(version: RingVersion, position: number): SourceSelection {
+  /** Returns the sets of nodes that can each supply the keys at a ring position, best first. */
+  private choicesAt(version: RingVersion, position: number): SourceSelection[] {
     const { replicas, writeQuorum, streamFrom } = this.options;
     const list = version.current.preferenceListAt(position, replicas).map(({ address }) => address);
     const present = list.filter((node) => node !== this.view.self);
@@ -138,16 +170,18 @@ export class RangeStreamer {
     if (streamFrom === 'replaced' && replaced === undefined && present.length <= writeQuorum) {
       // The ring is still growing, so stream from all replicas. A write made when there were fewer
       // than W owners may be on only one of them.
-      return { sources: present, needed: present.length };
+      return [{ sources: present, needed: present.length }];
     }
     if (streamFrom === 'any' || replaced === undefined) {
-      return { sources: (up.length > 0 ? up : present).slice(0, 1), needed: 1 };
+      const first = (up.length > 0 ? up : present).slice(0, 1);
+ return [{ sources: first, needed: 1 }, { sources: present, needed: 1 }];
     }
     const others = present.filter((node) => node !== replaced);
     const needed = this.fallbackSourceCount();
-    const isNeeded = needed > others.length;
-    if (this.view.isUp(replaced) || isNeeded) return { sources: [replaced], needed: 1 };
-    return { sources: others, needed };
+    const direct = { sources: [replaced], needed: 1 };
+    if (needed > others.length) return [direct];
+    const fallback = { sources: others, needed };
+    return this.view.isUp(replaced) ? [direct, fallback] : [fallback, direct];
   }
 
   /**

@@ -42,6 +42,8 @@ export interface StreamSession {
   readonly partial: boolean;
   /** Called at most once, when all ranges have been received. */
   readonly onDone: (isSourceIntact: boolean) => void;
+  /** Called when the session has made no progress for `STALL_PERIODS` retry periods. */
+  readonly onStalled?: (() => void) | undefined;
   /** The token ranges that the source has not listed yet, sorted and disjoint. */
   remaining: readonly TokenRange[];
   /**
@@ -63,6 +65,8 @@ export interface StreamSession {
   listedCount: number;
   /** Whether a key list or a record has arrived since the retry timer last fired. */
   hasProgressed: boolean;
+  /** The number of consecutive retry periods without progress. */
+  idlePeriods: number;
 }
 
 export interface StreamsView {
@@ -88,7 +92,9 @@ export interface StreamsView {
   marksTombstones?(): boolean;
 }
 
-type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone'>;
+type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled'>;
+
+const STALL_PERIODS = 3;
 
 /**
  * The number of session ids reserved for each boot, so that a late response from before a restart
@@ -145,10 +151,17 @@ export class StreamSessions {
       missing: new Map(),
       listedCount: 0,
       hasProgressed: false,
+      idlePeriods: 0,
     };
     this.open.set(++this.opened, stream);
     this.requestRanges(this.opened, stream);
     return stream;
+  }
+
+  /** The sources from which this node is waiting for data in vain. */
+  stalledSources(): Address[] {
+    const stalled = [...this.open.values()].filter(({ idlePeriods }) => idlePeriods >= STALL_PERIODS);
+    return [...new Set(stalled.map(({ source }) => source))].sort((a, b) => a - b);
   }
 
   /** Cancels sessions without calling their `onDone`. */
@@ -246,16 +259,18 @@ export class StreamSessions {
     if (kind !== STREAM) return false;
     this.timer = undefined;
     if (this.open.size > 0) this.timer = this.host.setTimer(this.retryTicks, STREAM);
-    for (const [number, stream] of this.open) this.retryIfStalled(number, stream);
+    for (const [number, stream] of [...this.open]) this.retryIfStalled(number, stream);
     return true;
   }
 
   private retryIfStalled(number: number, stream: StreamSession): void {
     const { hasProgressed } = stream;
     stream.hasProgressed = false;
+    stream.idlePeriods = hasProgressed ? 0 : stream.idlePeriods + 1;
     if (hasProgressed) return;
     this.relistMissing(stream);
     this.requestRanges(number, stream);
+    if (stream.idlePeriods === STALL_PERIODS) stream.onStalled?.();
   }
 
   /** Requests the remaining ranges and starts the retry timer. */

@@ -51,6 +51,7 @@ export function startStreamGroup(
   { ranges, sources, needed, partial }: StreamGroup,
   epoch: number,
   onDone: () => void,
+  onStalled?: () => void,
 ): StreamSession[] {
   let isDone = false;
   let answered = 0;
@@ -64,6 +65,6 @@ export function startStreamGroup(
     onDone();
   };
   return sources.map((source) => {
-    return streams.begin({ source, epoch, partial, onDone: onSource }, ranges);
+    return streams.begin({ source, epoch, partial, onDone: onSource, onStalled }, ranges);
   });
 }

@@ -118,9 +118,9 @@ test('if the replaced replica is down, the node streams from enough others to co
   expect(streamed).toEqual([2]);
 });
 
-test('a source that goes down is replaced, and other failures are ignored', () => {
+test('a source that goes down is not needed, and other failures are ignored', () => {
   const down: number[] = [];
-  const { fake, streaming: node } = streaming(5, 'replaced', down);
+  const { fake, streamed, streaming: node } = streaming(5, 'replaced', down);
   node.onRing(JOIN);
   const [first] = fake.sources as [number];
   const open = [...fake.open];
@@ -128,8 +128,22 @@ test('a source that goes down is replaced, and other failures are ignored', () =
   expect(fake.open).toEqual(open);
   down.push(first);
   node.onDown(first);
-  expect(fake.sources).toEqual([1, 2, 3, 4].filter((source) => source !== first));
+  for (const source of fake.sources) if (source !== first) fake.complete(source);
+  expect([streamed, fake.open]).toEqual([[2], []]);
 });
+
+test.each([[[]], [[1]], [[2]], [[1, 2]]])(
+  'a source that stalls is not needed, whichever nodes seemed down at first: %j',
+  (down: number[]) => {
+    const { fake, streamed, streaming: node } = streaming(4, 'replaced', down);
+    node.onRing(moving(2, [1, 2, 3], [1, 2, 3, 4]));
+    for (const { source, onStalled } of [...fake.open]) if (source === 2) onStalled!();
+    fake.complete(1);
+    expect(streamed).toEqual([]);
+    fake.complete(3);
+    expect([streamed, fake.open]).toEqual([[2], []]);
+  },
+);
 
 test.each([
   [{ replicas: 4, readQuorum: 2, writeQuorum: 3 }, 3],
