@@ -186,6 +186,8 @@ export type {
   PurgedEvent,
   PeerFailedEvent,
   DiskStalledEvent,
+  RingChangeStalledEvent,
+  ScannedEvent,
   DiskResumedEvent,
   KeyBlockedEvent,
   KeyUnblockedEvent,

@@ -452,6 +452,13 @@ export interface PeerFailedEvent extends NodeEvent {
   readonly rejection: string;
 }
 
+/** `node` found that the ring change in progress has been blocked for 10 s (production preset only). */
+export interface RingChangeStalledEvent extends NodeEvent {
+  readonly kind: 'ringChangeStalled';
+  /** The nodes from which `node` is waiting for data in vain. */
+  readonly from: readonly NodeName[];
+}
+
 /** A key scan by the library client `node` ended (production preset only). */
 export interface ScannedEvent extends NodeEvent {
   readonly kind: 'scanned';
@@ -644,6 +651,7 @@ export type SimulationEvent =
   | DiskResumedEvent
   | KeyBlockedEvent
   | KeyUnblockedEvent
+  | RingChangeStalledEvent
   | ScannedEvent
   | RebuiltEvent
   | RecoveredEvent

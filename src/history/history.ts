@@ -85,6 +85,7 @@ const OUTCOMES = [
   'diskResumed',
   'keyBlocked',
   'keyUnblocked',
+  'ringChangeStalled',
   'scanned',
   'rebuilt',
   'ringChanged',

@@ -219,6 +219,11 @@ export class Node implements Program {
     };
   }
 
+  /** The nodes from which this node is waiting in vain for the keys that it gains. */
+  stalledSources(): Address[] {
+    return this.store?.store.repairs.streaming.stalledSources() ?? [];
+  }
+
   /**
    * Returns the information needed to diagnose ring problems, or undefined if `reportsHealth` is
    * off.

@@ -48,7 +48,8 @@ export function applyIncident(
     const nodes = nodesOf(step.changeAddress);
     // Also restart nodes that are still joining. No peer will dial them, so they need the new
     // --join addresses.
-    const isJoining = (node: Address) => !isMember(node) || deployment.isUnknownToPeers(node);
+    const found = deployment.foundAfterMove(nodes);
+    const isJoining = (node: Address) => !isMember(node) || !found.has(node);
     const restarted = [...nodes, ...kernel.upNodes().filter(isJoining)];
     const move = (node: Address) => deployment.server(node).port++;
     return { changeAddress: whileStopped(restarted, () => change(nodes, 'address changed', move)) };

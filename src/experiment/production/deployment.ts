@@ -140,11 +140,17 @@ export class Deployment {
     });
   }
 
-  /** Whether the node knows of peers, but none of the running ones has persisted its address. */
-  isUnknownToPeers(node: Address): boolean {
-    const peersOf = (each: Address) => this.server(each).directory.identity?.peers ?? [];
-    const knowsNode = (other: Address) => peersOf(other).some(({ number }) => number === node);
-    return peersOf(node).length > 0 && !this.kernel.upNodes().some(knowsNode);
+  /**
+   * Returns the nodes that will be dialed after some nodes have moved: the initial nodes, and those
+   * whose address a running node that dials or is dialed has persisted.
+   */
+  foundAfterMove(moved: readonly Address[]): Set<Address> {
+    const found = new Set([...this.founders, ...moved]);
+    for (const node of found) {
+      const peers = this.kernel.isUp(node) ? this.server(node).directory.identity?.peers : [];
+      for (const { number } of peers ?? []) found.add(number);
+    }
+    return found;
   }
 
   /** The current addresses of the initial nodes, which later nodes and clients contact first. */

@@ -18,10 +18,11 @@ import { Ownership } from './ownership';
 import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
 import { BlockedKeys } from './blocked-keys';
+import { RingMonitor } from './ring-monitor';
 import { DiskMonitor } from './disk-monitor';
-import type { NodeCondition } from '../ring/diagnosis';
 import { dispatchTable } from '../base/handlers';
 import type { ReplicatedStore } from '../replicated-store';
+import type { NodeCondition, RingFacts } from '../ring/diagnosis';
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current
@@ -44,6 +45,7 @@ export class ActiveNode {
   readonly store: ReplicatedStore;
   readonly scan: ClusterScan;
   readonly disk: DiskMonitor;
+  readonly ringMonitor: RingMonitor;
   readonly blockedKeys: BlockedKeys;
   /** The latest report on a ring change from the node that coordinates it. */
   progress: ProgressMessage | undefined;
@@ -113,6 +115,10 @@ export class ActiveNode {
         contactOf: (number) => (number === host.self ? address : peers.get(number)),
       },
     );
+    this.ringMonitor = new RingMonitor(session, identityStore, {
+      facts: () => this.ringFacts(),
+      stalledSources: () => node.stalledSources(),
+    });
     this.ownership = new Ownership(
       host,
       identityStore,
@@ -131,7 +137,16 @@ export class ActiveNode {
     const conditions: NodeCondition[] = [];
     if (this.disk.isStalled) conditions.push('diskStalled');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
+    if (this.node.stalledSources().length > 0) conditions.push('streamStalled');
     return conditions;
+  }
+
+  ringFacts(): RingFacts {
+    const facts = this.node.ringFacts()!;
+    return {
+      ...facts,
+      conditionsOf: (each) => [...facts.conditionsOf(each), ...this.conditionsOf(each)],
+    };
   }
 
   /** The `--join` addresses at which a member of another cluster is running. */
@@ -177,6 +192,7 @@ export class ActiveNode {
 
   onRound(): void {
     this.disk.onRound();
+    this.ringMonitor.onRound();
     this.blockedKeys.onRound();
     this.ownership.onRound();
     this.readers.onRound();

@@ -1,6 +1,7 @@
 /** Events that a node records about its startup, its peers and its own condition. */
 
-import { counter, oneOf, text } from '../base/fields';
+import type { Address } from '../base/address';
+import { address, counter, listOf, oneOf, text } from '../base/fields';
 import { Catalog } from '../base/message';
 import { keyField } from '../data/record';
 
@@ -31,7 +32,8 @@ export type ConditionEvent =
   | { readonly kind: 'diskStalled' }
   | { readonly kind: 'diskResumed' }
   | { readonly kind: 'keyBlocked'; readonly key: string; readonly reason: string }
-  | { readonly kind: 'keyUnblocked'; readonly key: string };
+  | { readonly kind: 'keyUnblocked'; readonly key: string }
+  | { readonly kind: 'ringChangeStalled'; readonly from: readonly Address[] };
 
 /** Recorded by a simulated client when a scan ends. */
 export interface ScannedEvent {
@@ -51,5 +53,6 @@ export const clusterEvents = Catalog.of<
   diskResumed: { number: 146, fields: {} },
   keyBlocked: { number: 147, fields: { key: keyField, reason: sentence } },
   keyUnblocked: { number: 148, fields: { key: keyField } },
+  ringChangeStalled: { number: 144, fields: { from: listOf(address, 0xffff) } },
   scanned: { number: 149, fields: { ticks: counter, error: sentence } },
 });

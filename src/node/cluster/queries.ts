@@ -24,6 +24,7 @@ export interface GrayFailures {
   /** How long the oldest unfinished file operation has waited. */
   readonly diskWaitTicks: number;
   readonly blockedKeys: number;
+  readonly isRingChangeStalled: boolean;
 }
 
 export interface NodeQueries {
@@ -59,17 +60,12 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
       return { cluster, founders, number, boot, storageId, session };
     },
     status: () => active.status(),
-    ringFacts: () => {
-      const facts = node.ringFacts()!;
-      return {
-        ...facts,
-        conditionsOf: (each) => [...facts.conditionsOf(each), ...active.conditionsOf(each)],
-      };
-    },
+    ringFacts: () => active.ringFacts(),
     grayFailures: () => ({
       isDiskStalled: active.disk.isStalled,
       diskWaitTicks: active.disk.waitTicks,
       blockedKeys: active.blockedKeys.count,
+      isRingChangeStalled: active.ringMonitor.isStalled,
     }),
     ids: () =>
       new Map([identityStore.identity, ...peers.present].map(({ id, number }) => [id, number])),

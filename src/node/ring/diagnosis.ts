@@ -19,7 +19,7 @@ import {
 import { splitRanges, type TokenRing } from './placement/token-ring';
 
 /** The conditions that a node reports in its handshake messages. */
-export const NODE_CONDITIONS = ['diskStalled', 'keysBlocked', 'stopping'] as const;
+export const NODE_CONDITIONS = ['diskStalled', 'keysBlocked', 'stopping', 'streamStalled'] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
 /** One node's knowledge of the ring and its owners. */
@@ -46,6 +46,7 @@ const BLOCKING = [
   'votesLost',
   'diskFull',
   'memoryFull',
+  'streamStalled',
 ] as const;
 
 export type RingProblemCause =
@@ -80,6 +81,7 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
     { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
     { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
+    { cause: 'streamStalled', nodes: nodesWith(facts, 'streamStalled') },
     { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
     { cause: 'rebuilding', nodes: nodesWith(facts, 'rebuilding') },
     { cause: 'keysBlocked', nodes: nodesWith(facts, 'keysBlocked') },

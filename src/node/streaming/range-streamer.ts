@@ -23,7 +23,7 @@ import {
   type StreamGroup,
   startStreamGroup,
 } from './stream-group';
-import type { StreamSession, StreamSessions } from './sessions';
+import { STALL_PERIODS, type StreamSession, type StreamSessions } from './sessions';
 
 export interface StreamingOptions {
   /** The replication factor, N. */
@@ -77,6 +77,15 @@ export class RangeStreamer {
       if (transfer.sessions.some(({ source }) => source === node)) transfer.widen();
   }
 
+  /** The sources that a transfer has waited for in vain, if none of its others makes progress. */
+  stalledSources(): Address[] {
+    const stalled = [...this.transfers].flatMap(({ sessions }) => {
+      const open = sessions.filter(({ remaining, missing }) => remaining.length + missing.size > 0);
+      return open.every(({ idlePeriods }) => idlePeriods >= STALL_PERIODS) ? open : [];
+    });
+    return [...new Set(stalled.map(({ source }) => source))].sort((a, b) => a - b);
+  }
+
   /** Starts streaming all token ranges that this node gains in a ring change. */
   private begin(version: RingVersion): void {
     const groups = version.isForcedMovement
@@ -107,7 +116,8 @@ export class RangeStreamer {
       const onGroupDone = () => {
         if (--left === 0) finish();
       };
-      for (const other of others) sessions.push(...startStreamGroup(streams, other, version.epoch, onGroupDone));
+      for (const other of others)
+        sessions.push(...startStreamGroup(streams, other, version.epoch, onGroupDone));
     };
     const transfer = { sessions, widen };
     transfers.add(transfer);
@@ -116,10 +126,15 @@ export class RangeStreamer {
 
   /** Regroups a group's ranges by their other sources. Returns nothing if some range has none. */
   private otherGroups(version: RingVersion, { ranges, sources }: StreamGroup): StreamGroup[] {
-    const groups = groupBySource(splitRanges(ranges, [version.current, version.next!]), (position) => {
-      const other = this.choicesAt(version, position).find((each) => each.sources.join() !== sources.join());
-      return other ?? { sources: [], needed: 0 };
-    });
+    const groups = groupBySource(
+      splitRanges(ranges, [version.current, version.next!]),
+      (position) => {
+        const other = this.choicesAt(version, position).find(
+          (each) => each.sources.join() !== sources.join(),
+        );
+        return other ?? { sources: [], needed: 0 };
+      },
+    );
     if (groups.some((group) => group.sources.length === 0)) return [];
     return groups.map((group) => ({ ...group, partial: false }));
   }
@@ -174,7 +189,10 @@ export class RangeStreamer {
     }
     if (streamFrom === 'any' || replaced === undefined) {
       const first = (up.length > 0 ? up : present).slice(0, 1);
- return [{ sources: first, needed: 1 }, { sources: present, needed: 1 }];
+      return [
+        { sources: first, needed: 1 },
+        { sources: present, needed: 1 },
+      ];
     }
     const others = present.filter((node) => node !== replaced);
     const needed = this.fallbackSourceCount();

@@ -94,7 +94,7 @@ export interface StreamsView {
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled'>;
 
-const STALL_PERIODS = 3;
+export const STALL_PERIODS = 3;
 
 /**
  * The number of session ids reserved for each boot, so that a late response from before a restart
@@ -156,12 +156,6 @@ export class StreamSessions {
     this.open.set(++this.opened, stream);
     this.requestRanges(this.opened, stream);
     return stream;
-  }
-
-  /** The sources from which this node is waiting for data in vain. */
-  stalledSources(): Address[] {
-    const stalled = [...this.open.values()].filter(({ idlePeriods }) => idlePeriods >= STALL_PERIODS);
-    return [...new Set(stalled.map(({ source }) => source))].sort((a, b) => a - b);
   }
 
   /** Cancels sessions without calling their `onDone`. */

@@ -120,6 +120,11 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `The disks of these nodes have stalled: ${ids}. These nodes store no writes, so stopping another node can make keys unavailable.`,
         `Check the disks of ${ids}, and keep the other nodes running.`,
       ];
+    case 'streamStalled':
+      return [
+        `The ring change has stalled, because these nodes receive no data from the replicas that they need: ${ids}.`,
+        `Find those replicas in the logs of ${ids}. Check their disks and their connections to ${ids}.`,
+      ];
     case 'keysBlocked':
       return [
         `Commands for some keys keep failing on these nodes, although a quorum is connected: ${ids}.`,

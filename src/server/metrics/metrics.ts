@@ -164,13 +164,19 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
   );
 }
 
-function addGrayFailures(scrape: Scrape, { diskWaitTicks, blockedKeys }: GrayFailures): void {
+function addGrayFailures(
+  scrape: Scrape,
+  { diskWaitTicks, blockedKeys, isRingChangeStalled }: GrayFailures,
+): void {
   scrape
     .gauge('ringsim_disk_wait_seconds', 'How long the oldest unfinished file operation has waited.')
     .set(diskWaitTicks / 1000);
   scrape
     .gauge('ringsim_blocked_keys', 'Keys whose commands keep failing despite a connected quorum.')
     .set(blockedKeys);
+  scrape
+    .gauge('ringsim_ring_change_stalled', 'Whether a ring change is blocked (1) or not (0).')
+    .set(Number(isRingChangeStalled));
 }
 
 function addReaders(

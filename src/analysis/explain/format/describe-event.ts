@@ -225,6 +225,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} reported that commands for ${event.key} succeed again`;
     case 'peerFailed':
       return `${actor} could not connect to ${event.address} (${event.rejection || 'no response'})`;
+    case 'ringChangeStalled':
+      return `${actor} reported that the ring change had stalled`;
     case 'scanned':
       return `${actor}'s scan ${event.error === '' ? 'succeeded' : `failed (${event.error})`}`;
     case 'rebuilt':

@@ -117,6 +117,11 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     diskResumed: () => 'the disk is completing operations again',
     keyBlocked: ({ key, reason }) =>
       `commands for the key ${JSON.stringify(key)} keep failing, although a quorum is connected: ${String(reason)}`,
+    ringChangeStalled: ({ from }) => {
+      const sources = (from as readonly string[]).join(' ');
+      const cause = sources === '' ? '' : `, and no data is arriving from ${sources}`;
+      return `the ring change has stalled${cause}; run the owners command for the cause and the fix`;
+    },
     keyUnblocked: ({ key }) => `commands for the key ${JSON.stringify(key)} succeed again`,
     diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),

@@ -1,0 +1,62 @@
+/** Reports a ring change that has stalled, and a joining node that has lost contact with the ring. */
+
+import type { Address } from '../base/address';
+import { addressOf } from '../base/contact';
+import { isMoving, votersOf } from '../ring/consensus/ring-state';
+import { diagnose, isBlocking, type RingFacts } from '../ring/diagnosis';
+import type { ConditionEvent } from './cluster-events';
+import { ROUND_TICKS } from './greeting';
+import type { IdentityStore } from './identity-store';
+import type { NodeSession } from './session';
+
+/** The interval between checks. A problem is reported if three checks in a row find it. */
+const CHECK_ROUNDS = 5_000 / ROUND_TICKS;
+const CHECKS = 3;
+
+export class RingMonitor {
+  private rounds = 0;
+  private blockedChecks = 0;
+  private isolatedChecks = 0;
+
+  constructor(
+    private readonly session: NodeSession,
+    private readonly identityStore: IdentityStore,
+    private readonly view: { facts(): RingFacts; stalledSources(): Address[] },
+  ) {}
+
+  get isStalled(): boolean {
+    return this.blockedChecks >= CHECKS;
+  }
+
+  onRound(): void {
+    if (++this.rounds % CHECK_ROUNDS !== 0) return;
+    const facts = this.view.facts();
+    this.checkRingChange(facts);
+    this.checkContact(facts);
+  }
+
+  private checkRingChange(facts: RingFacts): void {
+    const isBlocked = isMoving(facts.state) && diagnose(facts).some(isBlocking);
+    this.blockedChecks = isBlocked ? this.blockedChecks + 1 : 0;
+    if (this.blockedChecks !== CHECKS) return;
+    const event: ConditionEvent = { kind: 'ringChangeStalled', from: this.view.stalledSources() };
+    this.session.host.record(event);
+  }
+
+  /** The owners dial only the nodes that they remember, so they may never find a new one again. */
+  private checkContact({ state }: RingFacts): void {
+    const { identity, peers } = this.identityStore;
+    const owners = votersOf(state);
+    const isIsolated =
+      !identity.isMember &&
+      owners.every((owner) => owner !== identity.number && !peers.isConnected(owner));
+    this.isolatedChecks = isIsolated ? this.isolatedChecks + 1 : 0;
+    if (this.isolatedChecks !== CHECKS) return;
+    const known = owners.flatMap((owner) => peers.get(owner) ?? []);
+    const tried = known.map((peer) => `${peer.id} at ${addressOf(peer)}`).join(', ');
+    this.session.report(
+      'waiting',
+      `cannot join the ring, because no ring owner responds (${tried}). Start them or, if their addresses have changed, restart this node with the new addresses in --join`,
+    );
+  }
+}

@@ -1,0 +1,46 @@
+import { Application } from '../../../src/experiment/application';
+import type { EventView } from '../../../src/node/base/events';
+import { diagnose } from '../../../src/node/ring/diagnosis';
+import { scenarioOf } from '../../support/yaml-files';
+
+function simulate(text: string, kind: string) {
+  const events: EventView[] = [];
+  const sink = { kinds: [kind], on: (event: EventView) => events.push({ ...event }) };
+  const application = new Application(scenarioOf(text), '1', [sink]);
+  const queriesOf = (node: number) =>
+    application.deployment!.server(node).program!.main.node.queries!;
+  return { application, events, queriesOf };
+}
+
+test('every node reports a join that receives no data, until it does', () => {
+  const { application, events, queriesOf } = simulate(
+    `duration: 40s
+cluster: { nodes: 4, preset: production, later: [n4] }
+faults: [{ at: 2s, start: n4 }, { at: 2s, link: { messages: [streamKeys], loss: 100%, for: 30s } }]`,
+    'ringChangeStalled',
+  );
+  application.advanceTo(31_000);
+  expect(events.map(({ node }) => node).sort()).toEqual([1, 2, 3, 4]);
+  expect(events.find(({ node }) => node === 4)!.data).toMatchObject({ from: [1, 2, 3] });
+  expect(diagnose(queriesOf(1).ringFacts())).toEqual([{ cause: 'streamStalled', nodes: [4] }]);
+  expect(queriesOf(1).grayFailures().isRingChangeStalled).toBe(true);
+  application.advance();
+  expect(queriesOf(1).grayFailures().isRingChangeStalled).toBe(false);
+  expect(queriesOf(1).status().ring!.owners).toHaveLength(4);
+});
+
+test('a joining node that has lost contact with the owners logs what to do', () => {
+  const { application, events } = simulate(
+    `duration: 25s
+cluster: { nodes: 3, preset: production, later: [n2, n3] }
+faults: [{ at: 2s, start: n2 }, { at: 2500ms, crash: n1 }]`,
+    'startup',
+  );
+  application.advance();
+  expect(events.at(-1)).toMatchObject({
+    node: 2,
+    data: {
+      text: expect.stringMatching(/no ring owner responds \(n1 at n1:7000\).*--join$/) as string,
+    },
+  });
+});
