@@ -2,15 +2,16 @@
 
 import type { HistoryOperation } from '../../src/analysis/linearizability/model';
 import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
+import { type Client, ClientError, connect } from '../../src/client';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
-import { type Kind, KINDS, OPERATIONS } from './operations';
+import { type Kind, KINDS, LIBRARY_CALLS, LIBRARY_KINDS, type LibraryKind, type Operation, OPERATIONS } from './operations';
 
 export interface HistoryEntry extends HistoryOperation<StoreInput, StoreOutput> {
   readonly key: string;
   readonly client: number;
-  /** Port of the node that received the request. */
-  readonly port: number;
+  /** Port of the node that received the request; undefined for a call of the client library. */
+  readonly port: number | undefined;
 }
 
 interface Connection {
@@ -18,8 +19,10 @@ interface Connection {
   readonly client: RespClient;
 }
 
-/** The text of a successful reply (null for a null reply), or the outcome of a failed request. */
-type Outcome = { readonly text: string | null } | 'no effect' | 'unknown';
+type Outcome =
+  | { readonly output: StoreOutput }
+  /** `error` is undefined if the connection failed. */
+  | { readonly mayBeApplied: boolean; readonly error: string | undefined };
 
 /** Few keys, so that operations conflict. */
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
@@ -27,11 +30,15 @@ const KEYS = ['a', 'b', 'c', 'd', 'e'];
 const COLD_KEYS = Array.from({ length: 20 }, (_, i) => `cold${i}`);
 /** Maximum pause between a client's operations. It varies the interleaving and limits CPU use. */
 const PAUSE_MS = 10;
+/** The last clients use the client library, and the others use the Redis protocol. */
+const LIBRARY_CLIENTS = 3;
 const POLL_MS = 10;
 /** Time limit for a batch of responses; generous enough for a slow machine. */
 const TIMEOUT_MS = 120_000;
 
 export class Clients {
+  /** The errors that clients have received since the latest `start`. */
+  errors = { library: [] as string[], redis: [] as string[] };
   private successes = 0;
   private history: HistoryEntry[] = [];
   /** Logical clock that advances on every request and response. */
@@ -56,9 +63,17 @@ export class Clients {
     this.streams = Array.from({ length: count }, (_, i) => random.stream(`client ${i + 1}`));
   }
 
-  start(): void {
+  async start(): Promise<void> {
+    const library = await connect(this.ports().map((port) => `localhost:${port}`).join());
+    const firstLibrary = this.streams.length - LIBRARY_CLIENTS;
+    this.errors = { library: [], redis: [] };
     this.isRunning = true;
-    this.running = Promise.all(this.streams.map((random, i) => this.runClient(i + 1, random)));
+    const clients = this.streams.map((random, i) =>
+      this.runClient(i + 1, random, i < firstLibrary ? undefined : library),
+    );
+    this.running = Promise.all(clients).finally(() => {
+      library.close();
+    });
   }
 
   /** Resolves after `count` more operations have succeeded. */
@@ -110,12 +125,14 @@ export class Clients {
     client.close();
   }
 
-  private async runClient(number: number, random: Stream): Promise<void> {
+  private async runClient(number: number, random: Stream, library: Client | undefined): Promise<void> {
     while (this.isRunning) {
-      const connection = await this.connectionOf(number, random);
       const key = this.keys[random.below(KEYS.length)]!;
-      const kind = KINDS[random.below(KINDS.length)]!;
-      if (connection !== undefined) await this.send(connection, number, key, kind);
+      if (library === undefined) {
+        const connection = await this.connectionOf(number, random);
+        const kind = KINDS[random.below(KINDS.length)]!;
+        if (connection !== undefined) await this.send(connection, number, key, kind);
+      } else await this.call(library, number, key, LIBRARY_KINDS[random.below(LIBRARY_KINDS.length)]!);
       await new Promise((resolve) => setTimeout(resolve, random.below(PAUSE_MS)));
     }
     // Disconnect, so that the next round spreads the clients over all nodes again.
@@ -139,44 +156,66 @@ export class Clients {
     }
   }
 
-  private async send(
-    { port, client: connection }: Connection,
-    client: number,
-    key: string,
-    asked: Kind,
+  private send({ port, client: connection }: Connection, client: number, key: string, kind: Kind) {
+    const operation = OPERATIONS[kind](key, ++this.requests, this.seen.get(key) ?? '');
+    const { args, input } = operation;
+    return this.record({ key, client, port, input }, `sent ${args.join(' ')} to port ${port}`, () =>
+      execute(connection, operation),
+    );
+  }
+
+  private call(library: Client, client: number, key: string, kind: LibraryKind) {
+    const { input } = OPERATIONS[kind](key, ++this.requests);
+    const value = 'value' in input ? input.value : '';
+    return this.record({ key, client, port: undefined, input }, `called ${kind} ${key}`, () =>
+      LIBRARY_CALLS[kind](library, key, value).then((output) => ({ output }), outcomeOfRejection),
+    );
+  }
+
+  /** Runs an operation and adds it to the history. */
+  private async record(
+    entry: Pick<HistoryEntry, 'key' | 'client' | 'port' | 'input'>,
+    description: string,
+    run: () => Promise<Outcome>,
   ): Promise<void> {
-    const serial = ++this.requests;
-    const { args, input, outputOf } = OPERATIONS[asked](key, serial, this.seen.get(key) ?? '');
+    const { key, client, port, input } = entry;
     const invokedAt = this.clock++;
-    const request = `sent ${args.join(' ')} to port ${port}`;
-    this.last.set(client, `${request}: pending`);
-    const outcome = await execute(connection, args);
-    this.last.set(client, `${request}: ${typeof outcome === 'string' ? outcome : 'ok'}`);
-    const now = this.clock++;
-    if (outcome === 'no effect' || (outcome === 'unknown' && input.type === 'read')) return;
-    const entry = { key, client, port, input, invokedAt };
-    if (outcome === 'unknown') {
-      this.history.push({ ...entry, output: undefined, completedAt: undefined });
+    this.last.set(client, `${description}: pending`);
+    const outcome = await run();
+    const completedAt = this.clock++;
+    if ('error' in outcome) {
+      const report = `${description}: ${outcome.error ?? 'connection lost'}`;
+      this.last.set(client, report);
+      if (outcome.error !== undefined)
+        this.errors[port === undefined ? 'library' : 'redis'].push(`client ${client} ${report}`);
+      if (outcome.mayBeApplied && input.type !== 'read')
+        this.history.push({ ...entry, invokedAt, output: undefined, completedAt: undefined });
       return;
     }
+    this.last.set(client, `${description}: ok`);
     this.successes++;
-    const output = outputOf(outcome.text);
+    const { output } = outcome;
     if (typeof output === 'string') this.seen.set(key, output);
     else if (output === true && 'value' in input) this.seen.set(key, input.value);
-    this.history.push({ ...entry, output, completedAt: now });
+    this.history.push({ ...entry, invokedAt, output, completedAt });
   }
 }
 
-async function execute(connection: RespClient, args: readonly string[]): Promise<Outcome> {
+async function execute(connection: RespClient, { args, outputOf }: Operation): Promise<Outcome> {
   try {
     const { isError, bytes } = await connection.send(...args);
     const text = bytes?.toString();
-    if (!isError) return { text: text ?? null };
-    if (text?.startsWith('UNAVAILABLE') === true) return 'no effect';
-    if (text?.startsWith('UNKNOWN') === true) return 'unknown';
+    if (!isError) return { output: outputOf(text ?? null) };
+    if (text?.startsWith('UNAVAILABLE') === true) return { mayBeApplied: false, error: text };
+    if (text?.startsWith('UNKNOWN') === true) return { mayBeApplied: true, error: text };
     throw new Error(`unexpected reply to ${args.join(' ')}: ${text}`);
   } catch (error) {
-    if (error instanceof ConnectionError) return 'unknown';
+    if (error instanceof ConnectionError) return { mayBeApplied: true, error: undefined };
     throw error;
   }
+}
+
+function outcomeOfRejection(error: unknown): Outcome {
+  if (!(error instanceof ClientError)) throw error;
+  return { mayBeApplied: error.mayBeApplied, error: `${error.code} ${error.message}` };
 }

@@ -1,5 +1,6 @@
 /** The faults that are injected while clients use the cluster. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Stream } from '../../src/simulation/random';
 import type { Clients } from './clients';
 import type { NodeProcess } from './node-process';
@@ -29,6 +30,11 @@ const JUMP_MS = 2 * TTL_SECONDS * 1000;
 const REBUILDING = /^rebuilding lost data/;
 /** The /healthz response while a node's clock is skewed. */
 const CLOCK_SKEWED = /^clock is .* (ahead of|behind) the cluster$/;
+const DISK_STALLED = /^disk has been stalled/;
+/** Longer than the failover timeouts of the nodes and of the library. */
+const PAUSE_MS = 3_000;
+/** How long disks stay slow. A count of operations would take minutes at their speed. */
+const SLOW_MS = 5_000;
 
 export const FAULTS = {
   killed: async ({ node, waitForOperations }: FaultContext) => {
@@ -49,6 +55,25 @@ export const FAULTS = {
     await node.stop('SIGTERM');
     await waitForOperations();
     node.start();
+  },
+  'all nodes restarted in turn': async ({ node, others }: FaultContext) => {
+    for (const each of [node, ...others]) {
+      await each.stop('SIGTERM');
+      each.start();
+      for (const other of [node, ...others]) await other.waitUntilHealthy();
+    }
+  },
+  'paused with its clients': async ({ node }: FaultContext) => {
+    node.pause();
+    await delay(PAUSE_MS);
+    node.resume();
+  },
+  'slow disk': ({ node }: FaultContext) => slowDisks([node], 2_000),
+  'all disks slow': ({ node, others }: FaultContext) => slowDisks([node, ...others], 300),
+  'stalled disk': async ({ node }: FaultContext) => {
+    node.set({ fsyncDelayMs: Number.MAX_SAFE_INTEGER });
+    await node.waitForHealth(DISK_STALLED);
+    node.set({ fsyncDelayMs: 0 });
   },
   /** On resume, the node executes stale requests whose clients have moved to other nodes. */
   paused: async ({ node, clients, waitForOperations }: FaultContext) => {
@@ -145,6 +170,33 @@ export const FAULTS = {
   },
 } satisfies Record<string, (context: FaultContext) => Promise<void>>;
 
+/** The faults during which the client library must see no error. */
+export const HIDDEN_FROM_LIBRARY: readonly FaultStep['fault'][] = [
+  'killed',
+  'killed twice',
+  'stopped',
+  'all nodes restarted in turn',
+  'paused',
+  'paused with its clients',
+  'slow disk',
+  'all disks slow',
+  'stalled disk',
+  'restarted on a new port',
+];
+
+/** The faults during which no node may send an error reply to a Redis client. */
+export const HIDDEN_FROM_REDIS: readonly FaultStep['fault'][] = [
+  'stopped',
+  'all nodes restarted in turn',
+  'slow disk',
+];
+
+async function slowDisks(nodes: readonly NodeProcess[], fsyncDelayMs: number): Promise<void> {
+  for (const node of nodes) node.set({ fsyncDelayMs });
+  await delay(SLOW_MS);
+  for (const node of nodes) node.set({ fsyncDelayMs: 0 });
+}
+
 async function loseDirectory({ node, waitForOperations }: FaultContext): Promise<void> {
   await node.stop('SIGKILL');
   await waitForOperations();
@@ -158,11 +210,11 @@ async function jumpClock(
   offsetMs: number,
 ): Promise<void> {
   await clients.sendEach(node.port, 'put');
-  node.setClockOffset(offsetMs);
+  node.set({ clockOffsetMs: offsetMs });
   await node.waitForHealth(CLOCK_SKEWED);
   for (const { port } of [node, ...others]) await clients.sendEach(port, 'read');
   await waitForOperations();
-  node.setClockOffset(0);
+  node.set({ clockOffsetMs: 0 });
 }
 
 const NAMES = Object.keys(FAULTS) as (keyof typeof FAULTS)[];

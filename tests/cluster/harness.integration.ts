@@ -11,6 +11,8 @@ import { ClusterHarness } from './harness';
 const STEPS: readonly FaultStep[] = [
   { fault: 'disk full', node: 2, operations: 50 },
   { fault: 'paused', node: 3, operations: 50 },
+  { fault: 'all nodes restarted in turn', node: 1, operations: 0 },
+  { fault: 'slow disk', node: 2, operations: 0 },
   { fault: 'first node wiped', node: 1, operations: 50 },
   { fault: 'restored from an old backup', node: 3, operations: 50 },
   { fault: 'clock jumped forward', node: 2, operations: 50 },
@@ -18,7 +20,7 @@ const STEPS: readonly FaultStep[] = [
   { fault: 'all nodes restarted on new ports', node: 1, operations: 0 },
 ];
 
-test('a cluster of real processes stays linearizable under faults, and its recordings replay', async () => {
+test('a cluster of real processes stays linearizable and available under faults, and its recordings replay', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ringsim-trial-'));
   const harness = new ClusterHarness({
     application: APPLICATION,

@@ -5,7 +5,7 @@ import { formatConflict } from '../../src/analysis/linearizability/format-confli
 import { storeModel } from '../../src/analysis/linearizability/models/store';
 import type { RandomRoot } from '../../src/simulation/random';
 import { Clients, type HistoryEntry } from './clients';
-import { FAULTS, type FaultStep } from './faults';
+import { FAULTS, type FaultStep, HIDDEN_FROM_LIBRARY, HIDDEN_FROM_REDIS } from './faults';
 import { NodeProcess } from './node-process';
 import { requireRecording, verifyRecordings } from './recordings';
 
@@ -21,7 +21,8 @@ interface HarnessOptions {
 }
 
 export const NODES = 3;
-const CLIENTS = 6;
+const CLIENTS = 8;
+const ERRORS_SHOWN_MAX = 10;
 /** Number of successful operations before and after each fault. */
 const OPERATIONS_BETWEEN_FAULTS = 100;
 /**
@@ -62,14 +63,15 @@ export class ClusterHarness {
 
   /**
    * Injects one fault under client load, and waits until all nodes are healthy again.
-   * @throws Error with the conflicting operations if the history is not linearizable
+   * @throws Error with the conflicting operations if the history is not linearizable, or with
+   * the errors that clients saw although the cluster must hide this fault
    */
   async injectFault({ fault, node: number, operations }: FaultStep): Promise<void> {
     const { clients, nodes } = this;
     const node = nodes[number - 1]!;
     this.last = `${fault}, target ${node.id}`;
     const others = nodes.filter((other) => other !== node);
-    clients.start();
+    await clients.start();
     await clients.waitForOperations(OPERATIONS_BETWEEN_FAULTS);
     const waitForOperations = () => clients.waitForOperations(operations);
     const addNode = async () => {
@@ -87,6 +89,7 @@ export class ClusterHarness {
       throw new Error([(error as Error).message, ...reports].join('\n'), { cause: error });
     }
     this.check(await clients.pause());
+    this.checkAvailability(fault);
     if (this.options.recordings !== undefined) requireRecording(this.options);
     this.counts.faults++;
     this.survived.set(fault, this.survived.get(fault)! + 1);
@@ -138,6 +141,17 @@ export class ClusterHarness {
     return NodeProcess.create({ ...this.options, founders: this.nodes }, `node${number}`);
   }
 
+  private checkAvailability(fault: FaultStep['fault']): void {
+    const { library, redis } = this.clients.errors;
+    const errors = [
+      ...(HIDDEN_FROM_LIBRARY.includes(fault) ? library : []),
+      ...(HIDDEN_FROM_REDIS.includes(fault) ? redis : []),
+    ];
+    if (errors.length === 0) return;
+    const title = `availability violation: clients saw ${errors.length} errors during "${fault}"`;
+    throw new Error([title, ...errors.slice(0, ERRORS_SHOWN_MAX)].join('\n  '));
+  }
+
   /** Adds a batch of operations to the history, and checks the whole history. */
   private check(batch: readonly HistoryEntry[]): void {
     this.history = this.history.concat(batch);
@@ -150,6 +164,7 @@ export class ClusterHarness {
         `the linearizability check ran out of its budget on key ${result.keys.join()}`,
       );
     const withNode = (entry: HistoryEntry) => {
+      if (entry.port === undefined) return { ...entry, client: `library client ${entry.client}` };
       const node = this.all.find(({ port }) => port === entry.port)?.id ?? `port ${entry.port}`;
       return { ...entry, client: `client ${entry.client} at ${node}` };
     };

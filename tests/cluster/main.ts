@@ -1,5 +1,5 @@
 /**
- * `make test-cluster`: injects faults into a real cluster and checks linearizability, for `MINUTES`
+ * `make test-cluster`: injects faults into a real cluster and checks linearizability and availability, for `MINUTES`
  * (60 by default). With `RECORD=1`, it also records the nodes, and replays and checks the recordings.
  */
 
@@ -52,7 +52,7 @@ async function main(): Promise<void> {
     await harness.stop();
   }
   rmSync(directory, { recursive: true });
-  console.log(`PASSED: the history is linearizable. ${harness.summary}.`);
+  console.log(`PASSED: the history is linearizable, and single faults caused no errors. ${harness.summary}.`);
 }
 
 void main();

@@ -16,7 +16,7 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import { freePort } from '../support/free-port';
-import { CLOCK_SHIM_FLAG } from './clock-shim';
+import { FAULT_SHIM_FLAG, type ShimSettings } from './fault-shim';
 
 /**
  * Simulates a full disk with a file size limit, in 512-byte blocks: a write that crosses the limit
@@ -27,8 +27,7 @@ const BLOCK_BYTES = 512;
 /** `STORAGE=lsm` selects that engine, with frequent checkpoints so that faults interrupt them. */
 const STORAGE =
   process.env['STORAGE'] === 'lsm' ? '{ kind: lsm, snapshotEvery: 500 }' : '{ kind: log }';
-/** A short timeout, so that requests without a quorum do not stall the clients. */
-const SETTINGS = `cluster: { replication: { timeout: 1s }, storage: ${STORAGE} }`;
+const SETTINGS = `cluster: { storage: ${STORAGE} }`;
 /** High enough that a long run keeps the recording of every boot. */
 const RECORD_LIMIT = '1000000MiB';
 const POLL_MS = 50;
@@ -92,7 +91,7 @@ export class NodeProcess {
       joins.push('--bootstrap-expect', String(founders.length));
     const command = [
       process.execPath,
-      CLOCK_SHIM_FLAG,
+      FAULT_SHIM_FLAG,
       application,
       ...serve,
       ...options,
@@ -148,8 +147,8 @@ export class NodeProcess {
   }
 
   /** Lasts until the next call or restart. */
-  setClockOffset(clockOffsetMs: number): void {
-    this.process!.send({ clockOffsetMs });
+  set(settings: ShimSettings): void {
+    this.process!.send(settings);
   }
 
   /** Takes effect at the next start. */

@@ -1,8 +1,9 @@
-/** The clients' Redis commands, and their meaning for the linearizability checker. */
+/** The clients' Redis commands and library calls, and their meaning for the linearizability checker. */
 
+import type { Client } from '../../src/client';
 import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability/models/store';
 
-interface Operation {
+export interface Operation {
   readonly args: readonly string[];
   readonly input: StoreInput;
   /** @param reply the text of a successful reply, or null for a null reply */
@@ -73,3 +74,17 @@ export const KINDS: readonly Kind[] = [
   ...(['read', 'read', 'read', 'read', 'readAndExpire', 'put', 'put', 'put', 'delete'] as const),
   ...(['setIfAbsent', 'compareAndSet', 'compareAndSet', 'increment', 'increment'] as const),
 ];
+
+/** The library's equivalents of some of the operations. Each resolves with its output. */
+export const LIBRARY_CALLS = {
+  read: async (client, key) => (await client.get(key)) ?? null,
+  put: (client, key, value) => client.put(key, value).then(() => true),
+  delete: (client, key) => client.delete(key),
+  setIfAbsent: (client, key, value) => client.compareAndSet(key, undefined, value),
+  increment: async (client, key, value) => String(await client.increment(key, BigInt(value))),
+} satisfies Partial<
+  Record<Kind, (client: Client, key: string, value: string) => Promise<StoreOutput>>
+>;
+
+export type LibraryKind = keyof typeof LIBRARY_CALLS;
+export const LIBRARY_KINDS = KINDS.filter((kind): kind is LibraryKind => kind in LIBRARY_CALLS);
