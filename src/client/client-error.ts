@@ -5,6 +5,7 @@
  * - `UNAVAILABLE`: `connect` could not reach any node.
  * - `AUTHENTICATION`: the password given to `connect` is wrong or missing.
  * - `TIMEOUT`: no attempt succeeded within the time limit.
+ * - `OVERLOADED`: too many calls are waiting, so this one was not started. It had no effect.
  * - `NO_SPACE`: the key's replicas are out of memory or disk space.
  * - `TOO_MANY_SIBLINGS`: the write would exceed the limit on the number or size of a key's siblings.
  * - `NOT_AN_INTEGER`: `increment` found a value, or would produce a sum, that is not a 64-bit integer.
@@ -18,6 +19,7 @@ export type ClientErrorCode =
   | 'UNAVAILABLE'
   | 'AUTHENTICATION'
   | 'TIMEOUT'
+  | 'OVERLOADED'
   | 'NO_SPACE'
   | 'TOO_MANY_SIBLINGS'
   | 'NOT_AN_INTEGER'

@@ -184,6 +184,11 @@ export class PromiseClient implements Client {
         'cache cannot be used with replication.clock: vector',
       );
     if (!isAbandoned) return rejectionOf(reason, mayBeApplied);
+    if (reason === 'overloaded') {
+      const problems = this.problems.list().map((problem) => `; ${problem}`);
+      const advice = 'too many calls are waiting, so this one had no effect; retry with backoff';
+      return new ClientError('OVERLOADED', advice + problems.join(''));
+    }
     const causes = [...(reason === '' ? [] : [reason]), ...this.problems.list()].join('; ');
     const message = `timed out after ${timeoutMs} ms${causes === '' ? '' : `: ${causes}`}`;
     return (

@@ -48,7 +48,7 @@ export interface NodeStatus {
 
 export interface NodeOptions extends Pick<
   StoreDependencies,
-  'isConnected' | 'isAtomicEnabled' | 'markUsed'
+  'isConnected' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
 > {
   readonly membership: MembershipOptions;
   /**
@@ -141,6 +141,7 @@ export class Node implements Program {
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
         isConnected: options.isConnected,
+        isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,
         clock: this.clockGuard,

@@ -78,6 +78,7 @@ export class ReplicatedStore {
       calls,
       writeBack,
       isReachable,
+      isStopping: (node) => dependencies.isStopping?.(node) ?? false,
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
       nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),
@@ -89,6 +90,11 @@ export class ReplicatedStore {
     if (options.atomic === true)
       this.linearizable = new LinearizableEngine(context, this.forwarder);
     this.dispatcher = new Dispatcher(context, this);
+  }
+
+  /** Whether this node coordinates a command that has not finished. */
+  get isCoordinating(): boolean {
+    return this.store.isAtomic ? this.linearizable!.coordinator.isBusy : this.calls.size > 0;
   }
 
   start(): void {

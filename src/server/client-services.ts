@@ -63,6 +63,7 @@ export class ClientServices {
     this.resp = new RespServer(this.store, {
       password,
       connectionsMax: maxClientConnections(),
+      admission: { timeoutTicks: settings.store!.operationTimeoutTicks },
       ring: this.operator,
       library: libraryHandler(active, this.store),
     });
@@ -98,6 +99,7 @@ export class ClientServices {
       readers: this.active.cacheReaders(),
       isRecording: this.recording?.isRecording ?? false,
       outcomes: this.store.outcomes,
+      rejections: this.resp.admission.rejections,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
     };
   }

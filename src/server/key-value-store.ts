@@ -4,7 +4,7 @@
  */
 
 import type { KeyPage } from '../node/requests/cluster-scan';
-import type { Command, Done, Result } from '../node/requests/command';
+import type { Cancel, Command, Done } from '../node/requests/command';
 import type { Info } from './info';
 
 /** The largest scan cursor. A cursor is a 32-bit ring token. */
@@ -18,7 +18,8 @@ export type { KeyPage };
  * character per byte).
  */
 export interface KeyValueStore {
-  submit(command: Command, done: Done): void;
+  /** Canceling the command may call `done` synchronously. */
+  submit(command: Command, done: Done): Cancel | undefined;
   /**
    * Returns a page of about `count` keys, or undefined if too few nodes respond. A key that exists
    * for the whole scan appears in at least one page.
@@ -28,15 +29,4 @@ export interface KeyValueStore {
   /** Estimates the number of keys; the result is undefined if too few nodes respond. */
   count(done: (keys: number | undefined) => void): void;
   info(): Info;
-}
-
-/** The total size of the values that a read returned. */
-export function bytesRead({
-  previous,
-  siblings,
-}: {
-  readonly previous: string;
-  readonly siblings?: Result['siblings'];
-}): number {
-  return siblings?.values.reduce((sum, { value }) => sum + value.length, 0) ?? previous.length;
 }

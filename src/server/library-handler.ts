@@ -1,14 +1,19 @@
 /** Passes the requests of the client library to the node, and counts them in its metrics. */
 
-import type { ClientRequestMessage, NodeReplyMessage } from '../node/messages/client-messages';
+import {
+  type ClientRequestMessage,
+  isCancellation,
+  type NodeReplyMessage,
+} from '../node/messages/client-messages';
 import type { InstrumentedStore, OperationName } from './metrics/instrumented-store';
 import type { ServingNode } from './serving-node';
+import type { Cancel } from '../node/requests/command';
 
 /** Executes a request. Calls `done` once, asynchronously. */
 export type LibraryHandler = (
   request: ClientRequestMessage,
   done: (reply: NodeReplyMessage) => void,
-) => void;
+) => Cancel | undefined;
 
 export function libraryHandler(
   node: ServingNode,
@@ -17,7 +22,7 @@ export function libraryHandler(
   return (request, done) => {
     const operation = operationOf(request);
     const count = operation && metrics.instrument(operation);
-    node.execute('library', request, (reply) => {
+    return node.execute('library', request, (reply) => {
       if (reply.kind === 'clientCacheable') count?.(reply.outcome);
       // A write whose prepare step succeeds is counted when it is committed.
       if (
@@ -33,5 +38,6 @@ export function libraryHandler(
 function operationOf(request: ClientRequestMessage): OperationName | undefined {
   if (request.kind === 'clientRead') return 'read';
   if (!('operation' in request)) return undefined;
+  if (request.kind === 'clientPrepare' && isCancellation(request)) return undefined;
   return request.operation === 'change' ? 'put' : request.operation;
 }

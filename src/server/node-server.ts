@@ -43,6 +43,9 @@ export class NodeServer {
   private services: ClientServices | undefined;
   private grpc: GrpcServer | undefined;
   private recoveryPoll: NodeJS.Timeout | undefined;
+  /** Ends the wait for a drain. Undefined until a drain begins. */
+  private endDrain: (() => void) | undefined;
+  private hasExited = false;
   private startupStep = 'starting';
 
   constructor(
@@ -75,6 +78,8 @@ export class NodeServer {
         this.onEvent(event);
       },
       exited: (exit) => {
+        this.hasExited = true;
+        this.endDrain?.();
         this.services?.disconnect();
         this.grpc?.disconnect();
         callbacks.exited(exit);
@@ -138,9 +143,17 @@ export class NodeServer {
   async close(): Promise<void> {
     clearInterval(this.recoveryPoll);
     const closed = this.tcpListener.close();
-    await Promise.all([this.services?.close(), this.grpc?.close()]);
+    await Promise.all([this.drain(), this.services?.close(), this.grpc?.close()]);
     await Promise.all([this.host.close(), this.recording?.close()]);
     await closed;
+  }
+
+  private async drain(): Promise<void> {
+    if (this.hasExited || this.services === undefined) return;
+    await new Promise<void>((resolve) => {
+      this.endDrain = resolve;
+      this.host.requests.execute('drain', undefined, resolve);
+    });
   }
 
   private async openGrpc(): Promise<void> {

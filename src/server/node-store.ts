@@ -5,9 +5,7 @@ import type { ServingNode } from './serving-node';
 
 export function nodeStore(node: ServingNode): KeyValueStore {
   return {
-    submit: (command, done) => {
-      node.execute('submit', command, done);
-    },
+    submit: (command, done) => node.execute('submit', command, done),
     scan: (from, count, done) => {
       node.execute('scan', { from, count }, done);
     },

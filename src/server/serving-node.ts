@@ -13,11 +13,12 @@ export function servingNode(queries: NodeQueries, requests: NodeRequests): Servi
     ...queries,
     execute: (name, argument, done) => {
       let isSynchronous = true;
-      requests.execute(name, argument, (reply) => {
+      const cancel = requests.execute(name, argument, (reply) => {
         if (isSynchronous) setImmediate(done, reply);
         else done(reply);
       });
       isSynchronous = false;
+      return cancel;
     },
   };
 }

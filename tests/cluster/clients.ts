@@ -5,7 +5,15 @@ import type { StoreInput, StoreOutput } from '../../src/analysis/linearizability
 import { type Client, ClientError, connect } from '../../src/client';
 import { ConnectionError, RespClient } from '../../src/server/client/resp-client';
 import type { RandomRoot, Stream } from '../../src/simulation/random';
-import { type Kind, KINDS, LIBRARY_CALLS, LIBRARY_KINDS, type LibraryKind, type Operation, OPERATIONS } from './operations';
+import {
+  type Kind,
+  KINDS,
+  LIBRARY_CALLS,
+  LIBRARY_KINDS,
+  type LibraryKind,
+  type Operation,
+  OPERATIONS,
+} from './operations';
 
 export interface HistoryEntry extends HistoryOperation<StoreInput, StoreOutput> {
   readonly key: string;
@@ -64,7 +72,11 @@ export class Clients {
   }
 
   async start(): Promise<void> {
-    const library = await connect(this.ports().map((port) => `localhost:${port}`).join());
+    const library = await connect(
+      this.ports()
+        .map((port) => `localhost:${port}`)
+        .join(),
+    );
     const firstLibrary = this.streams.length - LIBRARY_CLIENTS;
     this.errors = { library: [], redis: [] };
     this.isRunning = true;
@@ -125,14 +137,19 @@ export class Clients {
     client.close();
   }
 
-  private async runClient(number: number, random: Stream, library: Client | undefined): Promise<void> {
+  private async runClient(
+    number: number,
+    random: Stream,
+    library: Client | undefined,
+  ): Promise<void> {
     while (this.isRunning) {
       const key = this.keys[random.below(KEYS.length)]!;
       if (library === undefined) {
         const connection = await this.connectionOf(number, random);
         const kind = KINDS[random.below(KINDS.length)]!;
         if (connection !== undefined) await this.send(connection, number, key, kind);
-      } else await this.call(library, number, key, LIBRARY_KINDS[random.below(LIBRARY_KINDS.length)]!);
+      } else
+        await this.call(library, number, key, LIBRARY_KINDS[random.below(LIBRARY_KINDS.length)]!);
       await new Promise((resolve) => setTimeout(resolve, random.below(PAUSE_MS)));
     }
     // Disconnect, so that the next round spreads the clients over all nodes again.

@@ -52,7 +52,9 @@ async function main(): Promise<void> {
     await harness.stop();
   }
   rmSync(directory, { recursive: true });
-  console.log(`PASSED: the history is linearizable, and single faults caused no errors. ${harness.summary}.`);
+  console.log(
+    `PASSED: the history is linearizable, and single faults caused no errors. ${harness.summary}.`,
+  );
 }
 
 void main();

@@ -7,7 +7,7 @@ import type { KeyPage, KeyValueStore } from '../../src/server/key-value-store';
 export class InMemoryStore implements KeyValueStore {
   private readonly kept = new Map<string, Entry>();
 
-  submit(command: Command, done: Done): void {
+  submit(command: Command, done: Done): undefined {
     if (command.operation === 'read') this.read(command.key, done);
     else this.write(command, done);
   }

@@ -98,7 +98,7 @@ export class ProductionCluster {
 
   /** Starts a command. It must be called from within `await`. */
   submit(node: Address, command: Command, done: Done): void {
-    this.active(node)!.store.dispatcher.submit(command, done);
+    this.active(node)!.submit(command, done);
   }
 
   await<T>(begin: (done: (result: T) => void) => void): T {

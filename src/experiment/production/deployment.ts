@@ -51,6 +51,12 @@ export class Deployment {
     private readonly scenario: Scenario,
   ) {
     this.founders = startingNodes(scenario.cluster);
+    kernel.subscribe({
+      kinds: ['clientCrashed'],
+      on: ({ node: client }) => {
+        kernel.at(kernel.now + 1, 'faults', this.resetConnections.bind(this, client));
+      },
+    });
   }
 
   server(node: Address): Server {
@@ -84,9 +90,11 @@ export class Deployment {
         return host.abort();
       },
     };
+    const flags = this.flagsOf(host.self);
     const program = new ServerProgram(
       host,
-      new SimulatedProcess(host, environment, this.flagsOf(host.self)),
+      new SimulatedProcess(host, environment, flags),
+      flags.settings.store!.operationTimeoutTicks,
     );
     server.program = program;
     return program;
@@ -156,6 +164,14 @@ export class Deployment {
   /** The current addresses of the initial nodes, which later nodes and clients contact first. */
   seeds(): Contact[] {
     return this.founders.map((founder) => this.addressOf(founder));
+  }
+
+  /** Tells the nodes that a client's process has ended. */
+  private resetConnections(client: Address): void {
+    for (const node of this.kernel.upNodes()) {
+      const program = this.server(node).program!;
+      runOn(program.host, 0, 'clientClosed', program.onClientClosed.bind(program, client));
+    }
   }
 
   /** Tells the peers and library clients that a node's connections have closed. */

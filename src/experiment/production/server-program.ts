@@ -14,18 +14,32 @@ import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
 import { answerTo, commandOfOperation } from '../../node/requests/operations';
+import { AdmissionControl } from '../../node/cluster/client-service/admission-control';
+import {
+  commandOperation,
+  stepOperation,
+} from '../../node/cluster/client-service/client-operations';
+import {
+  ConnectionQueue,
+  type Rejection,
+} from '../../node/cluster/client-service/connection-queue';
+import { failure } from '../../node/requests/command';
 
 export class ServerProgram implements Program {
   clone: Clone | undefined;
-  /** The number of client requests that a stopping process must still answer. */
-  private unanswered = 0;
+  private readonly admission: AdmissionControl;
+  private readonly connections = new Map<Address, ConnectionQueue>();
+  private isDrained = false;
   /** Ends the process. Set once it has begun to stop. */
   private exit: (() => void) | undefined;
 
   constructor(
     readonly host: Host,
     readonly main: SimulatedProcess,
-  ) {}
+    timeoutTicks: number,
+  ) {
+    this.admission = new AdmissionControl({ now: () => host.monotonicNow(), timeoutTicks });
+  }
 
   get active(): ActiveNode | undefined {
     return this.main.node.active;
@@ -41,13 +55,25 @@ export class ServerProgram implements Program {
   }
 
   /**
-   * Handles SIGTERM: accepts no more client requests, and calls `exit` once it has answered those
-   * in progress.
+   * Handles SIGTERM: accepts no more client requests, and calls `exit` once the node has drained and
+   * those in progress are answered.
    */
   stop(exit: () => void): void {
     if (this.exit !== undefined) return;
+    const { isServing } = this;
     this.exit = exit;
-    if (this.unanswered === 0) exit();
+    if (!isServing) exit();
+    else
+      this.main.requests.execute('drain', undefined, () => {
+        this.isDrained = true;
+        this.exitIfIdle();
+      });
+  }
+
+  /** Handles the reset of a client's connection. */
+  onClientClosed(client: Address): void {
+    this.connections.get(client)?.cancel();
+    this.connections.delete(client);
   }
 
   onMessage(from: Address, message: Message): boolean {
@@ -90,31 +116,47 @@ export class ServerProgram implements Program {
     return this.exit === undefined && this.active?.node.status().store?.isRecovered === true;
   }
 
-  private onAnswered(): void {
-    if (--this.unanswered === 0) this.exit?.();
+  private exitIfIdle(): void {
+    if (this.isDrained && [...this.connections.values()].every(({ isEmpty }) => isEmpty))
+      this.exit!();
+  }
+
+  private connectionOf(client: Address): ConnectionQueue {
+    const queue =
+      this.connections.get(client) ??
+      new ConnectionQueue(this.admission, this.exitIfIdle.bind(this));
+    this.connections.set(client, queue);
+    return queue;
   }
 
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
-    const { host, main } = this;
+    const { host, main, admission } = this;
     if (request.port !== main.port || !this.isServing) return;
-    // A cache's watch stays open until a key changes.
-    const isAwaited = request.kind !== 'clientWatch';
-    if (isAwaited) this.unanswered++;
-    main.requests.execute('library', request, (reply) => {
+    const execute = (message: ClientRequestMessage, done: (reply: NodeReplyMessage) => void) =>
+      this.main.requests.execute('library', message, done);
+    const send = (reply: NodeReplyMessage) => {
       const packet: WithPort<NodeReplyMessage> = { ...reply, port: main.port };
       host.send(from, packet);
-      if (isAwaited) this.onAnswered();
-    });
+    };
+    if (request.kind === 'clientWatch' || request.kind === 'clientRingRequest')
+      execute(request, send);
+    else this.connectionOf(from).submit(stepOperation(request, admission, execute), send);
   }
 
   private onClientRequest(from: Address, operation: Operation): void {
     if (!this.isServing) return;
-    this.unanswered++;
-    this.main.requests.execute('submit', commandOfOperation(operation), (result) => {
+    const queued = commandOperation(
+      commandOfOperation(operation),
+      this.admission,
+      (command, done) => this.main.requests.execute('submit', command, done),
+    );
+    // A simulated client stands for many connections, so its commands on one key are concurrent. Its
+    // request may also be a duplicate, so rejecting it does not show that it had no effect.
+    const rejected = (reason: Rejection) => failure('unknown', reason);
+    this.connectionOf(from).submit({ ...queued, key: undefined, rejected }, (result) => {
       // Unlike `clock skew`, this reason makes a plain client try another node.
       const reason = result.reason === 'clock skew' ? 'clock ahead' : result.reason;
       this.host.send(from, answerTo(operation, { ...result, reason }));
-      this.onAnswered();
     });
   }
 }

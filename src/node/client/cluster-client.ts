@@ -32,6 +32,7 @@ import {
 } from '../requests/command';
 import { isSameVersion, type Version } from '../data/record';
 import {
+  cancellationOf,
   type ClientReply,
   type ClientRequestMessage,
   type ClientRingMessage,
@@ -41,6 +42,7 @@ import {
   stepResult,
   type StepResult,
 } from '../messages/client-messages';
+import { CallQueue, type QueuedCall } from './call-queue';
 import { ClientRing } from './client-ring';
 import { RetryLoop } from './retry-loop';
 
@@ -75,15 +77,18 @@ interface StepEnd extends CacheableResult {
   readonly isAbandoned?: true;
 }
 
-interface Call {
+interface Call extends QueuedCall {
   readonly request: number;
   readonly call: CachedRead | ScanCall;
   readonly done: (end: StepEnd) => void;
-  readonly deadline: TimerId;
+  readonly queue: CallQueue<Call>;
+  deadline: TimerId;
   /** The current step; undefined while the call is queued. */
   step: ClientStep | undefined;
-  /** The number of times that the commit step has been sent. */
-  commits: number;
+  /** When the current step began. */
+  stepAt: number;
+  /** The nodes to which the commit step has been sent, once for each attempt. */
+  commits: string[];
   /** The versions that were rejected as stale and replaced. Late replies about them are ignored. */
   staleVersions?: readonly Version[];
   /** The reason for the latest rejection. */
@@ -97,18 +102,14 @@ export const CALL_TIMEOUT_TICKS = 10_000;
  * multiply the load on a slow cluster.
  */
 const ATTEMPT_TICKS = 1_000;
+/** While commits are slow, their first attempts wait twice as long as they take, up to this limit. */
+const SLOW_ATTEMPT_TICKS_MAX = 3_000;
 const ATTEMPT_TICKS_MAX = 6_000;
 const BACKOFF_TICKS = 2;
 const BACKOFF_DOUBLINGS_MAX = 8;
 const SKIP_TICKS = 10_000;
 const ROUND_TICKS = 1_000;
 const ROUNDS_PER_REFRESH = 5;
-/**
- * Limits on the calls in progress. Further calls wait in a queue, because in a socket's buffer
- * their attempts would time out and be sent again.
- */
-const ACTIVE_CALLS_MAX = 512;
-const ACTIVE_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * The number of calls from which reads are spread over all nodes. A node executes this many requests
  * of one connection at a time.
@@ -137,10 +138,10 @@ export class ClusterClient {
   private readonly retries: RetryLoop<Call, string>;
   /** All unfinished calls, keyed by request number. */
   private readonly calls = new Map<number, Call>();
-  private readonly queued = new Set<Call>();
-  /** Yields the queued calls in order. It must not be advanced while the queue is empty. */
-  private readonly queueHead = this.queued.values();
-  private activeBytes = 0;
+  /** One queue for each primary replica, so that unavailable keys do not hold up the others. */
+  private readonly queues = new Map<string, CallQueue<Call>>();
+  /** A moving average of the duration of a commit. */
+  private commitTicks = 0;
   /** Nodes that have not responded. They are probed, and avoided until they respond again. */
   private readonly silent = new Set<string>();
   private rounds = 0;
@@ -157,10 +158,14 @@ export class ClusterClient {
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_TICKS,
       contactsOf: ({ step }) => this.contactsOf(step!),
-      timeoutOf: (attempt) => Math.min(attempt * ATTEMPT_TICKS, ATTEMPT_TICKS_MAX),
+      timeoutOf: (attempt, { step }) => {
+        const usual = step!.kind === 'clientCommit' ? Math.ceil(2 * this.commitTicks) : 0;
+        const first = Math.min(Math.max(usual, ATTEMPT_TICKS), SLOW_ATTEMPT_TICKS_MAX);
+        return Math.min(attempt * first, ATTEMPT_TICKS_MAX);
+      },
       send: (call, node) => {
         const step = call.step!;
-        const isRetry = step.kind === 'clientCommit' && ++call.commits > 1;
+        const isRetry = step.kind === 'clientCommit' && call.commits.push(node) > 1;
         host.send(node, isRetry ? { ...step, isRetry } : step);
       },
       onFailure: ({ call, contact, number }, reason) => {
@@ -201,7 +206,7 @@ export class ClusterClient {
   }
 
   /**
-   * Ends calls without waiting for their results.
+   * Ends calls without waiting for their results, and asks the nodes to withdraw their writes.
    * @param requests the calls, oldest first; by default, all that are in progress
    */
   abandon(requests: readonly number[] = [...this.calls.keys()]): void {
@@ -209,7 +214,10 @@ export class ClusterClient {
     for (const request of requests.toReversed()) {
       const call = this.calls.get(request);
       if (call === undefined) continue;
-      this.end(call, { ...failedStep(call.reason, call.commits > 0), isAbandoned: true });
+      const { step, commits, reason } = call;
+      if (step?.kind === 'clientCommit')
+        for (const node of new Set(commits)) this.host.send(node, cancellationOf(step));
+      this.end(call, { ...failedStep(reason, commits.length > 0), isAbandoned: true });
     }
   }
 
@@ -242,20 +250,41 @@ export class ClusterClient {
     done: Call['done'],
   ): void {
     const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
-    const state: Call = { request, call, done, deadline, step: undefined, commits: 0, reason: '' };
-    if (this.hasRoom) this.activate(state);
-    else this.queued.add(state);
+    const queue = this.queueOf(call);
+    const bytes = bytesOf(call);
+    const state: Call = {
+      request,
+      call,
+      done,
+      queue,
+      bytes,
+      timeoutTicks,
+      deadline,
+      step: undefined,
+      stepAt: 0,
+      commits: [],
+      reason: '',
+    };
+    queue.add(state);
     this.calls.set(request, state);
   }
 
-  private get hasRoom(): boolean {
-    const active = this.calls.size - this.queued.size;
-    return active < ACTIVE_CALLS_MAX && this.activeBytes < ACTIVE_BYTES_MAX;
-  }
-
-  private activate(state: Call): void {
-    this.activeBytes += bytesOf(state.call);
-    this.beginFirstStep(state);
+  private queueOf(call: Call['call']): CallQueue<Call> {
+    const [primary = ''] = call.operation === 'scan' ? [] : (this.ring?.replicasOf(call.key) ?? []);
+    const known = this.queues.get(primary);
+    if (known !== undefined) return known;
+    const { host } = this;
+    const queue = new CallQueue<Call>({
+      now: () => host.monotonicNow(),
+      start: this.beginFirstStep.bind(this),
+      shed: (shed) => {
+        host.cancel(shed.deadline);
+        shed.deadline = host.setTimer(0, DEADLINE, shed.request);
+        shed.reason = 'overloaded';
+      },
+    });
+    this.queues.set(primary, queue);
+    return queue;
   }
 
   private beginFirstStep(state: Call): void {
@@ -293,6 +322,7 @@ export class ClusterClient {
 
   private begin(call: Call, step: ClientStep): void {
     call.step = step;
+    call.stepAt = this.host.monotonicNow();
     this.retries.end(call.request);
     this.retries.begin(call.request, call);
   }
@@ -314,6 +344,8 @@ export class ClusterClient {
     const step = call?.step;
     if (call === undefined || step?.kind !== reply.step) return;
     if (call.staleVersions?.some((stale) => isSameVersion(stale, version)) === true) return;
+    if (outcome === 'ok' && from === call.commits[0])
+      this.commitTicks += (this.host.monotonicNow() - call.stepAt - this.commitTicks) / 8;
     if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
       const { change } = call.call as Command;
@@ -334,25 +366,20 @@ export class ClusterClient {
         context,
       });
     } else if (outcome === 'ok' || outcome === 'missing') this.end(call, reply);
-    else if (outcome === 'failed' && reason === 'stale' && call.commits === 1) {
+    else if (outcome === 'failed' && reason === 'stale' && call.commits.length === 1) {
       // The only commit had no effect, so the write can start over with a higher version.
       call.staleVersions = [...(call.staleVersions ?? []), version];
-      call.commits = 0;
+      call.commits = [];
       this.beginFirstStep(call);
     } else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
-    else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits > 1));
+    else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits.length > 1));
   }
 
   private end(call: Call, result: StepEnd): void {
     this.host.cancel(call.deadline);
     this.retries.end(call.request);
     this.calls.delete(call.request);
-    if (!this.queued.delete(call)) this.activeBytes -= bytesOf(call.call);
-    while (this.queued.size > 0 && this.hasRoom) {
-      const next = this.queueHead.next().value!;
-      this.queued.delete(next);
-      this.activate(next);
-    }
+    call.queue.remove(call);
     call.done(result);
   }
 
@@ -392,6 +419,7 @@ export class ClusterClient {
     this.isRefreshing = false;
     this.cache?.subscriptions.onRound();
     const nodes = new Set([...this.owners(), ...host.seeds()]);
+    for (const [node, { isEmpty }] of this.queues) if (isEmpty) this.queues.delete(node);
     for (const node of silent) {
       if (nodes.has(node)) this.retries.skip(node);
       else silent.delete(node);

@@ -12,7 +12,7 @@ export interface RetryPolicy<Call, Contact> {
   /** The nodes that can execute the call, best first. There is at least one, and no duplicate. */
   contactsOf(call: Call): readonly Contact[];
   /** The timeout of an attempt; at least 1. Attempts are numbered from 1. */
-  timeoutOf(attempt: number): number;
+  timeoutOf(attempt: number, call: Call): number;
   send(call: Call, contact: Contact, attempt: number): void;
   /**
    * Called when an attempt has failed. Returns the delay before the next attempt, or undefined if
@@ -95,7 +95,7 @@ export class RetryLoop<Call, Contact> {
     const { host, policy } = this;
     const contact = this.chooseContact(policy.contactsOf(call), last?.contact);
     const number = (last?.number ?? 0) + 1;
-    const timer = host.setTimer(policy.timeoutOf(number), TIMEOUT, request);
+    const timer = host.setTimer(policy.timeoutOf(number, call), TIMEOUT, request);
     this.pending.set(request, { call, number, contact, isWaiting: true, timer });
     policy.send(call, contact, number);
   }

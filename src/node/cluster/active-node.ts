@@ -23,6 +23,8 @@ import { DiskMonitor } from './disk-monitor';
 import { dispatchTable } from '../base/handlers';
 import type { ReplicatedStore } from '../replicated-store';
 import type { NodeCondition, RingFacts } from '../ring/diagnosis';
+import type { Cancel, Command, Done } from '../requests/command';
+import { Drain } from './drain';
 
 /**
  * Zero-delay timer that defers the reaction to a membership or ring change until the current
@@ -47,21 +49,27 @@ export class ActiveNode {
   readonly disk: DiskMonitor;
   readonly ringMonitor: RingMonitor;
   readonly blockedKeys: BlockedKeys;
+  readonly drain: Drain;
+  /** The commands from the host that can still be canceled, by their IDs. */
+  readonly cancelable = new Map<number, Cancel>();
   /** The latest report on a ring change from the node that coordinates it. */
   progress: ProgressMessage | undefined;
   private readonly ownership: Ownership;
   private readonly departures = new Departures();
+  /** The number of client commands in progress. */
+  private commands = 0;
   private rounds = 0;
   private hasSettled = false;
 
   constructor(
     private readonly session: NodeSession,
     readonly identityStore: IdentityStore,
+    announce: () => void,
   ) {
     const { settings, isSpare, address } = session.options;
     const { identity, peers } = identityStore;
     this.disk = new DiskMonitor(session.host);
-    this.blockedKeys = new BlockedKeys(session.host);
+    this.blockedKeys = new BlockedKeys(session.host, (key) => this.clients.hasQuorum(key));
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
     const isLegacyPeer = (peer: Address) =>
@@ -73,6 +81,8 @@ export class ActiveNode {
       readers: this.readers,
       isLegacyPeer,
       isConnected,
+      isStopping: (each) =>
+        each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
       isAtomicEnabled: () => identityStore.isAtomic,
       markUsed:
         identity.isNew === true
@@ -94,7 +104,12 @@ export class ActiveNode {
     this.host = host;
     this.node = node;
     this.store = node.store!;
-    const { context, dispatcher, store } = this.store;
+    const { context, store } = this.store;
+    this.drain = new Drain(context, {
+      announce,
+      connectedPeers: () => peers.present.map(({ number }) => number).filter(isConnected),
+      isBusy: () => this.commands > 0 || this.store.isCoordinating,
+    });
     this.scan = new ClusterScan(host, settings.store!, {
       isConnected,
       isLegacyPeer,
@@ -109,7 +124,7 @@ export class ActiveNode {
       { cluster: identity.cluster, ring: settings.ring },
       {
         readers: this.readers,
-        dispatcher,
+        submit: this.submit.bind(this),
         scan: this.scan,
         isConnected,
         contactOf: (number) => (number === host.self ? address : peers.get(number)),
@@ -126,6 +141,18 @@ export class ActiveNode {
     );
   }
 
+  /** Executes a client's command; see `Dispatcher.submit`. A read has nothing to cancel. */
+  submit(command: Command, done: Done): Cancel | undefined {
+    const { dispatcher, forwarder } = this.store;
+    this.commands++;
+    dispatcher.submit(command, (result) => {
+      this.commands--;
+      this.blockedKeys.onResult(command.key, result);
+      done(result);
+    });
+    return command.operation === 'read' ? undefined : forwarder.cancel.bind(forwarder, command);
+  }
+
   status(): NodeStatus {
     const status = this.node.status();
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
@@ -138,6 +165,7 @@ export class ActiveNode {
     if (this.disk.isStalled) conditions.push('diskStalled');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
     if (this.node.stalledSources().length > 0) conditions.push('streamStalled');
+    if (this.drain.hasBegun) conditions.push('stopping');
     return conditions;
   }
 

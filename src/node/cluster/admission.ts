@@ -109,6 +109,11 @@ export class Admission {
       this.identityStore.checkpoint();
   }
 
+  /** Sends this node's profile to its peers without waiting for the next keep-alive. */
+  announce(): void {
+    this.session.greet(this.peers.present, this.profile, false);
+  }
+
   onGreeting({ sender, sentAt, wantsPeers }: Greeting): GreetingReply {
     const { session, peers } = this;
     const rejection = this.rejectionOf(sender);
@@ -252,9 +257,7 @@ export class Admission {
 
   private enableAtomicIfReady(isEnabledByPeer: boolean): void {
     // Notify the peers immediately, because they make no promises until they enable consensus too.
-    this.identityStore.enableAtomicIfReady(isEnabledByPeer, () => {
-      this.session.greet(this.peers.present, this.profile, false);
-    });
+    this.identityStore.enableAtomicIfReady(isEnabledByPeer, this.announce.bind(this));
   }
 
   private onOwnId(sender: Profile): void {

@@ -3,6 +3,8 @@
 import type { Host } from '../host/host';
 import type { ConditionEvent } from './cluster-events';
 import { ROUND_TICKS } from './greeting';
+import type { Reason } from '../messages/store-messages';
+import type { Result } from '../requests/command';
 
 /** A key is blocked once its commands have failed for this long, with no success in between. */
 const BLOCKED_ROUNDS = 10_000 / ROUND_TICKS;
@@ -11,6 +13,15 @@ const FAILURES_MIN = 3;
 const IDLE_ROUNDS = 60_000 / ROUND_TICKS;
 /** Limits memory use and the size of the log when many keys fail at once. */
 const KEYS_MAX = 100;
+
+/** Other failures are the client's doing, or concern the whole node and are reported as such. */
+const KEY_REASONS: readonly Reason[] = [
+  'no quorum',
+  'clock ahead',
+  'stale',
+  'contended',
+  'wrong epoch',
+];
 
 interface Streak {
   readonly firstRound: number;
@@ -25,13 +36,24 @@ export class BlockedKeys {
   private readonly streaks = new Map<string, Streak>();
   private rounds = 0;
 
-  constructor(private readonly host: Pick<Host, 'record'>) {}
+  constructor(
+    private readonly host: Pick<Host, 'record'>,
+    private readonly hasQuorum: (key: string) => boolean,
+  ) {}
 
-  onSuccess(key: string): void {
-    if (this.streaks.size > 0 && this.forget(key)) this.record({ kind: 'keyUnblocked', key });
+  onResult(key: string, { outcome, reason }: Result): void {
+    if (outcome === 'ok') {
+      if (this.streaks.size > 0 && this.forget(key)) this.record({ kind: 'keyUnblocked', key });
+    } else if (KEY_REASONS.includes(reason) && this.hasQuorum(key)) this.onFailure(key, reason);
   }
 
-  onFailure(key: string, reason: string): void {
+  onRound(): void {
+    this.rounds++;
+    for (const [key, { lastRound }] of this.streaks)
+      if (this.rounds - lastRound >= IDLE_ROUNDS) this.forget(key);
+  }
+
+  private onFailure(key: string, reason: Reason): void {
     const { streaks, rounds } = this;
     const streak = streaks.get(key);
     if (streak === undefined) {
@@ -46,12 +68,6 @@ export class BlockedKeys {
     streak.isBlocked = true;
     this.count++;
     this.record({ kind: 'keyBlocked', key, reason });
-  }
-
-  onRound(): void {
-    this.rounds++;
-    for (const [key, { lastRound }] of this.streaks)
-      if (this.rounds - lastRound >= IDLE_ROUNDS) this.forget(key);
   }
 
   /** Returns whether the key was blocked. */

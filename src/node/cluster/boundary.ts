@@ -12,6 +12,7 @@ import type { Greeting, GreetingReply } from './greeting';
 import type { StoredIdentity } from './identity';
 import type { Contact } from '../base/contact';
 import type { NodeQueries } from './queries';
+import type { Cancel } from '../requests/command';
 
 export type NodeInput =
   /** The first input. `stored` is undefined if the data directory is empty. */
@@ -66,8 +67,12 @@ export class NodeRequests {
     name: N,
     argument: CommandArgument<N>,
     done: (reply: CommandReply<N>) => void,
-  ): void {
-    this.deliver({ kind: 'command', id: this.add(done), name, argument });
+  ): Cancel {
+    const id = this.add(done);
+    this.deliver({ kind: 'command', id, name, argument });
+    return () => {
+      this.execute('cancel', id, () => undefined);
+    };
   }
 
   greet(greeting: Greeting, done: (reply: GreetingReply | undefined) => void): void {

@@ -48,7 +48,7 @@ export class ClusterNode implements NodeBoundary {
         active?.onMessage(active.host.self, input.message);
         return;
       case 'command':
-        executeCommand(active!, input.name, input.argument, (reply) => {
+        executeCommand(active!, input, (reply) => {
           host.reply(input.id, reply);
         });
         return;
@@ -63,6 +63,7 @@ export class ClusterNode implements NodeBoundary {
         return;
       case 'greetingReply':
         phase?.onReply(input.contact, input.reply);
+        active?.drain.onReply(input.reply);
         return;
       case 'disconnected':
         phase?.onDisconnected(input.contact, input.rejection);
@@ -125,9 +126,13 @@ export class ClusterNode implements NodeBoundary {
 
   private beginAdmission(identity: Identity): void {
     const identityStore = new IdentityStore(this.session, identity);
-    this.phase = new Admission(this.session, identityStore, {
+    const admission: Admission = new Admission(this.session, identityStore, {
       activated: () => {
-        this.active = new ActiveNode(this.session, identityStore);
+        this.active = new ActiveNode(
+          this.session,
+          identityStore,
+          admission.announce.bind(admission),
+        );
         this.queries = queriesOf(this.active, this.session.id);
         this.active.node.start();
       },
@@ -136,6 +141,7 @@ export class ClusterNode implements NodeBoundary {
       conditions: () => this.active?.conditionsOf(identity.number),
       owners: () => this.active?.trustedOwners(),
     });
+    this.phase = admission;
     this.phase.onRound();
   }
 }

@@ -9,21 +9,49 @@ import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages'
 import type { KeyPage } from '../requests/cluster-scan';
 import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
 import type { ActiveNode } from './active-node';
-import type { Command, Result } from '../requests/command';
+import type { Cancel, Command, Result } from '../requests/command';
 
 /** Executes a command. Calls `reply` exactly once, possibly before it returns. */
-type Handler<A, R> = (node: ActiveNode, argument: A, reply: (result: R) => void) => void;
+type Handler<A, R> = (
+  node: ActiveNode,
+  argument: A,
+  reply: (result: R) => void,
+  id: number,
+) => void;
 
 function command<A, R>(handler: Handler<A, R> & RequirePlain<A | R>): Handler<A, R> {
   return handler;
 }
 
+/** Declares a command that the command `cancel` can withdraw by its ID. */
+function cancelable<A, R>(
+  start: (node: ActiveNode, argument: A, reply: (result: R) => void) => Cancel | undefined,
+): Handler<A, R> {
+  return (node, argument, reply, id) => {
+    const state = { hasEnded: false };
+    const cancel = start(node, argument, (result) => {
+      state.hasEnded = true;
+      node.cancelable.delete(id);
+      reply(result);
+    });
+    if (cancel !== undefined && !state.hasEnded) node.cancelable.set(id, cancel);
+  };
+}
+
 const COMMANDS = {
-  submit: command<Command, Result>(({ store }, submitted, reply) => {
-    store.dispatcher.submit(submitted, reply);
+  submit: command<Command, Result>(
+    cancelable((node, submitted, reply) => node.submit(submitted, reply)),
+  ),
+  library: command<ClientRequestMessage, NodeReplyMessage>(
+    cancelable(({ clients }, request, reply) => clients.onRequest(request, reply)),
+  ),
+  cancel: command<number, undefined>((node, id, reply) => {
+    node.cancelable.get(id)?.();
+    reply(undefined);
   }),
-  library: command<ClientRequestMessage, NodeReplyMessage>(({ clients }, request, reply) => {
-    clients.onRequest(request, reply);
+  // Begins a graceful shutdown, and replies when the process may exit.
+  drain: command<undefined, undefined>(({ drain }, _, reply) => {
+    drain.begin(reply.bind(undefined, undefined));
   }),
   scan: command<{ from: number; count: number }, KeyPage | undefined>(
     ({ scan }, { from, count }, reply) => {
@@ -52,9 +80,8 @@ export type CommandReply<N extends CommandName> = Parameters<
 
 export function executeCommand(
   node: ActiveNode,
-  name: CommandName,
-  argument: unknown,
+  { id, name, argument }: { id: number; name: CommandName; argument: unknown },
   reply: (result: unknown) => void,
 ): void {
-  COMMANDS[name](node, argument as never, reply);
+  COMMANDS[name](node, argument as never, reply, id);
 }

@@ -239,3 +239,26 @@ export function stepResult(
 ): StepResult {
   return { outcome, reason, value, version, expiresAt, keys, number, changed, siblings };
 }
+
+/**
+ * The request that withdraws a commit. It is a prepare whose TTL has ended before it began, which
+ * nodes of earlier releases execute without any effect.
+ */
+export function cancellationOf({ cluster, client, request, key }: ClientCommit): ClientPrepare {
+  const [kind, operation] = ['clientPrepare', 'change'] as const;
+  return {
+    kind,
+    cluster,
+    client,
+    request,
+    operation,
+    key,
+    ttlTicks: 0,
+    expiresAt: 1,
+    context: undefined,
+  };
+}
+
+export function isCancellation({ ttlTicks, expiresAt }: ClientPrepare): boolean {
+  return ttlTicks === 0 && expiresAt === 1;
+}

@@ -224,7 +224,9 @@ export type Reason =
   | 'upgrade pending'
   | 'not atomic'
   | 'mismatch'
-  | 'not an integer';
+  | 'not an integer'
+  | 'overloaded'
+  | 'canceled';
 
 /** Whether a retry of the same request may succeed. */
 export function isTransient(reason: Reason): boolean {
@@ -410,6 +412,9 @@ export const REASONS: readonly Reason[] = [
   'not atomic',
   'mismatch',
   'not an integer',
+  // Earlier releases cannot decode these, so they are never sent to a peer or a library client.
+  'overloaded',
+  'canceled',
 ];
 export const reasonField = oneOf(...REASONS);
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');

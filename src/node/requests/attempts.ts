@@ -23,6 +23,10 @@ export class Attempts {
     this.finished = new ReplyCache(({ result }) => result.previous.length, memory);
   }
 
+  get isBusy(): boolean {
+    return this.running.values().next().done !== true;
+  }
+
   /**
    * Calls `execute` unless the request is running or has a result that still holds. The result of a
    * read is not kept.

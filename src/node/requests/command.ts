@@ -38,6 +38,8 @@ export interface Command {
   readonly isRetry?: boolean | undefined;
   /** The client's number for the request, under which it appears in the history. */
   readonly request?: RequestId | undefined;
+  /** How long the command was queued after its arrival, which counts toward its time limit. */
+  readonly waitedTicks?: number | undefined;
   /** Passed to the eventual engine's coordinator unchanged, such as a quorum size. */
   readonly options?: OperationOptions | undefined;
 }
@@ -56,6 +58,8 @@ export interface Result extends ChangeResult {
 }
 
 export type Done = (result: Result) => void;
+/** Withdraws a command, unless it may already take effect. Its result follows in either case. */
+export type Cancel = () => void;
 
 /** A read is a change that keeps the key as it is and returns its value. */
 export const READ = changeOf({ returns: 'previous' });
@@ -68,6 +72,10 @@ export const APPLIED: ChangeResult = {
   number: '',
 };
 export const NOT_FOUND: ChangeResult = { ...APPLIED, status: 'unmet' };
+
+export function afterWait(command: Command, waitedTicks: number): Command {
+  return waitedTicks === 0 ? command : { ...command, waitedTicks };
+}
 
 export function readCommand(key: string): Command {
   return { operation: 'read', key, change: READ };

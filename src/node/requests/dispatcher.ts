@@ -38,8 +38,8 @@ export class Dispatcher {
   /** Calls `done` exactly once, and synchronously only for a repeated write. */
   submit(command: Command, done: Done): void {
     const { host, options } = this.context;
-    const { operation, stamp, request, isRetry = false } = command;
-    const endsAt = host.monotonicNow() + options.operationTimeoutTicks;
+    const { operation, stamp, request, isRetry = false, waitedTicks = 0 } = command;
+    const endsAt = host.monotonicNow() + options.operationTimeoutTicks - waitedTicks;
     const id = stamp === undefined ? request : requestIdOf(stamp);
     if (id === undefined || isExternal(command)) this.execute(command, endsAt, done);
     else

@@ -55,6 +55,7 @@ const BACKOFF_TICKS = 5;
 export class Forwarder {
   private readonly byId = new RequestMap<Pending>();
   private readonly pending = new Set<Pending>();
+  private readonly canceled = new WeakSet<Command>();
   private isSweepScheduled = false;
 
   constructor(private readonly context: RequestContext) {}
@@ -63,6 +64,10 @@ export class Forwarder {
   forward<M extends Message>(command: Command, route: Route<M>, endsAt: number, done: Done): void {
     const { context } = this;
     const { operation, stamp, isRetry = false } = command;
+    if (this.canceled.has(command)) {
+      context.after(0, done.bind(undefined, withUncertainty(failure('fail', 'canceled'), isRetry)));
+      return;
+    }
     if (operation !== 'read' && stamp === undefined && !context.clock.wall.isTrusted()) {
       context.after(0, done.bind(undefined, failure('fail', 'clock skew')));
       return;
@@ -113,6 +118,11 @@ export class Forwarder {
     else this.end(pending, result);
   }
 
+  /** Withdraws a command, which need not have been forwarded yet. */
+  cancel(command: Command): void {
+    this.canceled.add(command);
+  }
+
   onDisconnected(peer: Address): void {
     for (const pending of [...this.pending])
       if (pending.coordinator === peer) this.failOver(pending, peer);
@@ -156,7 +166,9 @@ export class Forwarder {
       .preferenceList(key, context.options.replicas)
       .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
-    return nodes.filter((node) => node === self || context.isReachable(node));
+    const reachable = nodes.filter((node) => node === self || context.isReachable(node));
+    const staying = reachable.filter((node) => !context.isStopping(node));
+    return staying.length > 0 ? staying : reachable;
   }
 
   private backOff(pending: Pending, retry: () => void): void {

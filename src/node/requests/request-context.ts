@@ -21,6 +21,8 @@ export interface RequestContext extends ClusterView {
   readonly writeBack: WriteBack;
   /** Whether a node is believed to be up and connected. */
   isReachable(node: Address): boolean;
+  /** Whether a node has announced that it is shutting down. */
+  isStopping(node: Address): boolean;
   /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean;
   /** The interval at which timeouts are checked, which is cheaper than a timer for each request. */

@@ -21,6 +21,8 @@ export interface StoreDependencies {
   isUp?(node: Address): boolean;
   /** Whether there is a connection to the node, whose loss reveals a crash early. */
   readonly isConnected?: ((node: Address) => boolean) | undefined;
+  /** Whether a node has announced that it is shutting down. */
+  readonly isStopping?: ((node: Address) => boolean) | undefined;
   /** Whether all nodes are known to support atomic operations; true by default. */
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */

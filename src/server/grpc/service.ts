@@ -4,18 +4,17 @@ import type { handleUnaryCall, Server } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
 import type { Command, Result } from '../../node/requests/command';
 import type { ClientServices } from '../client-services';
-import type { AdmittedOperation } from '../resp/admission-control';
-import { Queue } from '../resp/queue';
+import { commandOperation } from '../../node/cluster/client-service/client-operations';
+import { ConnectionQueue } from '../../node/cluster/client-service/connection-queue';
 import { CallError, readError, writeError } from './status';
 import { requireTextValues, unqualified } from './unqualified-clients';
 import { findEncodingError, type MessageDescriptor } from './wire-format';
-import { bytesRead } from '../key-value-store';
 
 export interface CallContext {
   readonly services: ClientServices;
   /**
    * Runs a store operation within the node's limits on operations in flight, and counts it in the
-   * metrics. If the call is canceled or its deadline passes first, the operation never starts.
+   * metrics. If the call is canceled or its deadline passes, the operation is canceled too.
    */
   readonly submit: (command: Command) => Promise<Result>;
 }
@@ -30,6 +29,7 @@ interface UnaryCall {
   /** The decoded request, or a CallError if its encoding is invalid. */
   readonly request: object;
   readonly cancelled: boolean;
+  once(event: 'cancelled', listener: () => void): unknown;
 }
 
 /** @param current returns the node's services, or undefined while the node is starting */
@@ -39,13 +39,11 @@ export function addService(
   methods: Readonly<Record<string, Method>>,
   current: () => ClientServices | undefined,
 ): void {
-  const waiting = new Queue<AdmittedOperation>();
   for (const [name, { isWrite, run }] of Object.entries(methods)) {
     const respond = async (call: UnaryCall) => {
       const services = current();
       if (call.request instanceof CallError) throw call.request;
-      if (services !== undefined)
-        return run(call.request as never, contextOf(services, waiting, call));
+      if (services !== undefined) return run(call.request as never, contextOf(services, call));
       const reason = 'the node is starting';
       throw isWrite ? writeError('fail', reason) : readError(reason);
     };
@@ -82,35 +80,17 @@ function toHandler(respond: (call: UnaryCall) => Promise<object>): handleUnaryCa
   };
 }
 
-function contextOf(
-  services: ClientServices,
-  waiting: Queue<AdmittedOperation>,
-  call: { readonly cancelled: boolean },
-): CallContext {
+function contextOf(services: ClientServices, call: UnaryCall): CallContext {
   const {
     store,
     resp: { admission },
   } = services;
+  const queue = new ConnectionQueue(admission);
+  if (call.cancelled) queue.cancel();
+  else call.once('cancelled', queue.cancel.bind(queue));
   const submit = (command: Command) =>
-    new Promise<Result>((resolve, reject) => {
-      const start = (release: () => void) => {
-        if (call.cancelled) {
-          queueMicrotask(release);
-          reject(writeError('fail', 'the call was canceled'));
-          return;
-        }
-        store.submit(command, (result) => {
-          release();
-          if (command.change.returns === 'previous') admission.observeRead(bytesRead(result));
-          resolve(result);
-        });
-      };
-      // Every write also reads the previous value.
-      const { operand, expected } = command.change;
-      admission.submit(
-        { bytes: operand.length + expected.length + admission.costOf(undefined), start },
-        waiting,
-      );
+    new Promise<Result>((resolve) => {
+      queue.submit(commandOperation(command, admission, store.submit.bind(store)), resolve);
     });
   return { services, submit };
 }

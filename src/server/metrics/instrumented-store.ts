@@ -1,6 +1,6 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
-import type { Command, Done, Result } from '../../node/requests/command';
+import type { Cancel, Command, Done, Result } from '../../node/requests/command';
 import { type Info, mergeInfo } from '../info';
 import type { KeyPage, KeyValueStore } from '../key-value-store';
 
@@ -31,12 +31,12 @@ export class InstrumentedStore implements KeyValueStore {
     private readonly observer?: LatencyObserver,
   ) {}
 
-  submit(command: Command, done: Done): void {
+  submit(command: Command, done: Done): Cancel | undefined {
     const { operation } = command;
     const count = this.instrument(
       operation === 'read' || operation === 'delete' ? operation : 'put',
     );
-    this.store.submit(command, (result) => {
+    return this.store.submit(command, (result) => {
       count(countedOutcomeOf(command, result));
       done(result);
     });

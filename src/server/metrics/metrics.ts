@@ -9,6 +9,7 @@ import type { EngineStatus } from '../host/rocks-table';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
 import type { GrayFailures } from '../../node/cluster/queries';
+import type { AdmissionControl } from '../../node/cluster/client-service/admission-control';
 
 /** Upper bounds of the latency histogram buckets, in seconds. */
 const LATENCY_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -23,18 +24,21 @@ export interface MetricsSnapshot {
   readonly readers: ReaderStatus;
   readonly isRecording: boolean;
   readonly outcomes: OutcomeCounts;
+  readonly rejections: AdmissionControl['rejections'];
   readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
 }
 
 /** The values that are read from a proxy at each scrape. */
 export interface ProxySnapshot {
   readonly outcomes: OutcomeCounts;
+  readonly rejections: AdmissionControl['rejections'];
   readonly cache: CacheStats | undefined;
 }
 
-export function renderProxyMetrics({ outcomes, cache }: ProxySnapshot): Promise<string> {
+export function renderProxyMetrics(snapshot: ProxySnapshot): Promise<string> {
+  const { cache } = snapshot;
   const scrape = new Scrape();
-  addOperations(scrape, outcomes);
+  addOperations(scrape, snapshot);
   if (cache !== undefined) addCache(scrape, cache);
   addProcess(scrape);
   return scrape.registry.metrics();
@@ -68,7 +72,7 @@ export class Metrics {
 
   /** Returns all metrics in the Prometheus text format. */
   render(snapshot: MetricsSnapshot, engine?: EngineStatus): Promise<string> {
-    const { id, version, status, foreignNodes, readers, isRecording, outcomes, traffic } = snapshot;
+    const { id, version, status, foreignNodes, readers, isRecording, traffic } = snapshot;
     const scrape = new Scrape();
     scrape
       .gauge(
@@ -92,7 +96,7 @@ export class Metrics {
     scrape
       .gauge('ringsim_recording', 'Whether the node is recording its inputs (1) or not (0).')
       .set(Number(isRecording));
-    addOperations(scrape, outcomes);
+    addOperations(scrape, snapshot);
     scrape.registry.registerMetric(this.latency);
     const events = scrape.counter(
       'ringsim_events_total',
@@ -237,7 +241,10 @@ function addTable(scrape: Scrape, table: TableStatus, engine: EngineStatus): voi
   reads.inc({ result: 'miss' }, table.cacheMisses);
 }
 
-function addOperations(scrape: Scrape, outcomes: OutcomeCounts): void {
+function addOperations(
+  scrape: Scrape,
+  { outcomes, rejections }: Omit<ProxySnapshot, 'cache'>,
+): void {
   const help = 'Client operations, by outcome.';
   const total = scrape.counter('ringsim_operations_total', help, 'operation', 'outcome');
   for (const operation of OPERATIONS) {
@@ -245,6 +252,12 @@ function addOperations(scrape: Scrape, outcomes: OutcomeCounts): void {
       total.inc({ operation, outcome }, count);
     }
   }
+  const shed = scrape.counter(
+    'ringsim_operations_shed_total',
+    'Queued client operations that never started, by reason.',
+    'reason',
+  );
+  for (const [reason, count] of Object.entries(rejections)) shed.inc({ reason }, count);
 }
 
 function addTraffic(scrape: Scrape, traffic: MetricsSnapshot['traffic']): void {

@@ -9,6 +9,7 @@ import type { Certificates, Contact } from '../net/tls';
 import { RespServer } from '../resp/resp-server';
 import { CacheProbe } from './cache-probe';
 import { ProxyStore } from './proxy-store';
+import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 
 /** The proxy requires `password` from its clients, and sends the same password to the nodes. */
 export interface ProxyOptions extends SocketHostOptions, Contact {
@@ -34,7 +35,9 @@ export class ProxyServer {
     this.host = new SocketHost(options);
     this.probe = options.cache && new CacheProbe(options, () => options.onCacheRejected?.());
     this.store = new InstrumentedStore(new ProxyStore(this.host), info);
-    this.resp = new RespServer(this.store, { password, connectionsMax });
+    // The client limits its calls for each replica. A shared limit would let one dead shard fill it.
+    const admission = { timeoutTicks: CALL_TIMEOUT_TICKS, bytesMax: Infinity };
+    this.resp = new RespServer(this.store, { password, connectionsMax, admission });
     this.listener = new NodeListener({
       certificates,
       pendingMax: connectionsMax,
@@ -69,7 +72,11 @@ export class ProxyServer {
   }
 
   metricsSnapshot(): ProxySnapshot {
-    return { outcomes: this.store.outcomes, cache: this.host.client.cache?.stats() };
+    return {
+      outcomes: this.store.outcomes,
+      rejections: this.resp.admission.rejections,
+      cache: this.host.client.cache?.stats(),
+    };
   }
 
   /** Stops accepting commands, and resolves once those in flight have been answered. */

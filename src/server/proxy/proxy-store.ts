@@ -2,7 +2,7 @@
 
 import type { CacheStats } from '../../node/client/cache/read-cache';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
-import type { Command, Done } from '../../node/requests/command';
+import type { Cancel, Command, Done } from '../../node/requests/command';
 import type { SocketHost } from '../client/socket-host';
 import type { Info } from '../info';
 import type { KeyPage, KeyValueStore } from '../key-value-store';
@@ -10,8 +10,15 @@ import type { KeyPage, KeyValueStore } from '../key-value-store';
 export class ProxyStore implements KeyValueStore {
   constructor(private readonly host: SocketHost) {}
 
-  submit(command: Command, done: Done): void {
-    this.host.submit(command, CALL_TIMEOUT_TICKS, done);
+  submit(command: Command, done: Done): Cancel {
+    const request = this.host.submit(
+      command,
+      CALL_TIMEOUT_TICKS - (command.waitedTicks ?? 0),
+      done,
+    );
+    return () => {
+      this.host.client.abandon([request]);
+    };
   }
 
   scan(from: number, count: number, done: (page: KeyPage | undefined) => void): void {

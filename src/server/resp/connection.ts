@@ -24,10 +24,7 @@ const HTTP_REQUEST = /^(?:post$|host:)/;
 export class Connection {
   private parser = new RequestParser();
   private readonly replies = new ReplyQueue();
-  /**
-   * Bytes held by requests that have no reply yet. Such requests keep running after the client
-   * disconnects, unless the server closed the connection to free memory.
-   */
+  /** Bytes held by requests that have no reply yet. */
   private requestBytes = 0;
   private isEvicted = false;
   private isSendScheduled = false;
@@ -59,6 +56,7 @@ export class Connection {
     });
     socket.on('end', () => {
       this.hasEnded = true;
+      store.queue.onEndOfInput();
       this.pump();
     });
     socket.on('drain', () => {
@@ -67,6 +65,7 @@ export class Connection {
     });
     socket.on('close', () => {
       this.discardBuffers();
+      store.queue.cancel();
       this.reportMemory();
     });
     // A 'close' event always follows, and its handler cleans up.
@@ -81,9 +80,9 @@ export class Connection {
 
   evict(): void {
     this.isEvicted = true;
-    this.store.cancel();
     this.discardBuffers();
     this.socket.destroy();
+    this.store.queue.cancel();
   }
 
   private discardBuffers(): void {

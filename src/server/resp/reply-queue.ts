@@ -1,4 +1,4 @@
-import { Queue } from './queue';
+import { Queue } from '../../node/base/queue';
 
 interface ReplySlot {
   reply: string | undefined;

@@ -7,7 +7,10 @@ import type { LibraryHandler } from '../library-handler';
 import type { RingControl } from '../admin/ring-control';
 import { TrafficCounter } from '../net/traffic-counter';
 import { VALUE_BYTES_MAX } from './request-parser';
-import { AdmissionControl } from './admission-control';
+import {
+  AdmissionControl,
+  type AdmissionOptions,
+} from '../../node/cluster/client-service/admission-control';
 import { ClientMemory } from './client-memory';
 import { Connection } from './connection';
 import { OrderedStore } from './ordered-store';
@@ -30,6 +33,8 @@ export interface RespOptions {
   readonly timeoutMs?: number;
   /** Memory for the requests and replies of all clients; an eighth of the heap limit by default. */
   readonly clientBytesMax?: number;
+  /** The limits on store operations. By default, operations wait for as long as it takes. */
+  readonly admission?: Omit<AdmissionOptions, 'now'>;
   /** Enables the RING command. */
   readonly ring?: RingControl;
   /** Enables the RINGSIM command. */
@@ -45,7 +50,7 @@ const KEEP_ALIVE_MS = 60_000;
 /** Serves a key-value store over the Redis protocol (RESP). */
 export class RespServer {
   private readonly connections = new Map<Duplex, Connection>();
-  readonly admission = new AdmissionControl();
+  readonly admission: AdmissionControl;
   private readonly memory: ClientMemory;
   private readonly password: Password | undefined;
   private readonly connectionsMax: number;
@@ -95,6 +100,8 @@ export class RespServer {
     options: RespOptions = {},
   ) {
     const { password, connectionsMax, timeoutMs, clientBytesMax, ring, library } = options;
+    const now = () => performance.now();
+    this.admission = new AdmissionControl({ now, timeoutTicks: Infinity, ...options.admission });
     this.ring = ring;
     this.library = library;
     this.memory = new ClientMemory(

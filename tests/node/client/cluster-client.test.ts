@@ -2,6 +2,7 @@ import {
   type ClientRequestMessage,
   type ClientRingMessage,
   type ClientStep,
+  isCancellation,
   stepResult,
   type StepResult,
 } from '../../../src/node/messages/client-messages';
@@ -223,8 +224,8 @@ test('keeps its ring and fails over if a node belongs to another cluster', () =>
 });
 
 test.each([
-  ['calls', READ, 512],
-  ['bytes', putCommand(KEY, 'v'.repeat(1024 * 1024)), 8],
+  ['calls', READ, 192],
+  ['bytes', putCommand(KEY, 'v'.repeat(1024 * 1024)), 4],
 ])('limits the %s in progress, and starts queued calls in order', (_, call, limit) => {
   const a = new Fixture();
   for (let i = 0; i < limit + 3; i++) a.submit(call);
@@ -235,4 +236,35 @@ test.each([
   a.client.abandon();
   expect(a.steps).toHaveLength(limit + 1);
   expect(a.results).toHaveLength(limit + 3);
+});
+
+test('calls for the keys of a dead node do not hold up other keys', () => {
+  const a = new Fixture();
+  for (let i = 0; i < 1_000; i++) a.submit(READ);
+  const key = KEYS[PRIMARIES.findIndex((primary) => primary !== FIRST)]!;
+  expect(a.submit(readCommand(key)).steps.at(-1)!.step).toMatchObject({ key });
+});
+
+test('a shed call fails without effect', () => {
+  const a = new Fixture();
+  for (let i = 0; i < 400; i++) a.submit(READ);
+  a.wait(500).submit(PUT, 2_000).wait(1);
+  expect(a.results).toMatchObject([{ outcome: 'fail', reason: 'overloaded' }]);
+});
+
+test('an abandoned write is withdrawn from every node that has received it', () => {
+  const a = new Fixture().submit(PUT, 1_500).answer(prepared(1)).wait(1_500);
+  const withdrawn = a.steps.filter(
+    ({ step }) => step.kind === 'clientPrepare' && isCancellation(step),
+  );
+  expect(withdrawn.map(({ node }) => node)).toEqual([FIRST, SECOND]);
+});
+
+test('slow commits lengthen the wait before a failover', () => {
+  const a = new Fixture();
+  const attemptsOfPut = () => {
+    const commit = a.submit(PUT).answer(prepared(1)).steps.length - 1;
+    return a.wait(1_200).answer(OK, commit).steps.length - commit;
+  };
+  expect(Array.from({ length: 8 }, attemptsOfPut)).toEqual([2, 2, 2, 2, 2, 2, 1, 1]);
 });

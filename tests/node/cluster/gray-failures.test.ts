@@ -27,3 +27,23 @@ test('a stalled disk is reported by its node and by the others, until it recover
   expect(events).toEqual(['diskStalled n1', 'diskResumed n1']);
   expect(problemsAt(2)).toEqual([]);
 });
+
+test('a key is reported as blocked while its commands fail despite a connected quorum', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(5);
+  const { events, queries, problemsAt } = observe(cluster);
+  const putThrice = () => [1, 2, 3].map(() => cluster.request(1, 'put', 'k', 'v'));
+  cluster.inject({ crash: { nodes: [2, 3] }, restartAfter: 40_000 }).wait(5);
+  for (let i = 0; i < 3; i++) putThrice();
+  expect(events).toEqual([]);
+  cluster.wait(60).inject({ disk: { nodes: [2, 3] }, slowSyncTicks: 6_000 });
+  expect(putThrice()).toEqual(['no quorum', 'no quorum', 'no quorum']);
+  cluster.wait(2);
+  expect(queries(1).grayFailures().blockedKeys).toBe(1);
+  expect(problemsAt(2)).toContainEqual({ cause: 'keysBlocked', nodes: [1] });
+  cluster.inject({ disk: { nodes: [2, 3] }, slowSyncTicks: 0 }).wait(20);
+  expect(cluster.request(1, 'put', 'k', 'v')).toBe('v');
+  expect(events.filter((event) => event.startsWith('key'))).toEqual([
+    'keyBlocked n1',
+    'keyUnblocked n1',
+  ]);
+});

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { ActiveNode } from '../../../src/node/cluster/active-node';
 import { PROTO_FILE } from '../../../src/io/bundled-proto';
 import { readSettings } from '../../../src/server/config/settings';
-import { AdmissionControl } from '../../../src/server/resp/admission-control';
+import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
 import type { RunningNode, ServeOptions } from '../../../src/server/running-node';
 import { CA, NODE_TLS } from '../../support/certificates';
 import { tempDirectoryPerTest } from '../../support/cli-program';
@@ -316,11 +316,13 @@ describe('a single node', () => {
     const node = await GrpcNode.start(nodes, 1);
     const submit = jest
       .spyOn(AdmissionControl.prototype, 'submit')
-      .mockImplementationOnce(() => undefined);
+      .mockImplementationOnce((applicant, queue) => {
+        queue.push(applicant);
+      });
     const put = { key: 'k', value: 'v' };
     expect(await node.call('KVStore/Put', put, '-max-time', '2')).toContain('DeadlineExceeded');
     await node.call('NodeInternal/Heartbeat');
-    await new Promise<void>(submit.mock.calls[0]![0].start);
+    expect(submit.mock.calls[0]![1]).toHaveLength(0);
     submit.mockRestore();
     expect(await node.call('KVStore/Get', { key: 'k' })).toEqual({});
   });

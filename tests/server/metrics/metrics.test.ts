@@ -50,6 +50,7 @@ test('metrics keep their names, types, labels and buckets over repeated scrapes'
       'ringsim_tracking_invalidations_total',
       'ringsim_tracking_overflows_total',
       'ringsim_operations_total',
+      'ringsim_operations_shed_total',
       'ringsim_events_total',
     ],
     ...['ringsim_received_bytes_total', 'ringsim_sent_bytes_total', 'process_cpu_seconds_total'],

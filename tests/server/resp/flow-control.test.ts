@@ -144,7 +144,7 @@ describe('client memory', () => {
     expect(store.begun).toEqual(['a', 'b']);
   });
 
-  test('the writes of a disconnected client finish, and then its memory is free', async () => {
+  test('the queued writes of a disconnected client are dropped, and then its memory is free', async () => {
     const store = new BlockingStore();
     const { connect, ask } = serve(store);
     const { served } = connect('MSET a 1 a 2\r\nGET');
@@ -152,9 +152,8 @@ describe('client memory', () => {
     served.destroy();
     await settle();
     store.release('a');
-    await store.arrived(2);
-    store.release('a');
     await settle();
+    expect(store.begun).toEqual(['a']);
     expect(await ask('INFO\r\n')).toContain('mem_clients_normal:0\r');
   });
 });

@@ -8,6 +8,7 @@ import { laterVersion } from '../../data/record';
 import { operationOptions } from '../../messages/operation-options';
 import type { ClusterScan } from '../../requests/cluster-scan';
 import {
+  type Cancel,
   changeCommand,
   type Command,
   deleteCommand,
@@ -15,7 +16,7 @@ import {
   readCommand,
   type Result,
 } from '../../requests/command';
-import type { Dispatcher } from '../../requests/dispatcher';
+import { RequestMap } from '../../messages/request-map';
 import { type RequestContext, stampFor } from '../../requests/request-context';
 import type { RingSettings } from '../../ring/placement/ring-settings';
 import { CacheableReads } from './cacheable-reads';
@@ -28,6 +29,7 @@ import {
   type ClientRingMessage,
   type ClientScan,
   type ClientStep,
+  isCancellation,
   type NodeReplyMessage,
   stepResult,
   type StepResult,
@@ -40,7 +42,7 @@ export interface ClientServiceOptions {
 
 export interface ClientServiceView {
   readonly readers: ReaderTable;
-  readonly dispatcher: Dispatcher;
+  submit(command: Command, done: (result: Result) => void): Cancel | undefined;
   readonly scan: ClusterScan;
   isConnected(peer: Address): boolean;
   /** The address of this node or of a peer, if it is known. */
@@ -52,6 +54,8 @@ type Done = (result: StepResult) => void;
 export class ClientService {
   private readonly cluster: number;
   private readonly cacheable: CacheableReads;
+  /** The commits in progress. A retry shares the execution of the attempt that is running. */
+  private readonly commits = new RequestMap<{ cancel?: Cancel | undefined }>();
 
   constructor(
     private readonly context: RequestContext,
@@ -63,17 +67,20 @@ export class ClientService {
   }
 
   /** Executes a request. Calls `respond` exactly once, possibly before it returns. */
-  onRequest(message: ClientRequestMessage, respond: (reply: NodeReplyMessage) => void): void {
+  onRequest(
+    message: ClientRequestMessage,
+    respond: (reply: NodeReplyMessage) => void,
+  ): Cancel | undefined {
     if (message.kind === 'clientWatch') {
       this.view.readers.onWatch(message, respond);
-      return;
+      return undefined;
     }
     if (
       message.kind === 'clientRingRequest' ||
       (message.cluster || this.cluster) !== this.cluster
     ) {
       respond(this.describeRing());
-      return;
+      return undefined;
     }
     const { request, kind: step } = message;
     this.execute(message, (result) => {
@@ -82,6 +89,13 @@ export class ClientService {
         message.kind === 'clientRead' ? this.cacheable.replyTo(message, result, epoch) : undefined;
       respond(cacheable ?? { kind: 'clientReply', request, step, epoch, ...result });
     });
+    return step === 'clientCommit' ? this.commits.get(message)?.cancel : undefined;
+  }
+
+  /** Whether this node is connected to enough replicas of a key for every operation. */
+  hasQuorum(key: string): boolean {
+    const { readQuorum, writeQuorum } = this.context.options;
+    return !this.lacksQuorum(key, Math.max(readQuorum, writeQuorum));
   }
 
   private execute(step: ClientStep, done: Done): void {
@@ -90,7 +104,10 @@ export class ClientService {
         this.read(step, done);
         return;
       case 'clientPrepare':
-        this.prepare(step, done);
+        if (isCancellation(step)) {
+          this.commits.get(step)?.cancel?.();
+          done(stepResult('failed'));
+        } else this.prepare(step, done);
         return;
       case 'clientCommit':
         this.commit(step, done);
@@ -111,7 +128,7 @@ export class ClientService {
       return;
     }
     const { client, request } = step;
-    this.view.dispatcher.submit({ ...readCommand(key), request: { client, request } }, (found) => {
+    this.view.submit({ ...readCommand(key), request: { client, request } }, (found) => {
       const { outcome, reason, existed, previous: value, expiresAt, siblings } = found;
       const version = cache && found.version;
       if (outcome !== 'ok') done(stepResult('failed', reason));
@@ -140,7 +157,7 @@ export class ClientService {
       return;
     }
     const read = { ...readCommand(key), options: operationOptions({ quorum }) };
-    this.view.dispatcher.submit(read, (found) => {
+    this.view.submit(read, (found) => {
       if (found.outcome !== 'ok') done(stepResult('failed', found.reason));
       else if (!found.existed && operation === 'delete') done(stepResult('missing'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
@@ -160,9 +177,13 @@ export class ClientService {
   }
 
   private commit(step: ClientCommit, done: Done): void {
-    this.view.dispatcher.submit(commandOfCommit(step), (result) => {
+    const commit = this.commits.get(step) ?? {};
+    this.commits.set(step, commit);
+    const cancel = this.view.submit(commandOfCommit(step), (result) => {
+      this.commits.delete(step);
       done(replyToCommit(step, result));
     });
+    commit.cancel ??= cancel;
   }
 
   private scan({ from, count }: ClientScan, done: Done): void {
@@ -232,7 +253,9 @@ function commandOfCommit(step: ClientCommit): Command {
 }
 
 function replyToCommit({ operation, version }: ClientCommit, result: Result): StepResult {
-  const { outcome, reason, status, existed, previous, number } = result;
+  const { outcome, status, existed, previous, number } = result;
+  // A client may retry on a new connection while the old one is being canceled.
+  const reason = result.reason === 'canceled' ? 'no quorum' : result.reason;
   if (outcome !== 'ok')
     return stepResult(outcome === 'fail' ? 'failed' : outcome, reason, { version });
   if (operation !== 'change')

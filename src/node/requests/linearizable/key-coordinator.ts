@@ -33,6 +33,10 @@ export class KeyCoordinator {
     };
   }
 
+  get isBusy(): boolean {
+    return this.attempts.isBusy;
+  }
+
   onCommand(from: Address, command: KeyCommand): void {
     const { host, clock } = this.context;
     const { stamp, key, type, isRetry } = command;

@@ -24,6 +24,8 @@ const ADVICE: Readonly<Record<string, string>> = {
     'replication.atomic is off; it needs the default clock and ring settings, and r and w above half of n',
   [OUT_OF_MEMORY]:
     'a node is at its memory limit; delete keys, give the nodes more memory, or set storage.kind to lsm for data larger than memory',
+  overloaded: 'the command waited too long behind earlier commands; retry with backoff',
+  canceled: 'the client closed its connection while the command was waiting',
   'clock skew':
     "a node's clock is out of sync or not yet verified, which is normal while the node starts or rebuilds; check /healthz or try another node",
   'too many siblings':

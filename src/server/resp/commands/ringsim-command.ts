@@ -11,7 +11,6 @@ import {
   nodeReplyMessages,
 } from '../../../node/messages/client-messages';
 import { INTERNAL_KEY_PREFIX } from '../../../node/data/record';
-import { bytesRead } from '../../key-value-store';
 import { encodeToByteString } from '../encode-message';
 import { bulk } from '../reply';
 import { type CommandCall, CommandError, type RespCommand } from './command';
@@ -24,26 +23,10 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
   const send = (reply: NodeReplyMessage) => {
     respond(bulk(encodeToByteString(nodeReplyMessages, reply)));
   };
-  // A held poll uses no store resources, so it must not take the place of an operation.
-  if (request.kind === 'clientWatch') {
+  // These use no store resources, so they must not take the place of an operation.
+  if (request.kind === 'clientWatch' || request.kind === 'clientRingRequest')
     execute(request, send);
-    return;
-  }
-  store.submitUnordered<NodeReplyMessage>(
-    request.kind === 'clientCommit'
-      ? request.value.length +
-          (request.change?.operand.length ?? 0) +
-          (request.change?.expected.length ?? 0)
-      : undefined,
-    (ended) => {
-      execute(request, (reply) => {
-        if (request.kind === 'clientRead' && 'value' in reply)
-          store.observeRead(bytesRead({ ...reply, previous: reply.value }));
-        ended(reply);
-      });
-    },
-    send,
-  );
+  else store.submitStep(request, execute, send);
 }
 
 function parseMessage(bytes: Buffer): ClientRequestMessage {

@@ -1,0 +1,104 @@
+/**
+ * Limits a client's calls in progress, and sheds the calls that would not finish in time. Without
+ * shedding, a standing queue starts every call just before its deadline, and none succeeds.
+ */
+
+/**
+ * Limits on the calls in progress. Further calls wait here, because in a socket's buffer their
+ * attempts would time out and be sent again.
+ */
+export const ACTIVE_CALLS_MAX = 192;
+const ACTIVE_BYTES_MAX = 4 * 1024 * 1024;
+/** A call starts only if this share of its time limit is left. */
+const RESERVE_SHARE = 1 / 4;
+/** A call is rejected on arrival if it would probably wait for this share of its time limit. */
+const WAIT_SHARE_MAX = 1 / 2;
+/** That prediction is trusted once the queue has been observed for this share of the time limit. */
+const OBSERVED_SHARE_MIN = 1 / 4;
+
+export interface QueuedCall {
+  readonly bytes: number;
+  readonly timeoutTicks: number;
+}
+
+export interface CallQueueListener<Call> {
+  now(): number;
+  start(call: Call): void;
+  /** The call has not started and never will. Must not call the queue. */
+  shed(call: Call): void;
+}
+
+interface Arrival {
+  readonly at: number;
+  /** The number of calls that had been started by then. */
+  readonly started: number;
+}
+
+export class CallQueue<Call extends QueuedCall> {
+  private readonly active = new Set<Call>();
+  private readonly waiting = new Map<Call, Arrival>();
+  /** Yields the waiting calls in order. It must not be advanced past the last one. */
+  private readonly cursor = this.waiting.entries();
+  /** The entry that `cursor` yielded last, which may have left the queue since. */
+  private head: readonly [Call, Arrival] | undefined;
+  private activeBytes = 0;
+  private started = 0;
+
+  constructor(private readonly listener: CallQueueListener<Call>) {}
+
+  get isEmpty(): boolean {
+    return this.active.size + this.waiting.size === 0;
+  }
+
+  add(call: Call): void {
+    if (this.hasRoom) {
+      this.start(call);
+      return;
+    }
+    const at = this.listener.now();
+    if (this.wouldWaitTooLong(call, at)) this.listener.shed(call);
+    else this.waiting.set(call, { at, started: this.started });
+  }
+
+  /** Removes a call that has ended, and starts waiting calls in its place. */
+  remove(call: Call): void {
+    if (this.active.delete(call)) this.activeBytes -= call.bytes;
+    else this.waiting.delete(call);
+    while (this.waiting.size > 0 && this.hasRoom) {
+      const [next, { at }] = this.oldest();
+      this.waiting.delete(next);
+      if (this.listener.now() - at <= next.timeoutTicks * (1 - RESERVE_SHARE)) this.start(next);
+      else this.listener.shed(next);
+    }
+  }
+
+  private get hasRoom(): boolean {
+    return this.active.size < ACTIVE_CALLS_MAX && this.activeBytes < ACTIVE_BYTES_MAX;
+  }
+
+  private start(call: Call): void {
+    this.active.add(call);
+    this.activeBytes += call.bytes;
+    this.started++;
+    this.listener.start(call);
+  }
+
+  /**
+   * Predicts the wait from the rate at which calls have started since the oldest one arrived. A short
+   * queue accepts every call, because it can empty at once when a failover completes.
+   */
+  private wouldWaitTooLong({ timeoutTicks }: Call, now: number): boolean {
+    if (this.waiting.size < ACTIVE_CALLS_MAX) return false;
+    const [, { at, started }] = this.oldest();
+    if (now - at < timeoutTicks * OBSERVED_SHARE_MIN) return false;
+    const rate = (this.started - started) / (now - at);
+    return this.waiting.size > rate * timeoutTicks * WAIT_SHARE_MAX;
+  }
+
+  /** The queue must not be empty. */
+  private oldest(): readonly [Call, Arrival] {
+    if (this.head === undefined || !this.waiting.has(this.head[0]))
+      this.head = this.cursor.next().value!;
+    return this.head;
+  }
+}

@@ -1,0 +1,62 @@
+import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
+import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
+
+/** A node with a time limit of 5 s. The test ends its operations. */
+class Fixture {
+  now = 0;
+  readonly results: string[] = [];
+  readonly running: { readonly waited: number; readonly end: () => void }[] = [];
+  cancellations = 0;
+  readonly admission = new AdmissionControl({ now: () => this.now, timeoutTicks: 5_000 });
+  readonly queue = new ConnectionQueue(this.admission);
+
+  submit(count: number, key?: string, queue = this.queue): this {
+    const run = (ended: (result: string) => void, waited: number) => {
+      this.running.push({ waited, end: ended.bind(undefined, 'ok') });
+      return () => void this.cancellations++;
+    };
+    for (let i = 0; i < count; i++)
+      queue.submit<string>({ key, bytes: 0, run, rejected: String }, (result) =>
+        this.results.push(result),
+      );
+    return this;
+  }
+
+  endAt(time: number): this {
+    this.now = time;
+    this.running.shift()!.end();
+    return this;
+  }
+}
+
+test('the time limit runs while an operation waits for its key', () => {
+  const a = new Fixture().submit(4, 'k').endAt(3_000);
+  expect(a.running).toMatchObject([{ waited: 3_000 }]);
+  a.submit(1, 'k').endAt(5_000);
+  expect(a.results.toSorted()).toEqual(['ok', 'ok', 'overloaded', 'overloaded']);
+  expect(a.running).toMatchObject([{ waited: 2_000 }]);
+});
+
+test('a saturated node sheds the operations that have used half of their time', () => {
+  const a = new Fixture().submit(1_024 + 20_000);
+  a.now = 1_000;
+  a.submit(1, undefined, new ConnectionQueue(a.admission)).submit(1).endAt(2_501).endAt(2_501);
+  expect(a.admission.rejections).toEqual({ overloaded: 20_000, canceled: 0 });
+  expect(a.running.slice(-2)).toMatchObject([{ waited: 1_501 }, { waited: 1_501 }]);
+});
+
+test('a client that gives up loses its queued operations, and the running one is canceled', () => {
+  const a = new Fixture().submit(3, 'k');
+  a.now = 3_000;
+  a.queue.onEndOfInput();
+  a.submit(1, 'other');
+  expect([a.results, a.cancellations]).toEqual([['canceled', 'canceled', 'canceled'], 1]);
+  expect([a.endAt(3_001).running, a.queue.isEmpty]).toEqual([[], true]);
+});
+
+test('a client that half-closes after its requests gets their results, however slow they are', () => {
+  const a = new Fixture().submit(3, 'k');
+  a.now = 5;
+  a.queue.onEndOfInput();
+  expect(a.endAt(1_200).endAt(2_400).endAt(3_600).results).toEqual(['ok', 'ok', 'ok']);
+});
