@@ -105,7 +105,7 @@ export class LibraryClient implements Program {
     const { host, client } = this;
     runOn(host, 0, 'scan', () => {
       const startedAt = host.monotonicNow();
-      const call = { kind: 'scan', from: 0, count: SCAN_COUNT } as const;
+      const call = { operation: 'scan', from: 0, count: SCAN_COUNT } as const;
       client.submit(request, call, CALL_TIMEOUT_TICKS, ({ outcome, reason }) => {
         const error = outcome === 'ok' ? '' : reason || 'timeout';
         const event: ScannedEvent = {

@@ -1,6 +1,6 @@
 import { runScenario } from '../../../../src';
 import { ClusterClient } from '../../../../src/node/client/cluster-client';
-import { stepResult } from '../../../../src/node/messages/client-messages';
+import { failure } from '../../../../src/node/requests/command';
 import { scenarioOf } from '../../../support/yaml-files';
 
 /** The only requests are two of c1, at 15 s. Nodes count as recovered 10 s after a fault. */
@@ -26,7 +26,8 @@ describe('if the client library fails every call on one key', () => {
       ...call
     ) {
       const [, what, , done] = call;
-      if ('key' in what && what.key === 'bad') done(stepResult('unknown', 'stale'));
+      if ('key' in what && what.key === 'bad')
+        done({ ...failure('unknown', 'stale'), isAbandoned: false });
       else submit.apply(this, call);
     });
   });
