@@ -27,7 +27,7 @@ export function linearizabilityChild([keys]: readonly string[]): string {
   const after = process.resourceUsage();
   const micros =
     after.userCPUTime + after.systemCPUTime - before.userCPUTime - before.systemCPUTime;
-  const operations = check.recorder.operations(0);
+  const operations = check.history.operations();
   const unknown = operations.filter(({ completedAt }) => completedAt === undefined).length;
   const memory = `peak ${before.maxRSS >> 10} MB before the check and ${after.maxRSS >> 10} MB after`;
   return `${verdict}, ${operations.length} operations (${unknown} unknown), ${Math.round(micros / 1000)} ms of CPU time, ${memory}`;

@@ -9,12 +9,24 @@ workload:
   clients: 4
   # c1 and c2 run the client library, with its own timeouts and retries.
   libraryClients: 2
+  # Like a gRPC client, c4 retries writes through other nodes with a request ID.
+  grpcClients: 1
   from: 1s
   thinkTime: 200ms
   keys: 5
-  mix: { read: 45%, put: 20%, delete: 10%, setIfAbsent: 5%, compareAndSet: 10%, increment: 10% }
+  mix:
+    read: 33%
+    put: 15%
+    delete: 5%
+    setIfAbsent: 3%
+    compareAndSet: 6%
+    increment: 7%
+    expire: 6%
+    persist: 2%
+    change: 14%
+    lock: 9%
   timeout: 1s
-  # Like Redis clients, c3 and c4 leave retries and failover to the node.
-  retries: 0
+  # Like a Redis client, c3 never retries a write.
+  retries: 2
 # The search adds every other check that these settings guarantee.
 expect: [viewsAgree, linearizable]

@@ -9,10 +9,11 @@ network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
   clients: 4
   libraryClients: 2
+  grpcClients: 1
   from: 1s
   ratePerClient: 5/s
   keys: 8
   mix: { read: 50%, put: 35%, delete: 15% }
   timeout: 1s
-  retries: 0
+  retries: 2
 expect: [viewsAgree, noLostUpdates]

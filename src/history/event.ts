@@ -12,6 +12,8 @@ import type { Version } from '../node/data/record';
 import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/base/events';
+import type { ChangeResult } from '../node/data/change';
+import type { AtomicCommand } from '../node/messages/store-events';
 
 /** The fields common to all events. */
 export interface EventBase {
@@ -212,6 +214,15 @@ export interface AskedEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'asked';
   /** Set for an atomic change in a recording. */
   readonly change?: RecordedChange | undefined;
+  /** Set for a generated command such as APPEND or a lock operation; `operation` is then `update`. */
+  readonly command?: AtomicCommand | undefined;
+}
+
+/** A simulated gRPC client sent a write again with the same request ID. `node` is the client. */
+export interface RetriedEvent extends NodeEvent {
+  readonly kind: 'retried';
+  readonly client: number;
+  readonly request: number;
 }
 
 /** An operation finished on the client. The outcome is `unknown` if it timed out. */
@@ -224,6 +235,10 @@ export interface AnsweredEvent extends Omit<InvokedEvent, 'kind'> {
   readonly siblings?: readonly string[] | undefined;
   /** Set for an atomic change in a recording. */
   readonly change?: RecordedChange | undefined;
+  /** Set for a generated command such as APPEND or a lock operation; `operation` is then `update`. */
+  readonly command?: AtomicCommand | undefined;
+  /** The result of `command`, if it was decided. */
+  readonly result?: ChangeResult | undefined;
 }
 
 /**
@@ -624,6 +639,7 @@ export type SimulationEvent =
   | SuspicionEvent
   | AskedEvent
   | AnsweredEvent
+  | RetriedEvent
   | InvokedEvent
   | OutcomeEvent
   | CopiedEvent

@@ -69,6 +69,7 @@ const OUTCOMES = [
   'memoryFull',
   'asked',
   'answered',
+  'retried',
   'cacheRead',
   'cacheFilled',
   'cacheInvalidated',

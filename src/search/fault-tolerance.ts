@@ -163,7 +163,10 @@ export const FAULT_CLASSES = Object.keys(TOLERATES) as FaultClass[];
 function isStampedOnce({ cluster, workload }: Scenario): boolean {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (cluster.store?.atomic === true) return true;
-  return clients === undefined || stampsWrites(clients, cluster.store!) || clients.retries === 0;
+  if (clients === undefined || stampsWrites(clients, cluster.store!)) return true;
+  // Library and gRPC clients identify their retries.
+  const { count, libraryCount = 0, grpcCount = 0, retries } = clients;
+  return retries === 0 || (grpcCount > 0 && libraryCount + grpcCount === count);
 }
 
 /**

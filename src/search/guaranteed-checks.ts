@@ -50,6 +50,8 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   if (hasFullQuorums && (isAtomic || (isMonotonic && !hasTtls))) checks.push('linearizable');
   if (clients?.stamp === 'client' || (clients?.libraryCount ?? 0) > 0)
     checks.push('oneVersionPerRequest');
+  if (hasFullQuorums && (clients?.mix.lock ?? 0) > 0)
+    checks.push('locksAreExclusive', 'tokensNeverFall');
   if (clients?.cache !== undefined) checks.push('cacheCoherent');
   const excluded = mayReadStale(clients) ? NEED_FRESH_READS : [];
   return checks

@@ -13,6 +13,7 @@ import { SiblingTracker } from './trackers/sibling-tracker';
 import { StaleReadDetector } from './trackers/stale-read-detector';
 import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
 import { WritesReachQuorum } from './store/writes-reach-quorum';
+import { withForgottenRequests } from './trackers/forgotten-requests';
 
 export class SinkRegistry {
   /** The sinks created so far. The caller must attach them to the run. */
@@ -46,11 +47,16 @@ export class SinkRegistry {
     return this.getOrCreate(
       StaleReadDetector,
       () => new StaleReadDetector(earlyExpiryTicks(scenario)),
+      (sink) => withForgottenRequests(sink, scenario),
     );
   }
 
   siblingTracker(scenario: Scenario): SiblingTracker {
-    return this.getOrCreate(SiblingTracker, () => new SiblingTracker(earlyExpiryTicks(scenario)));
+    return this.getOrCreate(
+      SiblingTracker,
+      () => new SiblingTracker(earlyExpiryTicks(scenario)),
+      (sink) => withForgottenRequests(sink, scenario),
+    );
   }
 
   health(scenario: Scenario): ClusterHealth {
@@ -88,10 +94,16 @@ export class SinkRegistry {
     });
   }
 
-  private getOrCreate<T extends EventSink>(key: unknown, make: () => T): T {
+  /** @param wrap returns the listener through which the new sink receives its events */
+  private getOrCreate<T extends EventSink>(
+    key: unknown,
+    make: () => T,
+    wrap = (sink: EventSink) => sink,
+  ): T {
     const known = this.shared.get(key) as T | undefined;
     if (known !== undefined) return known;
-    const sink = this.add(make());
+    const sink = make();
+    this.add(wrap(sink));
     this.shared.set(key, sink);
     return sink;
   }

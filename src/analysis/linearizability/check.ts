@@ -5,7 +5,7 @@ import { nearestWord } from '../../common/nearest-word';
 import { requireKnownOptions } from '../../common/options';
 import { type Conflict, minimizeConflict, refuteLocally } from './conflict';
 import type { HistoryOperation, Model } from './model';
-import { Partition } from './partition';
+import { hasKnownOutcome, Partition } from './partition';
 import { append, type Meter } from './search';
 
 /** Options for {@link checkLinearizability}. */
@@ -67,11 +67,15 @@ export function checkLinearizability<
         Math.min(scale * FIRST_ROUND.perOperation * ofKey.length, budget - meter.steps);
       const partition = new Partition(model, ofKey, meter);
       const completed = partition.completed();
-      const result = partition.search(completed, {
-        steps: allowance(),
-        stalledSteps: scale * FIRST_ROUND.stalled,
-      });
-      if (result.verdict === 'pass') {
+      const search = (isGreedy: boolean) =>
+        partition.search(completed, {
+          steps: allowance(),
+          stalledSteps: scale * FIRST_ROUND.stalled,
+          isGreedy,
+        });
+      const result = search(false);
+      const mayGuess = result.verdict === 'unknown' && !ofKey.every(hasKnownOutcome);
+      if (result.verdict === 'pass' || (mayGuess && search(true).verdict === 'pass')) {
         undecided.delete(key);
         continue;
       }

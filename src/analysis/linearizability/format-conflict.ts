@@ -33,8 +33,8 @@ const ROWS_MAX = 12;
 /** The preferred width of the bars, in characters. */
 const BARS_WIDTH = 24;
 
-export function layOutConflict<Input, Output, Operation extends HistoryOperation<Input, Output>>(
-  model: Describer<Input, Output>,
+export function layOutConflict<Operation extends HistoryOperation>(
+  describeOperation: (operation: Operation) => string,
   { key, operations, context, isMinimal }: Conflict<Operation>,
   formatTime: (time: number) => string,
 ): ConflictTimeline<Operation> {
@@ -53,7 +53,7 @@ export function layOutConflict<Input, Output, Operation extends HistoryOperation
         : `from ${formatTime(invokedAt)}, outcome unknown`;
       return {
         operation,
-        text: `${who === undefined ? '' : `${who}: `}${describe(model, operation)} (${when})`,
+        text: `${who === undefined ? '' : `${who}: `}${describeOperation(operation)} (${when})`,
         isContext: context.includes(operation),
         from: times.indexOf(invokedAt),
         to: isKnown ? times.indexOf(completedAt!) : undefined,
@@ -84,7 +84,7 @@ export function formatConflict<Input, Output>(
   conflict: Conflict<HistoryOperation<Input, Output>>,
   formatTime: (time: number) => string = String,
 ): string[] {
-  return formatTimeline(layOutConflict(model, conflict, formatTime));
+  return formatTimeline(layOutConflict((each) => describe(model, each), conflict, formatTime));
 }
 
 export function formatTimeline({

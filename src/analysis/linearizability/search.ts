@@ -56,6 +56,11 @@ export interface Allowance {
   readonly steps: number;
   /** The most consecutive steps without reaching a later deadline. Unlimited by default. */
   readonly stalledSteps?: number;
+  /**
+   * Whether to visit each configuration once, whichever operations without a deadline led to it.
+   * That avoids trying all their subsets, but the verdict `fail` is then not reliable.
+   */
+  readonly isGreedy?: boolean;
 }
 
 /** A list of the linearized operations that have no deadline, latest first. */
@@ -125,7 +130,7 @@ export class Search {
     }
   }
 
-  run({ steps, stalledSteps = Infinity }: Allowance): SearchResult {
+  run({ steps, stalledSteps = Infinity, isGreedy = false }: Allowance): SearchResult {
     const { meter } = this;
     const limit = meter.steps + steps;
     const path: Configuration[] = [];
@@ -137,13 +142,16 @@ export class Search {
       const next = moves.at(-1)!.next().value;
       if (next === undefined) {
         if (path.length === 0) return { verdict: 'fail', stuckAt };
-        this.addDeadEnd(path.pop()!);
+        path.pop();
         moves.pop();
       } else if (next.pending.length === 0) {
         return { verdict: 'pass', writes: [...path, next].flatMap(({ last }) => last ?? []) };
-      } else if (!this.isDeadEnd(next)) {
+      } else if (!this.isDeadEnd(next, isGreedy)) {
         const { deadline } = next.pending[0]!;
         if (deadline > stuckAt) [stuckAt, stallLimit] = [deadline, meter.steps + stalledSteps];
+        // The search ends if the configuration succeeds, so it can count as a dead end already. That
+        // also cuts off optional operations that lead back to it.
+        this.addDeadEnd(next);
         path.push(next);
         moves.push(this.movesFrom(next));
       }
@@ -237,9 +245,9 @@ export class Search {
   }
 
   /** Whether the configuration has already failed with a subset of the current `uses`. */
-  private isDeadEnd(configuration: Configuration): boolean {
+  private isDeadEnd(configuration: Configuration, isGreedy: boolean): boolean {
     const failures = this.deadEnds.get(configuration.called)?.get(keyOf(configuration));
-    return failures?.some((uses) => this.areAllUsed(uses)) ?? false;
+    return failures?.some((uses) => isGreedy || this.areAllUsed(uses)) ?? false;
   }
 
   private areAllUsed(uses: Use | undefined): boolean {

@@ -2,14 +2,14 @@
 
 import { type Address, clientNumber, nodeName, parseAddress } from '../../node/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
-import { answeredEvent, askedEvent } from '../../node/client/client-events';
+import { answeredEvent, askedEvent, withoutCondition } from '../../node/client/client-events';
 import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages/client-messages';
 import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../node/client/cluster-client';
 import { firstCacheRequestOf } from '../../node/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/base/contact';
 import type { Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
-import { answerTo, commandOfOperation } from '../../node/requests/operations';
+import { commandOfClient, responseTo } from './client-commands';
 import type { Operation } from '../../node/messages/store-messages';
 import type { ScannedEvent } from '../../node/cluster/cluster-events';
 import { type ActionTimer, runOn } from './action-timer';
@@ -70,14 +70,14 @@ export class LibraryClient implements Program {
     if (command.kind !== 'operation') return;
     const operation = this.isAtomic
       ? (command as Operation)
-      : asLibraryOperation(command as Operation);
+      : withoutCondition(command as Operation);
     this.host.record(askedEvent(operation));
     this.client.submit(
       operation.request,
-      commandOfOperation(operation),
+      commandOfClient(operation),
       CALL_TIMEOUT_TICKS,
       (result) => {
-        this.host.record(answeredEvent(operation, answerTo(operation, result)));
+        this.host.record(answeredEvent(operation, responseTo(operation, result)));
       },
     );
   }
@@ -125,9 +125,4 @@ export class LibraryClient implements Program {
   inspect(): unknown {
     return { owners: this.client.owners(), cache: this.client.cache?.stats() };
   }
-}
-
-/** Turns a create or an update into a put, because conditional writes need an atomic store. */
-function asLibraryOperation(of: Operation): Operation {
-  return of.operation === 'create' || of.operation === 'update' ? { ...of, operation: 'put' } : of;
 }

@@ -8,12 +8,14 @@ import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages
 import type { ActiveNode } from '../../node/cluster/active-node';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
-import type { Operation } from '../../node/messages/store-messages';
+import type { ClientOperation } from '../../node/client/client-events';
+import type { RequestId } from '../../node/messages/store-messages';
+import { ReplyCache } from '../../node/replica/reply-cache';
 import type { ActionTimer } from './action-timer';
+import { commandOfClient, responseTo } from './client-commands';
 import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
-import { answerTo, commandOfOperation } from '../../node/requests/operations';
 import { AdmissionControl } from '../../node/cluster/client-service/admission-control';
 import {
   commandOperation,
@@ -29,6 +31,8 @@ export class ServerProgram implements Program {
   clone: Clone | undefined;
   private readonly admission: AdmissionControl;
   private readonly connections = new Map<Address, ConnectionQueue>();
+  /** The latest attempt that each gRPC write has made on this node. */
+  private readonly calls = new ReplyCache<RequestId & { readonly attempt: number }>(() => 0);
   private isDrained = false;
   /** Ends the process. Set once it has begun to stop. */
   private exit: (() => void) | undefined;
@@ -82,7 +86,7 @@ export class ServerProgram implements Program {
       this.clone?.run((clone) => {
         clone.onPacket(from, message as Packet);
       });
-    } else if (message.kind === 'operation') this.onClientRequest(from, message as Operation);
+    } else if (message.kind === 'operation') this.onClientRequest(from, message as ClientOperation);
     else this.onLibraryRequest(from, message as WithPort<ClientRequestMessage>);
     return true;
   }
@@ -143,12 +147,10 @@ export class ServerProgram implements Program {
     else this.connectionOf(from).submit(stepOperation(request, admission, execute), send);
   }
 
-  private onClientRequest(from: Address, operation: Operation): void {
-    if (!this.isServing) return;
-    const queued = commandOperation(
-      commandOfOperation(operation),
-      this.admission,
-      (command, done) => this.main.requests.execute('submit', command, done),
+  private onClientRequest(from: Address, operation: ClientOperation): void {
+    if (!this.isServing || this.isDuplicate(operation)) return;
+    const queued = commandOperation(commandOfClient(operation), this.admission, (command, done) =>
+      this.main.requests.execute('submit', command, done),
     );
     // A simulated client stands for many connections, so its commands on one key are concurrent. Its
     // request may also be a duplicate, so rejecting it does not show that it had no effect.
@@ -156,7 +158,15 @@ export class ServerProgram implements Program {
     this.connectionOf(from).submit({ ...queued, key: undefined, rejected }, (result) => {
       // Unlike `clock skew`, this reason makes a plain client try another node.
       const reason = result.reason === 'clock skew' ? 'clock ahead' : result.reason;
-      this.host.send(from, answerTo(operation, { ...result, reason }));
+      this.host.send(from, responseTo(operation, { ...result, reason }));
     });
+  }
+
+  /** The simulated network can duplicate a gRPC call, which TCP cannot. */
+  private isDuplicate({ client, request, attempt }: ClientOperation): boolean {
+    if (attempt === undefined) return false;
+    if (attempt <= (this.calls.get({ client, request })?.attempt ?? 0)) return true;
+    this.calls.add({ client, request, attempt });
+    return false;
   }
 }

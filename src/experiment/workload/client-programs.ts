@@ -16,6 +16,7 @@ import {
   type ClientsOptions,
   COORDINATOR,
   type CoordinatorRole,
+  isGrpcClient,
   stampsWrites,
 } from '../../scenario/parts/clients';
 import type { Deployment } from '../production/deployment';
@@ -54,6 +55,7 @@ export function clientProgram(
     server: [COORDINATOR],
   };
   const { timeoutTicks, retries, backoffTicks } = clients;
+  const isGrpc = isGrpcClient(clients, clientNumber(host.self));
   return new StoreClient(host, {
     contacts: contacts[coordinator],
     // Spread the clients over the nodes round-robin: client 1 starts with the first node, and so
@@ -62,9 +64,11 @@ export function clientProgram(
     timeoutTicks,
     retries,
     backoffTicks,
-    stamps: stampsWrites(clients, lone.store),
+    stamps: !isGrpc && stampsWrites(clients, lone.store),
     sendsSeenTime: hasHybridTime(lone.store),
-    retriesOnlyReads: lone.store.atomic === true,
+    retriesOnlyReads: !isGrpc && lone.store.atomic === true,
+    sendsRequestIds: isGrpc,
+    sendsOnlyPuts: isGrpc && lone.store.atomic !== true,
     marksRetries: lone.store.clock === 'vector',
     coordinator: coordinator === 'client' ? lone : undefined,
   });

@@ -18,19 +18,28 @@ import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { isWithoutValue } from '../../scenario/validate/operations';
-import type { ClientsOptions } from '../../scenario/parts/clients';
 import { isBurstRequest } from './burst-runner';
+import { type ClientsOptions, COMMAND_KINDS, type CommandKind } from '../../scenario/parts/clients';
+import type { ClientOperation } from '../../node/client/client-events';
+import type { Change } from '../../node/data/change';
+import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
 
 const RANDOM_RANGE = 0x1_0000_0000;
+const ATOMIC_KINDS = [...ATOMIC_OPERATIONS, ...COMMAND_KINDS];
+
+/** An entry of the mix. */
+type Kind = OperationName | CommandKind;
 
 class Client {
   /** Keys whose update failed. The client creates them again before any other operation. */
   readonly toCreate: string[] = [];
   /** With vector clocks, the context of the client's last read of each key. */
   readonly contexts = new Map<string, StoredRecord>();
-  /** The last value that the client saw for each key, if it uses `compareAndSet`. */
+  /** The last value that the client saw for each key, if it compares values. */
   readonly values = new Map<string, string>();
+  /** The change by which the client acquired the lock, until it releases or loses the lock. */
+  acquired: Change | undefined;
   /** The next request number. */
   request = 1;
   /**
@@ -48,7 +57,7 @@ class Client {
 
 export class ClientRunner {
   private readonly clients: Client[] = [];
-  private readonly draws: Readonly<Record<'operation' | 'key' | 'gap', KeyedRandom>>;
+  private readonly draws: Readonly<Record<'operation' | 'key' | 'gap' | 'command', KeyedRandom>>;
   private readonly chooseKey: KeyChooser;
   /** Key names by index; undefined until a client first picks the key. */
   private readonly keyNames: (string | undefined)[];
@@ -62,6 +71,7 @@ export class ClientRunner {
       operation: random.keyed('client operation'),
       key: random.keyed('client key'),
       gap: random.keyed('client gap'),
+      command: random.keyed('client command'),
     };
     this.chooseKey = keyChooser(options, random);
     this.keyNames = new Array<string | undefined>(options.keys.count);
@@ -108,6 +118,7 @@ export class ClientRunner {
 
   private operationOf(client: Client, request: number): Operation {
     const { operation, key } = this.choose(client, request);
+    if (isCommandKind(operation)) return this.commandOf(client, request, operation, key);
     const isWrite = !isWithoutValue(operation);
     const expected = operation === 'compareAndSet' ? (client.values.get(key) ?? '') : undefined;
     const { ttlTicks } = this.options;
@@ -127,6 +138,29 @@ export class ClientRunner {
     };
   }
 
+  private commandOf(
+    client: Client,
+    request: number,
+    kind: CommandKind,
+    key: string,
+  ): ClientOperation {
+    let draws = 0;
+    const command = generateCommand(kind, {
+      below: (count) => drawOf(this.draws.command, client, request, draws++) % count,
+      now: this.simulation.now,
+      value: this.valueOf(client, request),
+      seen: client.values.get(key) ?? '',
+      acquired: client.acquired,
+    });
+    const { action, condition, returns, expiry, operand: value, time } = command.change;
+    const common = { kind: 'operation', client: client.number, request, key, value } as const;
+    // A SET that does not depend on the key is a put, which can avoid a round of consensus.
+    if (action !== 'set' || condition !== 'always' || returns !== 'nothing' || expiry === 'keep')
+      return { ...common, operation: 'update', command };
+    const ttlTicks = expiry === 'at' ? Math.max(1, time - this.simulation.now) : time;
+    return { ...common, operation: 'put', options: operationOptions({ ttlTicks }) };
+  }
+
   /** Values are unique, so a read identifies the write that it saw. */
   private valueOf({ number }: Client, request: number): string {
     if ((this.options.mix.increment ?? 0) === 0) return `v${number}.${request}`;
@@ -134,11 +168,12 @@ export class ClientRunner {
     return `${request}${String(number).padStart(4, '0')}000`;
   }
 
-  private choose(client: Client, request: number): Pick<Operation, 'operation' | 'key'> {
+  private choose(client: Client, request: number): { operation: Kind; key: string } {
     const again = client.toCreate.shift();
     if (again !== undefined) return { operation: 'create', key: again };
     const number = this.drawKey(client, request);
     const drawn = this.drawOperation(client, request);
+    if (drawn === 'lock') return { operation: drawn, key: LOCK_KEY };
     const known = this.keyNames[number];
     if (known !== undefined) return { operation: drawn, key: known };
     const key = `k${number + 1}`;
@@ -147,16 +182,14 @@ export class ClientRunner {
     return { operation: drawn === 'put' ? 'put' : 'create', key };
   }
 
-  private drawOperation(client: Client, request: number): OperationName {
+  private drawOperation(client: Client, request: number): Kind {
     const { read, update, put = 0 } = this.options.mix;
     const share = drawOf(this.draws.operation, client, request) / RANDOM_RANGE;
     if (share < read) return 'read';
     if (share < read + update) return 'update';
     let upTo = read + update + put;
     if (share < upTo) return 'put';
-    return (
-      ATOMIC_OPERATIONS.find((name) => share < (upTo += this.options.mix[name] ?? 0)) ?? 'delete'
-    );
+    return ATOMIC_KINDS.find((name) => share < (upTo += this.options.mix[name] ?? 0)) ?? 'delete';
   }
 
   /** Returns a zero-based key index. */
@@ -173,18 +206,29 @@ export class ClientRunner {
     value,
     outcome,
     context,
+    command,
   }: StoreAnsweredEvent): void {
     if (isBurstRequest(request)) return;
     const client = this.clients[number - 1]!;
     if (context !== undefined) client.contexts.set(key, context);
-    if (outcome === 'ok' && (this.options.mix.compareAndSet ?? 0) > 0)
-      client.values.set(key, value);
-    if (operation === 'update' && outcome === 'fail') client.toCreate.push(key);
+    const { compareAndSet = 0, change = 0 } = this.options.mix;
+    const showsValue = outcome === 'ok' && (command?.change.action ?? 'set') === 'set';
+    if (showsValue && compareAndSet + change > 0) client.values.set(key, value);
+    if (key === LOCK_KEY) {
+      if (outcome === 'fail' || command?.name === 'unlock') client.acquired = undefined;
+      else if (outcome === 'ok' && command?.name === 'lock') client.acquired = command.change;
+    }
+    if (operation === 'update' && outcome === 'fail' && command === undefined)
+      client.toCreate.push(key);
     if (this.options.loop === 'closed') this.next(client, request);
   }
 }
 
-/** Returns a random number that depends only on the seed, the client and the request. */
-function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number): number {
-  return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, 0);
+function isCommandKind(kind: Kind): kind is CommandKind {
+  return COMMAND_KINDS.some((each) => each === kind);
+}
+
+/** Returns a random number that depends only on the seed, the client, the request and `index`. */
+function drawOf(draw: KeyedRandom, { number, boot }: Client, request: number, index = 0): number {
+  return draw.of(number, request - firstRequestOf(boot) + 1, boot - 1, index);
 }

@@ -14,12 +14,20 @@ import {
   withExpected,
 } from '../messages/operation-options';
 import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
-import { type OperationResponse, isFinal, type Operation } from '../messages/store-messages';
+import { isFinal, type Operation } from '../messages/store-messages';
 import { timeAfter } from '../clock/hybrid-clock';
-import { answeredEvent, askedEvent, type OperationEnd } from './client-events';
+import {
+  answeredEvent,
+  askedEvent,
+  type ClientOperation,
+  type ClientResponse,
+  type OperationEnd,
+  withoutCondition,
+} from './client-events';
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 import { withUncertainty } from '../requests/command';
+import type { StoreEvent } from '../messages/store-events';
 
 export interface ClientOptions {
   /**
@@ -49,6 +57,10 @@ export interface ClientOptions {
   readonly marksRetries?: boolean;
   /** Whether only reads are retried, because a retried write could be applied twice. */
   readonly retriesOnlyReads?: boolean;
+  /** Whether writes carry a request ID by which the cluster detects retries, as in gRPC. */
+  readonly sendsRequestIds?: boolean;
+  /** Whether creates and updates are sent as puts. */
+  readonly sendsOnlyPuts?: boolean;
   /**
    * Settings of the embedded coordinator. Set only for a smart client, which contacts replicas
    * directly.
@@ -66,7 +78,7 @@ const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
 export class StoreClient implements Program {
   private readonly coordinator: StandaloneCoordinator | undefined;
-  private readonly retries: RetryLoop<Operation, Address>;
+  private readonly retries: RetryLoop<ClientOperation, Address>;
   /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
@@ -81,7 +93,7 @@ export class StoreClient implements Program {
       contactsOf: () => ordered,
       timeoutOf: () => timeoutTicks,
       send: (call, node, attempt) => {
-        const operation = attempt > 1 && options.marksRetries === true ? asRetry(call) : call;
+        const operation = this.beginAttempt(call, attempt);
         if (node === host.self) this.coordinator?.onOperation(operation, node);
         else host.send(node, operation);
       },
@@ -109,14 +121,17 @@ export class StoreClient implements Program {
   /** Starts a read or write that the application has submitted to this client. */
   onCommand(command: Message): void {
     if (command.kind !== 'operation') return;
-    const operation = this.withClientOptions(command as Operation);
+    const asked = command as Operation;
+    const operation = this.withClientOptions(
+      this.options.sendsOnlyPuts === true ? withoutCondition(asked) : asked,
+    );
     this.host.record(askedEvent(operation));
     this.retries.begin(operation.request, operation);
   }
 
   onMessage(from: Address, message: Message): boolean {
     if (message.kind !== 'answer') return this.coordinator?.onMessage(from, message) ?? false;
-    this.onResponse(from, message as OperationResponse);
+    this.onResponse(from, message as ClientResponse);
     return true;
   }
 
@@ -138,8 +153,18 @@ export class StoreClient implements Program {
     };
   }
 
-  private onResponse(from: Address, answer: OperationResponse): void {
-    const { version, outcome, value, reason, siblings } = answer;
+  private beginAttempt(call: ClientOperation, attempt: number): ClientOperation {
+    const { sendsRequestIds = false, marksRetries = false } = this.options;
+    if (!sendsRequestIds || call.operation === 'read')
+      return attempt > 1 && marksRetries ? asRetry(call) : call;
+    const { client, request } = call;
+    const retried: StoreEvent = { kind: 'retried', client, request };
+    if (attempt > 1) this.host.record(retried);
+    return { ...call, attempt };
+  }
+
+  private onResponse(from: Address, answer: ClientResponse): void {
+    const { version, outcome, value, reason, siblings, result } = answer;
     if (compareTimes(version, this.seen) > 0) this.seen = version;
     const attempt = this.retries.get(answer.request);
     if (attempt === undefined) return;
@@ -148,11 +173,12 @@ export class StoreClient implements Program {
       return;
     }
     const { call, number } = attempt;
-    const isRetry = number > 1 && call.operation !== 'read';
-    this.end(call, withUncertainty({ outcome, value, reason, siblings }, isRetry));
+    // A result holds for all attempts with the same request ID.
+    const isRetry = number > 1 && call.operation !== 'read' && result === undefined;
+    this.end(call, withUncertainty({ outcome, value, reason, siblings, result }, isRetry));
   }
 
-  private end(operation: Operation, end: OperationEnd): void {
+  private end(operation: ClientOperation, end: OperationEnd): void {
     this.retries.end(operation.request);
     this.host.record(answeredEvent(operation, end));
   }
@@ -161,8 +187,8 @@ export class StoreClient implements Program {
    * Returns the operation with the client-assigned version and the client's newest seen timestamp
    * added, if those options are enabled. All retries reuse these values.
    */
-  private withClientOptions(of: Operation): Operation {
-    const { kind, client, request, operation, key, value, options } = of;
+  private withClientOptions(of: ClientOperation): ClientOperation {
+    const { kind, client, request, operation, key, value, options, command } = of;
     const { stamps, sendsSeenTime } = this.options;
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = sendsSeenTime ? this.seen : NO_VERSION;
@@ -179,6 +205,7 @@ export class StoreClient implements Program {
       key,
       value,
       options: withExpected(clientOptions, expected),
+      ...(command && { command }),
     };
   }
 

@@ -3,7 +3,7 @@
 import { counter, Digest, type Field, flag, oneOf, struct, text } from '../base/fields';
 import { valueField } from './record';
 
-const CONDITIONS = [
+export const CONDITIONS = [
   'always',
   'absent',
   'present',
@@ -14,7 +14,7 @@ const CONDITIONS = [
   'earlier',
   'has later ttl',
 ] as const;
-const ACTIONS = [
+export const ACTIONS = [
   'keep',
   'set',
   'delete',
@@ -23,7 +23,8 @@ const ACTIONS = [
   'append',
   'setRange',
 ] as const;
-const EXPIRIES = ['keep', 'never', 'after', 'at'] as const;
+export const EXPIRIES = ['keep', 'never', 'after', 'at'] as const;
+export const RETURNS = ['nothing', 'previous', 'token'] as const;
 const STATUSES = [
   'applied',
   'unmet',
@@ -58,7 +59,7 @@ export interface Change {
   readonly expiry: (typeof EXPIRIES)[number];
   readonly time: number;
   /** What the result reports in addition: the `previous` value or a fencing `token`. */
-  readonly returns: 'nothing' | 'previous' | 'token';
+  readonly returns: (typeof RETURNS)[number];
 }
 
 export interface ChangeResult {
@@ -103,7 +104,7 @@ export const changeField: Field<Change> = struct<Change>({
   offset: counter,
   expiry: oneOf(...EXPIRIES),
   time: counter,
-  returns: oneOf('nothing', 'previous', 'token'),
+  returns: oneOf(...RETURNS),
 });
 
 /** A short text that differs between any two changes, except by a 64-bit hash collision. */

@@ -1,7 +1,8 @@
 /** Events that the store records in a run's history. */
 
-import { address, counter, listOf, optional, unsigned } from '../base/fields';
+import { address, counter, listOf, optional, struct, text, unsigned } from '../base/fields';
 import { Catalog } from '../base/message';
+import { type Change, changeField, type ChangeResult, changeResultField } from '../data/change';
 import {
   keyField,
   recordField,
@@ -32,10 +33,18 @@ interface OperationFields extends RequestId {
   readonly value: string;
 }
 
+/** An atomic command that has no operation type of its own, such as APPEND. */
+export interface AtomicCommand {
+  /** The name by which the history describes the command. */
+  readonly name: string;
+  readonly change: Change;
+}
+
 /** A client began an operation. */
 export interface StoreAskedEvent extends OperationFields {
   readonly kind: 'asked';
   readonly options?: OperationOptions | undefined;
+  readonly command?: AtomicCommand | undefined;
 }
 
 /** An operation ended at the client. `value` is the value written or read. */
@@ -45,6 +54,9 @@ export interface StoreAnsweredEvent extends OperationFields, SiblingFields {
   readonly outcome: Outcome;
   /** Why the operation did not succeed. Empty if it succeeded or the client timed out. */
   readonly reason: Reason;
+  readonly command?: AtomicCommand | undefined;
+  /** The result of `command`, if it was decided. */
+  readonly result?: ChangeResult | undefined;
 }
 
 /** A coordinator accepted an operation. */
@@ -102,6 +114,8 @@ interface HintFields {
 export type StoreEvent =
   | StoreAskedEvent
   | StoreAnsweredEvent
+  /** A client sent a write again with the same request ID. */
+  | ({ readonly kind: 'retried' } & RequestId)
   | StoreInvokedEvent
   | StoreServedEvent
   | StoreCompletedEvent
@@ -155,6 +169,7 @@ const siblingFields = {
   siblings: optional(listOf(valueField, 0xffff)),
   context: optional(recordField),
 };
+const commandField = optional(struct<AtomicCommand>({ name: text(32), change: changeField }));
 const hintFields = { key: keyField, home: address };
 const outcomeFields = {
   outcome: outcomeField,
@@ -167,7 +182,10 @@ export function siblingFieldsOf(found: SiblingSet | undefined): SiblingFields | 
 }
 
 export const storeEvents = Catalog.of<StoreEvent>({
-  asked: { number: 80, fields: { ...operationFields, options: operationOptionsField } },
+  asked: {
+    number: 80,
+    fields: { ...operationFields, options: operationOptionsField, command: commandField },
+  },
   answered: {
     number: 81,
     fields: {
@@ -176,8 +194,11 @@ export const storeEvents = Catalog.of<StoreEvent>({
       outcome: outcomeField,
       reason: reasonField,
       ...siblingFields,
+      command: commandField,
+      result: optional(changeResultField),
     },
   },
+  retried: { number: 82, fields: { client: clientField, request: counter } },
   invoked: { number: 64, fields: { ...operationFields, options: operationOptionsField } },
   served: { number: 65, fields: { ...operationFields, ...outcomeFields } },
   completed: {

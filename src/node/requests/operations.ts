@@ -12,7 +12,8 @@ import { APPLIED, type Command, failure, NOT_FOUND, type Result, success } from 
 
 type OperationEnd = Pick<OperationResponse, 'outcome' | 'reason' | 'value'>;
 
-const EFFECTS: Readonly<Record<OperationName, Partial<Change>>> = {
+/** What each operation does, apart from its value and its TTL. */
+export const EFFECTS: Readonly<Record<OperationName, Partial<Change>>> = {
   read: { returns: 'previous' },
   put: { action: 'set' },
   create: { action: 'set', condition: 'absent' },

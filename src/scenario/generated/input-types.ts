@@ -334,6 +334,12 @@ export interface WorkloadWords {
    * unless `replication.atomic` is set. Needs `preset: production`. Default: 0.
    */
   readonly libraryClients?: Count;
+  /**
+   * Number of clients, ending with the last, that behave like gRPC clients: they retry writes
+   * through other nodes with a request ID. They ignore `stamp`, and send creates and updates as
+   * puts unless `replication.atomic` is set. Needs `preset: production`. Default: 0.
+   */
+  readonly grpcClients?: Count;
   /** Read cache of each of the `libraryClients`. Default: no cache. */
   readonly cache?: {
     /**
@@ -398,14 +404,32 @@ export interface WorkloadWords {
      * `replication.atomic`. Default: 0%.
      */
     readonly increment?: Percentage;
+    /**
+     * Share of EXPIRE and EXPIREAT commands, with or without a condition. Needs `preset:
+     * production` with atomic operations. Default: 0%.
+     */
+    readonly expire?: Percentage;
+    /** Share of PERSIST commands. Needs `preset: production` with atomic operations. Default: 0%. */
+    readonly persist?: Percentage;
+    /**
+     * Share of all other writes: SET with options, GETDEL, GETEX, DELIFEQ, APPEND, SETRANGE,
+     * INCRBY and INCRBYFLOAT. Like `expire` and `lock`, they use random TTLs of up to 1s. Needs
+     * `preset: production` with atomic operations. Default: 0%.
+     */
+    readonly change?: Percentage;
+    /**
+     * Share of operations on the key `lock`. A client tries to acquire it, and then extends,
+     * releases or abandons it. Needs `preset: production` with atomic operations. Default: 0%.
+     */
+    readonly lock?: Percentage;
   };
   /** Time to live of written values. Default: no expiry. */
   readonly ttl?: Duration;
   /**
    * Which side assigns the version of a write. With `coordinator`, each retry gets a new
    * version. With `client`, all attempts use the same version. It has no effect with
-   * `replication.atomic`, where only library clients retry writes. Default: `coordinator`, but
-   * `client` with vector clocks and retries.
+   * `replication.atomic`, where only library and gRPC clients retry writes. Default:
+   * `coordinator`, but `client` with vector clocks and retries.
    */
   readonly stamp?: 'coordinator' | 'client';
   /** Client timeout per attempt. Default: 1s. */
@@ -854,7 +878,7 @@ export interface CheckWords {
   readonly readsAreMonotone: NoWords;
   /**
    * The operations on each key appear to take effect one at a time, each between its call and
-   * its response.
+   * its response. A key expires neither earlier nor later than the nodes' clocks allow.
    */
   readonly linearizable: {
     /**
@@ -866,6 +890,16 @@ export interface CheckWords {
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
     readonly budget?: Count;
   };
+  /**
+   * No two clients hold a lock at once. A client holds it from the response until it starts to
+   * release it, or until the TTL, counted from the request, may have ended on some node.
+   */
+  readonly locksAreExclusive: NoWords;
+  /**
+   * Each holder of a lock gets its own fencing token, which exceeds those of all earlier
+   * holders.
+   */
+  readonly tokensNeverFall: NoWords;
   /**
    * Every read is as fresh as its client's cache policy guarantees, reflects that client's own
    * writes, and returns no expired value.

@@ -91,6 +91,7 @@ export const ring: FieldsOf<NamedRing> = {
 export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> = {
   count: whole(1, 1000),
   libraryCount: optional(whole(0, 1000)),
+  grpcCount: optional(whole(0, 1000)),
   cache: optional(object({
     policy: oneOf('none', 'ttl', 'invalidate', 'validate', 'mixed'),
     ttlTicks: whole(1),
@@ -110,6 +111,10 @@ export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> =
     setIfAbsent: optional(between(0, 1)),
     compareAndSet: optional(between(0, 1)),
     increment: optional(between(0, 1)),
+    expire: optional(between(0, 1)),
+    persist: optional(between(0, 1)),
+    change: optional(between(0, 1)),
+    lock: optional(between(0, 1)),
   }),
   ttlTicks: optional(whole(1)),
   stamp: optional(oneOf('coordinator', 'client')),
@@ -609,7 +614,7 @@ export interface CheckOptions {
   readonly readsAreMonotone: object;
   /**
    * The operations on each key appear to take effect one at a time, each between its call and
-   * its response.
+   * its response. A key expires neither earlier nor later than the nodes' clocks allow.
    */
   readonly linearizable: {
     /**
@@ -621,6 +626,16 @@ export interface CheckOptions {
     /** Search steps after which the check is undecided. Default: 20 million plus 200 per operation. */
     readonly budget?: number;
   };
+  /**
+   * No two clients hold a lock at once. A client holds it from the response until it starts to
+   * release it, or until the TTL, counted from the request, may have ended on some node.
+   */
+  readonly locksAreExclusive: object;
+  /**
+   * Each holder of a lock gets its own fencing token, which exceeds those of all earlier
+   * holders.
+   */
+  readonly tokensNeverFall: object;
   /**
    * Every read is as fresh as its client's cache policy guarantees, reflects that client's own
    * writes, and returns no expired value.
@@ -749,6 +764,8 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     conditions: optional(flag),
     budget: optional(whole(1)),
   },
+  locksAreExclusive: {},
+  tokensNeverFall: {},
   cacheCoherent: {},
   versionsNeverFall: {},
   quorumsMeet: {},
@@ -805,6 +822,8 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   replicasAgree: 'store',
   readsAreMonotone: 'store',
   linearizable: 'store',
+  locksAreExclusive: 'store',
+  tokensNeverFall: 'store',
   cacheCoherent: 'store',
   versionsNeverFall: 'store',
   quorumsMeet: 'store',

@@ -10,6 +10,10 @@ import type { ClientCacheOptions } from './client-cache';
  */
 export type CoordinatorRole = 'node' | 'client' | 'server';
 
+/** The entries of a mix that generate atomic commands instead of named operations. */
+export const COMMAND_KINDS = ['expire', 'persist', 'change', 'lock'] as const;
+export type CommandKind = (typeof COMMAND_KINDS)[number];
+
 /** The client load of a run. Times are in ticks. */
 export interface ClientsOptions {
   /** Number of clients, 1 to 1000. Client i contacts node i first, wrapping around if needed. */
@@ -19,6 +23,11 @@ export interface ClientsOptions {
    * settings for stamps, timeouts and retries. Needs the production preset. Default: 0.
    */
   readonly libraryCount?: number;
+  /**
+   * How many of the clients, ending with the last, send each write with a request ID as gRPC clients
+   * do. They ignore `stamp`. Needs the production preset. Default: 0.
+   */
+  readonly grpcCount?: number;
   /** The read cache of each client that runs the client library. Default: no cache. */
   readonly cache?: ClientCacheOptions;
   /**
@@ -45,6 +54,10 @@ export interface ClientsOptions {
     readonly setIfAbsent?: number;
     readonly compareAndSet?: number;
     readonly increment?: number;
+    readonly expire?: number;
+    readonly persist?: number;
+    readonly change?: number;
+    readonly lock?: number;
   };
   /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;
@@ -71,6 +84,10 @@ export interface ClientsOptions {
  */
 export function stampsWrites({ stamp, retries }: ClientsOptions, { clock }: ClockOptions): boolean {
   return stamp === undefined ? clock === 'vector' && retries > 0 : stamp === 'client';
+}
+
+export function isGrpcClient({ count, grpcCount = 0 }: ClientsOptions, client: number): boolean {
+  return client > count - grpcCount && client <= count;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ClientsOptions } from '../parts/clients';
+import { type ClientsOptions, COMMAND_KINDS } from '../parts/clients';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './assertions';
@@ -30,7 +30,24 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   const { mix } = clients;
   for (const name of ATOMIC_OPERATIONS)
     if ((mix[name] ?? 0) > 0) requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster);
+  requireServerClients(clients, scenario.cluster);
   const sum = Object.values(mix).reduce((all, share) => all + share, 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
+}
+
+/** Checks the settings for requests that only a simulated `serve` process understands. */
+function requireServerClients(clients: ClientsOptions, cluster: Scenario['cluster']): void {
+  const { count, libraryCount = 0, grpcCount = 0, mix, cache } = clients;
+  const needsPreset = 'needs `preset: production` under `cluster`';
+  const grpc = fieldAt('workload', 'grpcClients');
+  if (grpcCount > 0 && cluster.preset === undefined) throw new InputError(grpc, needsPreset);
+  if (grpcCount > 0 && libraryCount + grpcCount > count)
+    throw new InputError(grpc, `plus \`libraryClients\` must not exceed the ${count} clients`);
+  const kind = COMMAND_KINDS.find((each) => (mix[each] ?? 0) > 0);
+  if (kind === undefined) return;
+  const place = fieldAt(fieldAt('workload', 'clients'), 'mix');
+  if (cluster.preset === undefined) throw new InputError(place, `${kind} ${needsPreset}`);
+  if (cache !== undefined) throw new InputError(place, `${kind} cannot be combined with \`cache\``);
+  requireAtomicStore(place, kind, cluster);
 }

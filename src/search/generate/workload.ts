@@ -1,7 +1,11 @@
 /** Varies the client workload by seed. */
 
 import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
-import { type ClientsOptions, expectedOperationCount } from '../../scenario/parts/clients';
+import {
+  type ClientsOptions,
+  COMMAND_KINDS,
+  expectedOperationCount,
+} from '../../scenario/parts/clients';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
@@ -45,9 +49,11 @@ export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): S
 export function withLibraryClient(scenario: Scenario): Scenario {
   const { workload } = scenario;
   if ('course' in workload || (workload.clients!.libraryCount ?? 0) > 0) return scenario;
+  const { count, grpcCount = 0 } = workload.clients!;
+  const others = grpcCount === count && { grpcCount: count - 1 };
   return {
     ...scenario,
-    workload: { ...workload, clients: { ...workload.clients!, libraryCount: 1 } },
+    workload: { ...workload, clients: { ...workload.clients!, libraryCount: 1, ...others } },
   };
 }
 
@@ -74,7 +80,7 @@ function defaultClients({ cluster, durationTicks }: Scenario): { clients?: Clien
 
 /** Replaces most reads with deletes and writes, if the workload has deletes and no atomic operations. */
 function mostlyWrites(mix: ClientsOptions['mix']): ClientsOptions['mix'] {
-  if (ATOMIC_OPERATIONS.some((name) => (mix[name] ?? 0) > 0)) return mix;
+  if ([...ATOMIC_OPERATIONS, ...COMMAND_KINDS].some((name) => (mix[name] ?? 0) > 0)) return mix;
   if (mix.delete === 0 || mix.read <= FEW_READS) return mix;
   return (mix.put ?? 0) > 0
     ? { read: FEW_READS, update: 0.1, put: 0.4, delete: 0.4 }

@@ -138,9 +138,10 @@ function* fewerClients(trials: Trials): ShrinkStep<void> {
     return { ...smallest, workload: { ...others, clients: { ...clients!, ...change(clients!) } } };
   };
   yield* trials.search(bisect(0, workload.clients.count), (count) =>
-    withClients(({ libraryCount = 0 }) => ({
+    withClients(({ libraryCount = 0, grpcCount = 0 }) => ({
       count,
       ...(libraryCount > count && { libraryCount: count }),
+      ...(grpcCount > 0 && { grpcCount: Math.min(grpcCount, Math.max(0, count - libraryCount)) }),
     })),
   );
   yield* trials.search(bisect(0, workload.clients.keys.count), (count) =>

@@ -21,6 +21,10 @@ const GONE = 'faults: [{ at: 1s, crash: n3 }]\n';
 const RING = IDLE.replace('nodes: 3', 'nodes: 4, ring: operator');
 const REMOVAL = 'faults: [{ at: 9s, removeOwner: n4 }]\n';
 const FAILED = IDLE.replace('20s', '60s') + GONE;
+const LOCKED = `duration: 3s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 2, from: 1s, ratePerClient: 4/s, mix: { lock: 100% } }
+`;
 
 function expecting(file: string, ...checks: string[]): Scenario {
   return scenarioOf(`${file}expect: [${checks.join(', ')}]\n`);
@@ -56,6 +60,8 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],
   linearizable: [WRITTEN, 'read', READ],
+  locksAreExclusive: [IDLE, 'locks', LOCKED],
+  tokensNeverFall: [IDLE, 'locks', LOCKED],
   cacheCoherent: [WRITTEN, 'read', READ],
   quorumsMeet: [WRITTEN, 'read', READ],
   writesReachQuorum: [IDLE, 'acknowledged write', WRITTEN],

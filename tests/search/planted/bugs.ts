@@ -7,6 +7,7 @@ import { ATOMIC_BUGS } from './atomic-bugs';
 import { CACHE_BUGS } from './cache-bugs';
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
+import { COMMAND_BUGS } from './command-bugs';
 import { CONSENSUS_BUGS } from './consensus-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
@@ -19,6 +20,7 @@ const KEEP_FAILED_REMOVALS =
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CACHE_BUGS,
   ...CLOCK_BUGS,
+  ...COMMAND_BUGS,
   ...CLUSTER_BUGS,
   ...VECTOR_BUGS,
   ...MEMBERSHIP_BUGS,

@@ -11,6 +11,7 @@ import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { SinkRegistry } from '../sink-registry';
 import { HealthyQuorumServes } from './healthy-quorum-serves';
 import { LinearizableCheck } from './linearizable';
+import { LockChecks } from './locks';
 import { OneVersionPerRequest } from './one-version-per-request';
 import { ScriptedOutcomes } from './outcome';
 import { QuorumsMeet } from './quorums-meet';
@@ -120,6 +121,14 @@ export function createStoreEvaluator(
       const check = new LinearizableCheck(scenario, expectation);
       registry.add(check.recorder);
       return () => check.verdict();
+    }
+    case 'locksAreExclusive': {
+      const locks = registry.add(new LockChecks(scenario));
+      return () => locks.exclusionVerdict();
+    }
+    case 'tokensNeverFall': {
+      const locks = registry.add(new LockChecks(scenario));
+      return () => locks.tokenVerdict();
     }
     case 'cacheCoherent': {
       const check = registry.add(new CacheCoherent(scenario));

@@ -10,41 +10,76 @@ import {
 } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { checkLinearizability } from '../../linearizability/check';
+import type { EventSink } from '../../../node/base/events';
+import { checkLinearizability, type LinearizabilityResult } from '../../linearizability/check';
 import type { Conflict } from '../../linearizability/conflict';
 import { type ConflictTimeline, layOutConflict } from '../../linearizability/format-conflict';
+import { expiringModel } from '../../linearizability/models/expiring';
 import { storeModel } from '../../linearizability/models/store';
 import {
   OperationRecorder,
   OPERATIONS_MAX,
   type RecordedOperation,
 } from '../trackers/operation-recorder';
-import { earlyExpiryTicks } from './early-expiry';
 import { storeBehind } from '../../../node/custom-store/attached-store';
+import { ClockBounds } from '../trackers/clock-bounds';
+import { withForgottenRequests } from '../trackers/forgotten-requests';
+import { Proposals } from '../trackers/proposals';
+import { mergeUnobservedWrites } from '../trackers/unobserved-writes';
+import { describeRecorded } from './describe-recorded';
+import { expiringHistory, type ExpiryRules, plainHistory } from './expiry-histories';
 
 const CHECK = 'linearizable';
 
+type Result = LinearizabilityResult<RecordedOperation>;
+
+/** The search steps for finding out whether a violation concerns only the time of an expiry. */
+const DIAGNOSIS_BUDGET = 100_000;
+
 export class LinearizableCheck {
   /** The event listener to attach to the run. */
-  readonly recorder: OperationRecorder;
+  readonly recorder: EventSink;
+  readonly history: OperationRecorder;
+  private readonly proposals = new Proposals();
+  private readonly rules: ExpiryRules;
 
   constructor(
     private readonly scenario: Scenario,
     private readonly options: CheckOptions['linearizable'],
   ) {
-    // The shortest TTL in an event is one tick, but a real key can expire within the same tick.
-    const roundingTicks = scenario.cluster.recorded === undefined ? 0 : 1;
-    this.recorder = new OperationRecorder(this.hasConditions, roundingTicks);
+    const { recorded, customStore } = scenario.cluster;
+    this.history = new OperationRecorder(this.hasConditions);
+    this.rules = {
+      clocks: new ClockBounds(scenario),
+      lastTick: scenario.durationTicks,
+      // The shortest TTL in an event is one tick, but a real key can expire within the same tick.
+      earlyTicks: recorded === undefined ? 0 : 1,
+      // A recording gives only the shortest possible TTL, and a custom store may keep keys longer.
+      lateTicks: recorded === undefined && customStore === undefined ? 0 : Infinity,
+    };
+    const sinks = [
+      withForgottenRequests(this.history, scenario),
+      this.rules.clocks,
+      this.proposals,
+    ];
+    this.recorder = {
+      kinds: sinks.flatMap(({ kinds }) => kinds),
+      on: (event) => {
+        sinks.find(({ kinds }) => kinds.includes(event.kind))!.on(event);
+      },
+    };
   }
 
   verdict(): RawVerdict {
-    const { operations, result } = this.check();
-    if (result.verdict === 'fail') return failure(result.conflict);
+    const operations = this.history.operations();
+    const result = this.check(operations);
+    if (result.verdict === 'fail')
+      return failure(result.conflict, this.diagnose(operations, result.conflict));
     if (result.verdict === 'unknown') {
       const reason = `the search of ${JSON.stringify(result.keys[0])} ran out of its budget after ${result.steps} steps; raise \`budget\`, or spread the operations over more keys`;
       return reportProblems(CHECK, 'unknown', [reason], []);
     }
-    if (this.recorder.isTruncated) {
+    if (this.history.isTruncated) {
       const reason = `only the first ${OPERATIONS_MAX} operations were checked; shorten the run`;
       return reportProblems(CHECK, 'unknown', [reason], []);
     }
@@ -64,10 +99,10 @@ export class LinearizableCheck {
 
   /** Returns the timeline of the conflicting operations, or undefined if there is no violation. */
   timeline(): ConflictTimeline<RecordedOperation> | undefined {
-    const { result } = this.check();
+    const result = this.check(this.history.operations());
     if (result.verdict !== 'fail') return undefined;
     const { tickMicros } = this.scenario;
-    return layOutConflict(storeModel, result.conflict, (time) =>
+    return layOutConflict(describeRecorded, result.conflict, (time) =>
       formatTime(Math.floor(time), tickMicros),
     );
   }
@@ -79,23 +114,63 @@ export class LinearizableCheck {
     return this.options.conditions === true || (store?.atomic === true && recorded === undefined);
   }
 
-  private check() {
-    const operations = this.recorder.operations(earlyExpiryTicks(this.scenario));
-    return {
-      operations,
-      result: checkLinearizability(storeModel, operations, { budget: this.options.budget }),
-    };
+  /** Checks each key with the faster `storeModel`, unless it needs `expiringModel`. */
+  private check(
+    operations: readonly RecordedOperation[],
+    rules = this.rules,
+    budget = this.options.budget,
+  ): Result {
+    const { store, recorded, customStore } = this.scenario.cluster;
+    const isAtomic = store?.atomic === true && recorded === undefined && customStore === undefined;
+    const expiring = new Set<string | undefined>();
+    for (const { key, command, ttlTicks } of isAtomic ? operations : [])
+      if ((command ?? ttlTicks) !== undefined) expiring.add(key);
+    const ofPlainKeys = operations.filter(({ key }) => !expiring.has(key));
+    const history = mergeUnobservedWrites(plainHistory(ofPlainKeys, rules));
+    const plain = checkLinearizability(storeModel, history, { budget });
+    if (plain.verdict === 'fail') return plain;
+    const result = checkLinearizability(
+      expiringModel((key, before, after) => this.proposals.has(key, before, after)),
+      expiringHistory(
+        operations.filter(({ key }) => expiring.has(key)),
+        rules,
+      ),
+      { budget },
+    );
+    if (result.verdict !== 'fail') return result.verdict === 'pass' ? plain : result;
+    const { conflict } = result;
+    const [own = [], context = []] = [conflict.operations, conflict.context].map((list) =>
+      list.map(({ source }) => source),
+    );
+    return { ...result, conflict: { ...conflict, operations: own, context } };
+  }
+
+  /** Returns the start of a failure's reason if the only problem is when the key expired. */
+  private diagnose(
+    all: readonly RecordedOperation[],
+    conflict: Conflict<RecordedOperation>,
+  ): string {
+    const end = conflict.operations.at(-1)!.completedAt!;
+    const operations = all
+      .filter(({ key, invokedAt }) => key === conflict.key && invokedAt <= end)
+      .map((each) => (each.completedAt! <= end ? each : withUnknownOutcome(each)));
+    const passesWith = (slack: Partial<ExpiryRules>) =>
+      this.check(operations, { ...this.rules, ...slack }, DIAGNOSIS_BUDGET).verdict === 'pass';
+    if (!operations.some(({ command, ttlTicks }) => command ?? ttlTicks)) return '';
+    if (passesWith({ lateTicks: Infinity })) return 'a key outlived its TTL: ';
+    return passesWith({ earlyTicks: Infinity }) ? 'a key was gone before its TTL ended: ' : '';
   }
 }
 
-function failure({ key, operations }: Conflict<RecordedOperation>): RawVerdict {
+function withUnknownOutcome(operation: RecordedOperation): RecordedOperation {
+  return { ...operation, output: undefined, result: undefined, completedAt: undefined };
+}
+
+function failure({ key, operations }: Conflict<RecordedOperation>, cause: string): RawVerdict {
   const results = operations
     .slice(-PROBLEMS_MAX)
-    .map(
-      ({ input, output, completedAt }) =>
-        `${storeModel.describe!(input, output)} at tick ${Math.floor(completedAt!)}`,
-    );
+    .map((each) => `${describeRecorded(each)} at tick ${Math.floor(each.completedAt!)}`);
   const more = operations.length - results.length;
-  const reason = `no order of the operations on ${JSON.stringify(key)} explains: ${results.join(', ')}${more > 0 ? `, and ${more} earlier` : ''}`;
+  const reason = `${cause}no order of the operations on ${JSON.stringify(key)} explains: ${results.join(', ')}${more > 0 ? `, and ${more} earlier` : ''}`;
   return reportProblems(CHECK, 'fail', [reason], operations.map(({ event }) => event).reverse());
 }

@@ -5,11 +5,14 @@ import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { nodeName } from '../../../node/base/address';
 import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/messages/store-events';
+import type {
+  AtomicCommand,
+  StoreAnsweredEvent,
+  StoreAskedEvent,
+} from '../../../node/messages/store-events';
 import type { HistoryOperation } from '../../linearizability/model';
 import type { StoreInput, StoreOutput } from '../../linearizability/models/store';
-import { isClockFault } from './clock-fault';
-import { mergeUnobservedWrites } from './unobserved-writes';
+import type { ChangeResult } from '../../../node/data/change';
 
 /**
  * An operation of a simulated run. The integer part of each time is the tick, and the fraction
@@ -20,6 +23,11 @@ export interface RecordedOperation extends HistoryOperation<StoreInput, StoreOut
   event: number;
   output: StoreOutput | undefined;
   completedAt: number | undefined;
+  /** The TTL of a write that can have taken effect. */
+  ttlTicks?: number | undefined;
+  /** If set, the command and its result take the place of `input` and `output`. */
+  readonly command?: AtomicCommand | undefined;
+  result?: ChangeResult | undefined;
 }
 
 type Payload<T> = Omit<T, 'kind'> & Pick<AskedEvent, 'change'>;
@@ -30,60 +38,35 @@ const EVENTS_PER_TICK = 0x10_0000;
 const READ: StoreInput = { type: 'read' };
 
 export class OperationRecorder implements EventSink {
-  readonly kinds = ['asked', 'answered', 'invoked', 'completed', 'changed'];
+  readonly kinds = ['asked', 'answered', 'invoked', 'completed'];
   /** Whether the run had more than `OPERATIONS_MAX` operations. */
   isTruncated = false;
   private readonly recorded = new Set<RecordedOperation>();
   private readonly inFlight = new Map<RequestKey, RecordedOperation>();
-  private readonly expiring = new Map<RecordedOperation, { value: string; ttlTicks: number }>();
-  private hasClockFaults = false;
   private tick = 0;
   private eventsInTick = 0;
 
   /**
    * @param hasConditions whether to record what creates, updates and deletes reveal about the
    * existence of the key; otherwise they are recorded as unconditional writes
-   * @param roundingTicks how many ticks early every TTL may end
    */
-  constructor(
-    private readonly hasConditions: boolean,
-    private readonly roundingTicks = 0,
-  ) {}
+  constructor(private readonly hasConditions: boolean) {}
 
   on(event: EventView): void {
-    if (event.kind === 'changed') {
-      this.hasClockFaults ||= isClockFault(event);
-      return;
-    }
     const payload = event.data as StoreAnsweredEvent;
     if (event.kind === startEventKind(payload)) this.begin(event, payload);
     else if (event.kind === endEventKind(payload)) this.end(event, payload);
   }
 
-  /**
-   * Returns the operations so far, plus an `expire` operation for each TTL that may have ended.
-   * @param earlyExpiryTicks the most ticks by which a clock fault can shorten a TTL
-   */
-  operations(earlyExpiryTicks: number): RecordedOperation[] {
-    const early = this.roundingTicks + (this.hasClockFaults ? earlyExpiryTicks : 0);
-    const expiries = [...this.expiring].flatMap(
-      ([write, { value, ttlTicks }]): RecordedOperation[] => {
-        const { key, event } = write;
-        const invokedAt = Math.floor(write.invokedAt) + Math.max(0, ttlTicks - early);
-        if (invokedAt > this.tick) return [];
-        const expiry = { type: 'expire', value } as const;
-        return [
-          { key, input: expiry, output: undefined, invokedAt, completedAt: undefined, event },
-        ];
-      },
-    );
-    return mergeUnobservedWrites([...this.recorded, ...expiries]);
+  operations(): RecordedOperation[] {
+    return [...this.recorded];
   }
 
   private begin({ id, time, node }: EventView, payload: Payload<StoreAskedEvent>): void {
     this.isTruncated ||= this.recorded.size === OPERATIONS_MAX;
     if (this.isTruncated) return;
-    const { operation: type, key, value, options } = payload;
+    const { operation: type, key, options, command } = payload;
+    const hasTtl = (options?.ttlTicks ?? 0) > 0 && type !== 'read' && type !== 'delete';
     const operation: RecordedOperation = {
       key,
       client: nodeName(node),
@@ -92,12 +75,12 @@ export class OperationRecorder implements EventSink {
       invokedAt: this.timeOf(time),
       completedAt: undefined,
       event: id,
+      ttlTicks: hasTtl ? options!.ttlTicks : undefined,
+      command,
+      result: undefined,
     };
     this.recorded.add(operation);
     this.inFlight.set(requestKey(payload), operation);
-    const ttlTicks = options?.ttlTicks ?? 0;
-    if (ttlTicks > 0 && type !== 'read' && type !== 'delete')
-      this.expiring.set(operation, { value, ttlTicks });
   }
 
   private end({ id, time }: EventView, payload: StoreAnsweredEvent): void {
@@ -108,9 +91,11 @@ export class OperationRecorder implements EventSink {
     // After truncation, a response could reflect a write that was not recorded.
     if (payload.outcome === 'unknown' || this.isTruncated) return;
     operation.completedAt = this.timeOf(time);
-    operation.output = operation.input.type === 'change' || this.outputOf(payload);
+    operation.result = payload.result;
+    if (operation.command !== undefined) operation.output = payload.result && true;
+    else operation.output = operation.input.type === 'change' || this.outputOf(payload);
     if (operation.output === undefined) this.recorded.delete(operation);
-    if (payload.outcome === 'fail') this.expiring.delete(operation);
+    if (payload.outcome === 'fail') operation.ttlTicks = undefined;
   }
 
   private inputOf({

@@ -143,6 +143,8 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
       return `client ${event.client} issued the ${describeOperation(event)}`;
     case 'answered':
       return `client ${event.client}'s ${describeOperation(event)} ${describeResult(event)}`;
+    case 'retried':
+      return `client ${event.client} sent request ${event.request} again`;
     case 'command':
       if ('move' in event) {
         const { move, member, replaced } = event;
@@ -270,13 +272,15 @@ export function describeOperation({
   operation,
   key,
   request,
+  command,
 }: {
   readonly client: number;
   readonly operation: string;
   readonly key: string;
   readonly request: number;
+  readonly command?: { readonly name: string } | undefined;
 }): string {
-  const name = `${operation} of ${quoteValue(key)}`;
+  const name = `${command?.name ?? operation} of ${quoteValue(key)}`;
   return isInternalClient(client) ? `internal ${name}` : `${name} (request ${request})`;
 }
 

@@ -14,8 +14,11 @@ import { formatValue } from './values';
 type Value = string | null;
 
 export type StoreInput =
-  /** The output is the value, or null if the key was not found. */
-  | { readonly type: 'read' }
+  /**
+   * The output is the value, or null if the key was not found. A read `isLate` if it returned a value
+   * after the end of its TTL, which no state explains.
+   */
+  | { readonly type: 'read'; readonly isLate?: boolean }
   | { readonly type: 'put'; readonly value: string }
   | ConditionalInput
   /** The output is true, or false if the key had another value, or null if it had none. */
@@ -57,6 +60,7 @@ interface Effect {
 function effectOf(input: StoreInput, output: StoreOutput | undefined): Effect | undefined {
   switch (input.type) {
     case 'read':
+      if (input.isLate === true) return { needs: ORIGIN };
       return { needs: typeof output === 'string' ? output : null };
     case 'put':
       return { writes: input.value };

@@ -180,7 +180,7 @@ export const CHECKS = {
   ),
   linearizable: check(
     'store',
-    'The operations on each key appear to take effect one at a time, each between its call and its response.',
+    "The operations on each key appear to take effect one at a time, each between its call and its response. A key expires neither earlier nor later than the nodes' clocks allow.",
     {},
     {
       conditions: flag(
@@ -191,6 +191,14 @@ export const CHECKS = {
         implicitDefault: '20 million plus 200 per operation',
       }),
     },
+  ),
+  locksAreExclusive: check(
+    'store',
+    'No two clients hold a lock at once. A client holds it from the response until it starts to release it, or until the TTL, counted from the request, may have ended on some node.',
+  ),
+  tokensNeverFall: check(
+    'store',
+    'Each holder of a lock gets its own fencing token, which exceeds those of all earlier holders.',
   ),
   cacheCoherent: check(
     'store',

@@ -40,6 +40,11 @@ const keys = withShorthand(
   ),
 );
 
+const commandShare = (description: string) =>
+  share(`${description} Needs \`preset: production\` with atomic operations.`, {
+    implicitDefault: '0%',
+  });
+
 const shares = map(
   'Percentage of each operation type. The percentages must add up to 100%. With vector clocks, puts and deletes carry the context of the last read of the key by the same client.',
   {},
@@ -58,6 +63,14 @@ const shares = map(
     increment: share(
       'Share of atomic increments by 1. With increments, all written values are integers. Needs `replication.atomic`.',
       { implicitDefault: '0%' },
+    ),
+    expire: commandShare('Share of EXPIRE and EXPIREAT commands, with or without a condition.'),
+    persist: commandShare('Share of PERSIST commands.'),
+    change: commandShare(
+      'Share of all other writes: SET with options, GETDEL, GETEX, DELIFEQ, APPEND, SETRANGE, INCRBY and INCRBYFLOAT. Like `expire` and `lock`, they use random TTLs of up to 1s.',
+    ),
+    lock: commandShare(
+      'Share of operations on the key `lock`. A client tries to acquire it, and then extends, releases or abandons it.',
     ),
   },
   { builderDefault: '{ read: 50%, update: 50% }' },
@@ -83,6 +96,10 @@ const clientKeys = {
     'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
+  grpcClients: count(
+    'Number of clients, ending with the last, that behave like gRPC clients: they retry writes through other nodes with a request ID. They ignore `stamp`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    { max: CLIENTS_MAX, implicitDefault: '0', field: 'grpcCount' },
+  ),
   cache,
   ratePerClient: interval(
     'Rate at which each client sends requests, without waiting for responses (open loop).',
@@ -103,7 +120,7 @@ const clientKeys = {
     field: 'ttlTicks',
   }),
   stamp: word(
-    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version. It has no effect with `replication.atomic`, where only library clients retry writes.',
+    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version. It has no effect with `replication.atomic`, where only library and gRPC clients retry writes.',
     ['coordinator', 'client'],
     { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
   ),

@@ -1,0 +1,49 @@
+/** Describes the operations of a linearizability conflict. */
+
+import type { Change, ChangeResult } from '../../../node/data/change';
+import { storeModel } from '../../linearizability/models/store';
+import { formatValue } from '../../linearizability/models/values';
+import type { RecordedOperation } from '../trackers/operation-recorder';
+
+export function describeRecorded(operation: RecordedOperation): string {
+  const { input, output, ttlTicks, command, result } = operation;
+  if (command !== undefined) {
+    const { name, change } = command;
+    return [name, ...argumentsOf(change), ...(result ? resultOf(change, result) : [])].join(' ');
+  }
+  if (input.type === 'expire' && input.value === '') return 'expire';
+  const ttl = ttlTicks === undefined ? '' : ` for ${ttlTicks} ticks`;
+  return storeModel.describe!(input, output) + ttl;
+}
+
+function argumentsOf({
+  condition,
+  expected,
+  action,
+  operand,
+  offset,
+  expiry,
+  time,
+}: Change): string[] {
+  const test = condition === 'equal' ? formatValue(expected) : condition;
+  return [
+    operand === '' ? '' : formatValue(operand),
+    action === 'setRange' ? `at offset ${offset}` : '',
+    {
+      keep: '',
+      never: action === 'keep' ? 'to no TTL' : '',
+      after: `for ${time} ticks`,
+      at: `until tick ${time}`,
+    }[expiry],
+    condition === 'always' ? '' : `(if ${test})`,
+  ].filter((part) => part !== '');
+}
+
+function resultOf(
+  { returns }: Change,
+  { status, existed, previous, number }: ChangeResult,
+): string[] {
+  const found = existed ? (returns === 'previous' ? formatValue(previous) : 'a value') : 'nothing';
+  if (status !== 'applied') return [`found ${found} and had no effect`];
+  return [`found ${found}`, ...(number === '' ? [] : [`and returned ${number}`])];
+}

@@ -1,0 +1,65 @@
+/** Bugs in expiry, locks and request IDs, which only some kinds of write commands reveal. */
+
+import type { PlantedBug } from './planted-bug';
+
+const scenario = 'testcases/commands.yaml';
+
+export const COMMAND_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'late expiry',
+    effect: 'A key outlives its TTL by 100 ms.',
+    scenario,
+    file: 'data/apply-change.ts',
+    right: 'Math.min(now + time,',
+    wrong: 'Math.min(now + time + 100,',
+  },
+  {
+    name: 'early expiry',
+    effect: 'A key expires after 90% of its TTL.',
+    scenario,
+    file: 'data/apply-change.ts',
+    right: 'Math.min(now + time,',
+    wrong: 'Math.min(now + Math.ceil(0.9 * time),',
+  },
+  {
+    name: 'PERSIST keeps the TTL',
+    effect: 'A key expires although its TTL was removed.',
+    scenario,
+    file: 'data/apply-change.ts',
+    right: "if (expiry === 'never') return undefined;",
+    wrong: "if (expiry === 'never') return entry?.expiresAt;",
+  },
+  {
+    name: 'unlock by any owner',
+    effect: 'A client whose lock has expired releases the lock of the next holder.',
+    scenario,
+    file: 'data/atomic-changes.ts',
+    right: "{ condition: 'equal', expected: owner, action: 'delete' }",
+    wrong: "{ condition: 'present', expected: owner, action: 'delete' }",
+  },
+  {
+    name: 'token overflow',
+    effect: 'A fencing token is cut to 32 bits, so it falls every few seconds.',
+    scenario,
+    file: 'requests/linearizable/ballot.ts',
+    right: 'BigInt(timestamp) * BigInt(LOGICAL_RANGE)',
+    wrong: 'BigInt((timestamp * LOGICAL_RANGE) >>> 0)',
+  },
+  {
+    name: 'request ID ignored',
+    effect: 'A gRPC retry is applied as a new write.',
+    scenario,
+    file: 'requests/linearizable/linearizable-engine.ts',
+    right: "command.id === undefined ? '' :",
+    wrong: "command.id !== null ? '' :",
+  },
+  {
+    name: 'retry with its own plan',
+    effect:
+      'Without atomic operations, a gRPC retry gets a new version and overwrites later writes.',
+    scenario: 'testcases/grpc-retries.yaml',
+    file: 'requests/eventual/planned-writes.ts',
+    right: 'if (id === undefined) follow(own);',
+    wrong: 'if (id !== null) follow(own);',
+  },
+];
