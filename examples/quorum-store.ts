@@ -55,7 +55,9 @@ class QuorumStore implements StoreNode<Message> {
   constructor(
     private readonly host: StoreHost<Message>,
     private readonly options: CustomStoreOptions,
-  ) {}
+  ) {
+    this.repair();
+  }
 
   onOperation(operation: StoreOperation, respond: Respond): void {
     const { host, pending } = this;
@@ -90,6 +92,18 @@ class QuorumStore implements StoreNode<Message> {
 
   inspect(): unknown {
     return Object.fromEntries(this.entries);
+  }
+
+  /** Periodically sends every key to its other replicas, because any message may have been lost. */
+  private repair(): void {
+    const { host } = this;
+    for (const [key, entry] of this.entries) {
+      const others = host.replicasOf(key).filter((replica) => replica !== host.self);
+      for (const replica of others) host.send(replica, { kind: 'replicate', key, entry });
+    }
+    host.setTimer(this.options.retryTicks, () => {
+      this.repair();
+    });
   }
 
   private execute(coordinator: Address, operation: StoreOperation, time: number): void {

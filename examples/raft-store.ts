@@ -317,6 +317,18 @@ export default keyValueStore({
   events,
   records,
   atomic: true,
+  tolerates: [
+    'loss',
+    'delay',
+    'duplicate',
+    'reorder',
+    'partition',
+    'pause',
+    'crash',
+    'restart',
+    'power-failure',
+    'slow-disk',
+  ],
   create: (host, options) => new Raft(host, options),
   invariants: {
     oneLeaderPerTerm: forAllPairs(

@@ -19,6 +19,7 @@ export {
   type CustomProtocolOptions,
   type CustomProtocol,
 } from './scenario/builder/custom-protocol';
+export type { FaultKindName } from './common/fault-kinds';
 export { type CustomStore, keyValueStore } from './scenario/builder/custom-store';
 export type {
   CustomMessage,

@@ -1,5 +1,8 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
+import type { FaultKindName } from '../common/fault-kinds';
+import { storeBehind } from '../node/custom-store/attached-store';
+import { customProtocolOf } from '../node/membership/protocols';
 import { hasWal } from '../node/storage/storage-options';
 import { parameterOf } from '../node/membership/core/parameters';
 import { hasHybridTime } from '../node/clock/hybrid-clock';
@@ -27,6 +30,8 @@ export interface FaultTolerance {
   readonly lostDisks: number;
   /** Maximum number of nodes that can stop permanently. */
   readonly lostNodes: number;
+  /** The only kinds to generate, if the user or a plug-in has named them. */
+  readonly kinds?: readonly FaultKindName[] | undefined;
 }
 
 /** Performance checks, which no settings can guarantee under faults. */
@@ -75,8 +80,57 @@ export function isSafe(scenario: Scenario): boolean {
   );
 }
 
-/** Returns the faults that can be injected without invalidating the scenario's expectations. */
-export function faultToleranceOf(scenario: Scenario): FaultTolerance {
+/** The course's fault model, which a custom store that declares nothing must tolerate. */
+const COURSE_KINDS: readonly FaultKindName[] = ['loss', 'delay', 'crash'];
+
+/**
+ * Returns the faults that can be injected without invalidating the scenario's expectations.
+ * @param named the kinds to inject instead, whether or not the cluster tolerates them
+ */
+export function faultToleranceOf(
+  scenario: Scenario,
+  named?: readonly FaultKindName[],
+): FaultTolerance {
+  const { cluster } = scenario;
+  const store = storeBehind(cluster.customStore);
+  const ofProtocol = customProtocolOf(cluster.membership)?.tolerates;
+  const ofStore = store && (store.tolerates ?? COURSE_KINDS);
+  const kinds = named ?? ofStore?.filter((kind) => ofProtocol?.includes(kind) !== false);
+  const derived = toleranceOfSettings(scenario);
+  if (kinds === undefined) return { ...derived, kinds: ofProtocol };
+  const lostNodes =
+    store === undefined
+      ? Math.max(derived.lostNodes, lastingFaultsOf(scenario).stopsNodes ? 0 : 1)
+      : spareNodesOf(scenario);
+  return {
+    classes: new Set(FAULT_CLASSES),
+    lostDisks: Math.max(1, store ? 0 : derived.lostDisks),
+    lostNodes,
+    kinds,
+  };
+}
+
+/**
+ * Returns how many more nodes of a custom store may crash permanently. A majority must remain and,
+ * after the first crash, enough nodes to restore every replica.
+ */
+function spareNodesOf({ cluster, faults }: Scenario): number {
+  const nodes = startingNodes(cluster).length;
+  const counts = faults.map((step) => {
+    const target = 'leave' in step ? step.leave : 'crash' in step ? step.crash : undefined;
+    if (target === undefined) return 0;
+    if (!('at' in step)) return Infinity;
+    if ('restartAfter' in step) return 0;
+    return 'nodes' in target ? target.nodes.length : 'random' in target ? target.random : Infinity;
+  });
+  const most = Math.min(Math.floor((nodes - 1) / 2), Math.max(1, nodes - cluster.store!.replicas));
+  return Math.max(
+    0,
+    counts.reduce((left, count) => left - count, most),
+  );
+}
+
+function toleranceOfSettings(scenario: Scenario): FaultTolerance {
   const { cluster } = scenario;
   const { store } = cluster;
   if (exceedsTolerance(scenario)) return { classes: new Set(), lostDisks: 0, lostNodes: 0 };
@@ -112,7 +166,7 @@ export function faultToleranceOf(scenario: Scenario): FaultTolerance {
  * pass only because of its particular timing and workload, so a search must leave those unchanged.
  */
 export function exceedsTolerance(scenario: Scenario): boolean {
-  if (!hasStoreChecks(scenario)) return false;
+  if (scenario.cluster.customStore !== undefined || !hasStoreChecks(scenario)) return false;
   return scenario.faults.some((step) => {
     const { delay, hold = false, cut = false, loss = 0 } = 'link' in step ? step.link : {};
     if ('pause' in step || hold || delay !== undefined) return !TOLERATES.delays(scenario);

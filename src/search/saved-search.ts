@@ -2,6 +2,7 @@
 
 import { canonicalJson } from '../history/canonical-json';
 import { parseJson, requireFormat } from '../history/file-format';
+import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { InputError } from '../common/input-error';
 import {
   count,
@@ -35,9 +36,9 @@ export interface SeedRange {
 
 /**
  * Which faults a search injects: `none`, only those that the cluster's settings tolerate
- * (`survivable`), or any fault (`beyond`).
+ * (`survivable`), any fault (`beyond`), or the listed kinds.
  */
-export type FaultMode = 'none' | 'survivable' | 'beyond';
+export type FaultMode = 'none' | 'survivable' | 'beyond' | readonly FaultKindName[];
 
 /** The parameters that identify a search. */
 export interface Search {
@@ -89,6 +90,12 @@ const groups = list(
   }),
 );
 const kinds = list(object<KindCount>({ kind: text, runs: count }));
+const faultMode: ValidatorOf<FaultMode> = (value, place) => {
+  (Array.isArray(value) ? list(oneOf(...FAULT_KINDS)) : oneOf('none', 'survivable', 'beyond'))(
+    value,
+    place,
+  );
+};
 const validateSearchFile = object<SearchFile>({
   format: oneOf(FORMAT),
   version: oneOf(VERSION),
@@ -98,7 +105,7 @@ const validateSearchFile = object<SearchFile>({
     digest: text,
     protocol: optional(text),
     store: optional(text),
-    faults: oneOf('none', 'survivable', 'beyond'),
+    faults: faultMode,
     generator: optional(count),
     seeds,
   }),

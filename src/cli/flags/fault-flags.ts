@@ -1,14 +1,23 @@
-/** The flags `--faults` and `--beyond`, which add generated faults to a scenario. */
+/** The flags `--faults`, `--fault-kinds` and `--beyond`, which add generated faults to a scenario. */
 
 import type { Argv } from 'yargs';
+import { FAULT_KINDS, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { isYaml } from '../../io/load-scenario';
 import type { FaultMode } from '../../search/saved-search';
 
 export interface FaultFlags {
   readonly faults?: boolean | undefined;
+  readonly faultKinds?: string | undefined;
   readonly beyond?: boolean | undefined;
 }
+
+export const FAULT_KINDS_FLAG = {
+  type: 'string',
+  requiresArg: true,
+  conflicts: 'beyond',
+  describe: `Like --faults, but inject only these kinds, separated by commas, even if the cluster does not tolerate them: ${FAULT_KINDS.join(', ')}`,
+} as const;
 
 /** Declares the flags for a command that repeats one seed of a search. */
 export function withFaultFlags<T>(flags: Argv<T>) {
@@ -17,6 +26,7 @@ export function withFaultFlags<T>(flags: Argv<T>) {
       type: 'boolean',
       describe: 'Add the faults and checks that search --faults generates for this seed',
     } as const)
+    .option('fault-kinds', FAULT_KINDS_FLAG)
     .option('beyond', {
       type: 'boolean',
       describe: 'Add the faults and checks that search --beyond generates for this seed',
@@ -29,10 +39,12 @@ export function withFaultFlags<T>(flags: Argv<T>) {
  * @throws InputError if faults are requested and the inputs are not YAML scenarios
  */
 export function parseFaultMode(
-  { faults, beyond }: FaultFlags,
+  { faults, faultKinds, beyond }: FaultFlags,
   files: readonly string[],
 ): FaultMode {
-  const mode = beyond === true ? 'beyond' : faults === true ? 'survivable' : 'none';
+  const named = faultKinds?.split(',').map((name) => name.trim());
+  const unnamed = beyond === true ? 'beyond' : faults === true ? 'survivable' : 'none';
+  const mode = named === undefined ? unnamed : requireFaultKinds('--fault-kinds', named);
   if (mode === 'none' || (files.length > 0 && files.every(isYaml))) return mode;
   throw new InputError(
     formatFaultFlag(mode).trim(),
@@ -42,5 +54,6 @@ export function parseFaultMode(
 
 /** Formats the flag with a leading space, or returns an empty string if no faults are generated. */
 export function formatFaultFlag(mode: FaultMode): string {
+  if (typeof mode !== 'string') return ` --fault-kinds ${mode.join(',')}`;
   return { none: '', survivable: ' --faults', beyond: ' --beyond' }[mode];
 }

@@ -33,7 +33,11 @@ export async function runSeed(
     });
     return { scenario, ...outcome };
   }
-  const run = new GeneratedRun(scenario, seed, { beyond: mode === 'beyond' });
+  const run = new GeneratedRun(
+    scenario,
+    seed,
+    typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode },
+  );
   const outcome = await catchCrash(
     { scenario: run.scenario, seed },
     run.sinks,

@@ -1,5 +1,6 @@
 /** How a scenario refers to a user-defined store. */
 
+import type { FaultKindName } from '../../common/fault-kinds';
 import type { Declarations } from './declarations';
 import type { PluginMessages } from './plugin-messages';
 import type { CustomStoreOptions, Invariant, StoreHost, StoreNode } from './store-api';
@@ -14,6 +15,8 @@ export interface AdaptedStore {
   /** Undefined if the store does not use the disk. */
   readonly records: Declarations | undefined;
   readonly isAtomic: boolean;
+  /** Undefined if the store does not declare the faults that it tolerates. */
+  readonly tolerates: readonly FaultKindName[] | undefined;
   /** Undefined if the store declares none. */
   readonly invariants: Readonly<Record<string, Invariant>> | undefined;
   create(host: StoreHost, options: CustomStoreOptions): StoreNode;

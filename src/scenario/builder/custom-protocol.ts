@@ -26,6 +26,7 @@ import {
   requireDeclarations,
   requireDefinition,
   tableOf,
+  toleratedBy,
 } from './plugin-definition';
 
 /**
@@ -102,6 +103,7 @@ export function membershipProtocol<
   Messages extends CustomMessages = CustomMessages,
 >(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages> {
   requireProtocol(protocol, PLACE);
+  toleratedBy(protocol, PLACE);
   return protocol as ValidatedProtocol<Options, Messages>;
 }
 
@@ -148,6 +150,7 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),
     patienceTicks: (options: unknown, nodes: number) => ticksOf(pauseTolerance, options, nodes),
     mergeTicks: (options: unknown, nodes: number) => ticksOf('mergeTicks', options, nodes),
+    tolerates: toleratedBy(given, origin),
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
     create: (host: Host, options: unknown, listener: MembershipListener) =>

@@ -1,5 +1,6 @@
 /** Defines and validates user-supplied key-value stores. */
 
+import type { FaultKindName } from '../../common/fault-kinds';
 import type { AdaptedStore } from '../../node/custom-store/attached-store';
 import type { Catalog } from '../../node/base/message';
 import { Declarations, type DeclarationTable } from '../../node/custom-store/declarations';
@@ -20,6 +21,7 @@ import {
   requireDeclarations,
   requireDefinition,
   tableOf,
+  toleratedBy,
 } from './plugin-definition';
 
 /**
@@ -46,6 +48,8 @@ export interface CustomStore<
    * check then also verifies the conditions of `create`, `update` and `delete`. Default: false.
    */
   readonly atomic?: boolean;
+  /** The faults that `search --faults` injects. Default: `loss`, `delay` and `crash`. */
+  readonly tolerates?: readonly FaultKindName[];
   /** Conditions by name that must always hold. The `invariants` check reports violations. */
   readonly invariants?: Readonly<Record<string, Invariant<State>>>;
   /** Creates a node's store instance. Called on every boot, after the records have been recovered. */
@@ -111,6 +115,7 @@ export function adaptStore(
         ? undefined
         : new Declarations('record', numbered('records', records, reject)),
     isAtomic: atomic,
+    tolerates: toleratedBy(given, path ?? 'store'),
     invariants: conditions,
     create: (host, options) =>
       requireHandlers((given as CustomStore).create(host, options), conditions !== undefined),

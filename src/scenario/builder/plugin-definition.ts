@@ -1,5 +1,6 @@
 /** The parts of a definition that custom protocols and stores share: a name and messages. */
 
+import { type FaultKindName, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import type { Field } from '../../node/base/fields';
 import type { AnyKinded } from '../../node/base/message';
@@ -74,6 +75,12 @@ export function requireDefinition(
   if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name))
     reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
   return { ...rest, name, messages: tableOf(messages, 'messages', reject) };
+}
+
+/** Validates the `tolerates` member of a plug-in. Returns undefined if there is none. */
+export function toleratedBy(given: unknown, origin: string): FaultKindName[] | undefined {
+  const { tolerates } = given as Members;
+  return tolerates === undefined ? undefined : requireFaultKinds(`${origin}: tolerates`, tolerates);
 }
 
 /**

@@ -21,7 +21,9 @@ import { logUniform, oneOf, someOf } from './random-choice';
 /** Maximum number of on/off cycles of an intermittent fault. */
 const CYCLES_MAX = 16;
 const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
-const RATES = [0.05, 0.3, 0.9] as const;
+const RATES = [0.05, 0.3, 0.9];
+/** The course's scenarios lose at most 10% of the messages. */
+const MILD_RATES = [0.05, 0.1];
 /**
  * Events that can trigger a generated fault. Each signals that a node has begun some work, which
  * the fault then interrupts.
@@ -40,28 +42,32 @@ const TRIGGER_EVENTS = [
 
 export const BASIC_KINDS: FaultKinds = {
   crash: {
+    needs: ['restart'],
     faultClass: 'outages',
     steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
   },
   'crash after an event': {
+    needs: ['restart'],
     faultClass: 'outages',
-    steps: (draw, span, { nodes, firstFaultTick }) => {
+    steps: (draw, span, { nodes, firstFaultTick, custom }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
       const since = Math.max(span.since, firstFaultTick);
-      return [triggeredStep(draw, { ...span, since }, node, action)];
+      return [triggeredStep(draw, { ...span, since }, node, action, custom?.events)];
     },
   },
   'partition after an event': {
+    needs: ['partition'],
     faultClass: 'outages',
-    steps: (draw, span, { nodes }) => {
+    steps: (draw, span, { nodes, custom }) => {
       const node = oneOf(draw, nodes);
       const partition = isolating(node, nodes);
-      return [triggeredStep(draw, span, node, { partition, for: span.ticks })];
+      return [triggeredStep(draw, span, node, { partition, for: span.ticks }, custom?.events)];
     },
     appliesTo: ({ nodes }) => nodes.length > 1,
   },
   partition: {
+    needs: ['partition'],
     faultClass: 'outages',
     appliesTo: ({ nodes }) => nodes.length > 1,
     steps: (draw, { id, at, ticks }, { nodes, clients }) => {
@@ -73,6 +79,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'replica partition': {
+    needs: ['partition'],
     faultClass: 'outages',
     appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, keys }) => {
@@ -81,33 +88,65 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   loss: {
+    needs: ['loss'],
     faultClass: 'outages',
-    steps: (draw, { id, at, ticks }, { nodes }) => [
-      { id, at, link: { loss: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
+    steps: (draw, { id, at, ticks }, { nodes, mildDelayTicks }) => [
+      {
+        id,
+        at,
+        link: { loss: oneOf(draw, mildDelayTicks === undefined ? RATES : MILD_RATES) },
+        ...links(draw, nodes),
+        for: ticks,
+      },
     ],
   },
   duplicates: {
+    needs: ['duplicate'],
     focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { duplicate: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   reordering: {
+    needs: ['reorder'],
     focuses: ['order'],
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { reorder: oneOf(draw, RATES) }, ...links(draw, nodes), for: ticks },
     ],
   },
   delay: {
+    needs: ['delay'],
     focuses: ['order'],
     faultClass: 'delays',
-    steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
-      const maxTicks = logUniform(draw, 1, Math.min(ticks, shortTicks));
+    steps: (draw, { id, at, ticks }, { nodes, shortTicks, mildDelayTicks }) => {
+      const maxTicks = mildDelayTicks ?? logUniform(draw, 1, Math.min(ticks, shortTicks));
       const delay = { distribution: 'uniform', minTicks: 1, maxTicks } as const;
       return [{ id, at, link: { delay }, ...links(draw, nodes), for: ticks }];
     },
   },
+  // A custom store's own messages can be much slower without making a node seem dead.
+  'store delay': {
+    needs: ['delay'],
+    focuses: ['order'],
+    timing: 'consecutive',
+    appliesTo: ({ custom, mildDelayTicks }) =>
+      mildDelayTicks !== undefined && Boolean(custom?.messages.length),
+    steps: (draw, { id, at, ticks }, { nodes, custom, mildDelayTicks }) => {
+      const delay = {
+        distribution: 'constant',
+        ticks: draw.integer(1, 5) * mildDelayTicks!,
+      } as const;
+      const node = oneNode(draw, nodes);
+      const step = { at, link: { delay }, messages: custom!.messages, for: ticks };
+      return [
+        { id, ...step, from: node },
+        { id: `${id} inbound`, ...step, to: node },
+      ];
+    },
+  },
   hold: {
+    needs: ['delay'],
+    isSevere: true,
     focuses: ['order'],
     faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
@@ -117,21 +156,26 @@ export const BASIC_KINDS: FaultKinds = {
   // Delays only some message types. Other traffic continues, so the delayed messages are stale by
   // the time they arrive.
   'selective hold': {
+    needs: ['delay'],
+    isSevere: true,
     focuses: ['order'],
     faultClass: 'delays',
-    appliesTo: ({ keys }) => keys.length > 0,
-    steps: (draw, { id, at, ticks }, { nodes }) => {
-      const messages = someOf(draw, STORE_MESSAGES, draw.integer(1, 4));
+    appliesTo: ({ keys, custom }) => keys.length > 0 && custom?.messages.length !== 0,
+    steps: (draw, { id, at, ticks }, { nodes, custom }) => {
+      const messages = someOf(draw, custom?.messages ?? STORE_MESSAGES, draw.integer(1, 4));
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },
   'missed writes': {
+    needs: ['loss'],
+    isSevere: true,
     focuses: ['ranges'],
     faultClass: 'outages',
-    appliesTo: ({ keys }) => keys.length > 0,
+    appliesTo: ({ keys, custom }) => keys.length > 0 && custom === undefined,
     steps: (draw, span, { nodes }) => [missedWrites(span, oneNode(draw, nodes))],
   },
   pause: {
+    needs: ['pause'],
     focuses: ['order'],
     faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
@@ -139,6 +183,7 @@ export const BASIC_KINDS: FaultKinds = {
     ],
   },
   'clock step': {
+    needs: ['clock'],
     faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const clock = oneNode(draw, nodes);
@@ -150,11 +195,13 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'clock jump': {
+    needs: ['clock', 'restart'],
     faultClass: 'clocks',
     appliesTo: (targets) => targets.survivesClockJumps,
     steps: clockJump,
   },
   'clock drift': {
+    needs: ['clock'],
     faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const clock = oneNode(draw, nodes);
@@ -166,6 +213,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'slow disk': {
+    needs: ['slow-disk'],
     focuses: ['disks', 'ranges', 'order'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = someNodes(draw, nodes);
@@ -176,6 +224,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'full disk': {
+    needs: ['full-disk'],
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const disk = someNodes(draw, nodes);
@@ -188,6 +237,7 @@ export const BASIC_KINDS: FaultKinds = {
   // Fills the disk just after the node starts a snapshot, stores a hint or removes a key. The disk
   // is also slowed, so that more writes are queued when the first one fails.
   'full disk after an event': {
+    needs: ['full-disk', 'slow-disk'],
     focuses: ['disks'],
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, since, at, ticks }, { nodes, shortTicks }) => {
@@ -208,6 +258,7 @@ export const BASIC_KINDS: FaultKinds = {
   // The disk alternates between full and not full, so only some writes of a batch or sequence
   // succeed.
   'nearly full disk': {
+    needs: ['full-disk', 'slow-disk'],
     focuses: ['disks'],
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = someNodes(draw, nodes);
@@ -232,6 +283,7 @@ export const BASIC_KINDS: FaultKinds = {
   // Crashes a node repeatedly. If WAL recovery damages the files, only another restart reveals the
   // damage, and it must come before the next snapshot replaces them.
   'crash loop': {
+    needs: ['restart', 'slow-disk'],
     faultClass: 'outages',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
@@ -246,6 +298,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'failing disk': {
+    needs: ['disk-error'],
     faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
@@ -258,6 +311,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'power failure': {
+    needs: ['power-failure'],
     faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, span, { nodes }) => {
@@ -268,6 +322,7 @@ export const BASIC_KINDS: FaultKinds = {
   // Cuts power while the disk is full, to test that the rollback of a failed WAL append is
   // crash-safe.
   'power failure on a full disk': {
+    needs: ['power-failure', 'full-disk'],
     focuses: ['disks'],
     faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
@@ -284,12 +339,15 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'lost disk': {
+    needs: ['disk-loss'],
     appliesTo: ({ wipeable }) => wipeable.length > 0,
     steps: (draw, span, { wipeable }) =>
       crashes(draw, span, { crash: oneNode(draw, wipeable) }, { wipe: true }),
   },
   'corrupt snapshot': {
-    appliesTo: ({ wipeable, hasLog }) => hasLog && wipeable.length > 0,
+    needs: ['disk-loss'],
+    appliesTo: ({ wipeable, hasLog, custom }) =>
+      hasLog && custom === undefined && wipeable.length > 0,
     steps: (draw, { id, at, ticks }, { wipeable }) => {
       const node = oneNode(draw, wipeable);
       return [
@@ -299,6 +357,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'corrupt table': {
+    needs: ['disk-loss'],
     appliesTo: ({ wipeable, hasTable }) => hasTable && wipeable.length > 0,
     steps: (draw, { id, at, ticks }, { wipeable }) => {
       const node = oneNode(draw, wipeable);
@@ -310,6 +369,7 @@ export const BASIC_KINDS: FaultKinds = {
     },
   },
   'stalled table': {
+    needs: ['slow-disk'],
     focuses: ['disks'],
     appliesTo: ({ hasTable }) => hasTable,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -344,8 +404,10 @@ function triggeredStep(
   { id, since, at }: Span,
   node: Address,
   action: Action,
+  storeEvents: readonly string[] = [],
 ): FaultStep {
-  const when: EventPattern = { kind: oneOf(draw, TRIGGER_EVENTS), node };
+  const kinds = storeEvents.length > 0 ? [...storeEvents, 'invoked'] : TRIGGER_EVENTS;
+  const when: EventPattern = { kind: oneOf(draw, kinds), node };
   const [after, times] = [logUniform(draw, 1, 20), draw.integer(1, 3)];
   return { id, when, first: since, last: at, after, times, ...action };
 }

@@ -1,6 +1,7 @@
 /** The definition of a kind of generated fault, and helpers that several kinds share. */
 
 import type { Contention } from '../../analysis/state/cluster-health';
+import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
@@ -29,6 +30,16 @@ export interface FaultTargets {
   readonly keys: readonly string[];
   /** The message kinds of the membership protocol. */
   readonly membershipMessages: readonly string[];
+  /** The message kinds and the events of a custom store; undefined for the built-in store. */
+  readonly custom:
+    { readonly messages: readonly string[]; readonly events: readonly string[] } | undefined;
+  /**
+   * For a custom store, the time that it gets to re-replicate after a crash, and the ticks of the
+   * scenario's own crashes in ascending order.
+   */
+  readonly spacing: { readonly gapTicks: number; readonly taken: readonly number[] } | undefined;
+  /** Set if loss and delay must not make live nodes seem dead: the longest delay that does not. */
+  readonly mildDelayTicks: number | undefined;
   readonly hasLog: boolean;
   /** Whether the nodes use `lsm` storage. */
   readonly hasTable: boolean;
@@ -72,6 +83,10 @@ export const FOCUSES = ['disks', 'ranges', 'order', 'consensus'] as const;
 export type Focus = (typeof FOCUSES)[number];
 
 export interface FaultKind {
+  /** The kinds, as users name them, that this fault consists of. All of them must be selected. */
+  readonly needs: readonly FaultKindName[];
+  /** Whether the fault blocks messages for so long that it amounts to a partition. */
+  readonly isSevere?: true;
   /**
    * The test areas that this fault belongs to. In a run that concentrates on one of them, the fault
    * is more likely and is active almost continuously.

@@ -16,7 +16,7 @@ import { logUniform, oneOf } from './random-choice';
 import { RING_KINDS } from './ring-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
-import type { FaultClass } from '../fault-tolerance';
+import type { FaultClass, FaultTolerance } from '../fault-tolerance';
 
 const KINDS: FaultKinds = {
   ...BASIC_KINDS,
@@ -25,13 +25,13 @@ const KINDS: FaultKinds = {
   ...MEMBERSHIP_KINDS,
   ...SERVING_KINDS,
 };
-/** The name of every kind of generated fault. */
-export const FAULT_KIND_NAMES = Object.keys({
+/** Every kind of generated fault, by name. */
+export const GENERATED_KINDS: FaultKinds = {
   ...KINDS,
   ...SINGLE_FAULTS,
   ...SINGLE_FAULT_LOADS,
   ...LASTING_FAULTS,
-});
+};
 
 /** Maximum number of faults of one kind in a run. */
 const FAULTS_MAX = 200;
@@ -44,13 +44,15 @@ const TICKS_MIN = 3;
  * another exposes.
  */
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
+/** The least number of the named kinds that an average run has. */
+const NAMED_PER_RUN = 2;
 
 export interface FaultSettings {
   /** Prepended to every step ID. */
   readonly prefix: string;
   readonly shape: RunShape;
   readonly targets: FaultTargets;
-  readonly classes: ReadonlySet<FaultClass>;
+  readonly tolerance: FaultTolerance;
   /** Whether faults may start or restart nodes. */
   readonly mayStartNodes: boolean;
   /** Kinds that every run enables, because one of its checks has nothing to examine without them. */
@@ -83,7 +85,10 @@ interface Period {
  * does not change the faults of another.
  */
 export function generateFaults(random: RandomRoot, settings: FaultSettings): GeneratedFaults {
-  const { shape, targets, classes, mayStartNodes } = settings;
+  const { shape, targets, tolerance, mayStartNodes } = settings;
+  const { classes, kinds: named } = tolerance;
+  // If only a few kinds are named, most runs would otherwise have no fault.
+  const leastProbability = named === undefined ? 0 : NAMED_PER_RUN / named.length;
   const { table, required } = kindsFor(random.stream('search: main fault'), settings);
   const isSingle = shape === 'single fault';
   const focus = isSingle ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
@@ -91,12 +96,15 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(table)) {
-    const { focuses = [], conflicts, faultClass, appliesTo } = kind;
-    if (faultClass !== undefined && !classes.has(faultClass)) continue;
+    const { focuses = [], conflicts, appliesTo, isSevere } = kind;
+    if (!isTolerated(kind, tolerance)) continue;
+    if (isSevere === true && targets.mildDelayTicks !== undefined) continue;
     if (appliesTo?.(targets) === false) continue;
     const draw = random.stream(`search: ${name}`);
     const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';
-    const isChosen = draw.between(0, 1) < PROBABILITIES[role] || required.includes(name);
+    const isChosen =
+      draw.between(0, 1) < Math.max(PROBABILITIES[role], leastProbability) ||
+      required.includes(name);
     const isEnabled = isChosen && !conflicts?.(targets).some((other) => kinds.get(other)?.length);
     const periods = isEnabled ? periodsOf(draw, kind, role === 'main', settings) : [];
     const ids = periods.flatMap((period, i) => {
@@ -114,14 +122,28 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
 }
 
+function isTolerated(
+  { faultClass, needs }: FaultKind,
+  { classes, kinds }: FaultTolerance,
+): boolean {
+  const isNamed = needs.every((name) => kinds?.includes(name) !== false);
+  return isNamed && (faultClass === undefined || classes.has(faultClass));
+}
+
+/** Returns the kinds of which a run of this shape has exactly one. */
+export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [string, FaultKind][] {
+  const table = { recovery: {}, liveness: LASTING_FAULTS, 'single fault': SINGLE_FAULTS }[shape];
+  return Object.entries<FaultKind>(table).filter(([, kind]) => isTolerated(kind, tolerance));
+}
+
 /** Returns the kinds that a run of this shape may have, and those that it must have. */
 function kindsFor(
   draw: Stream,
-  { shape, required }: FaultSettings,
+  { shape, required, tolerance }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
   if (shape === 'recovery') return { table: KINDS, required };
   const isSingle = shape === 'single fault';
-  const [name, kind] = oneOf(draw, Object.entries(isSingle ? SINGLE_FAULTS : LASTING_FAULTS));
+  const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));
   // A distant node and a join matter most in combination with other load and faults.
   const partner =
     name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];
@@ -206,11 +228,11 @@ function blackout(random: RandomRoot, settings: FaultSettings): FaultStep[] {
   const {
     prefix,
     targets: { nodes, hasLog, lastTick },
-    classes,
+    tolerance,
     scaleTicks,
   } = settings;
   const draw = random.stream('search: blackout');
-  if (draw.below(2) === 0 || !hasLog || !classes.has('disks')) return [];
+  if (draw.below(2) === 0 || !hasLog || !isTolerated(KINDS['power failure']!, tolerance)) return [];
   const unsynced = oneOf(draw, ['lost', 'torn'] as const);
   const restartAfter = logUniform(draw, 1, scaleTicks);
   return [{ id: `${prefix}blackout`, at: lastTick, crash: { nodes }, unsynced, restartAfter }];

@@ -1,8 +1,10 @@
 /** Determines which nodes, keys and messages the generated faults of a run can target. */
 
+import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
 import { hasWal } from '../../node/storage/storage-options';
-import { protocolOf } from '../../node/membership/protocols';
+import { storeBehind } from '../../node/custom-store/attached-store';
+import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
 import type { Address } from '../../node/base/address';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
@@ -27,12 +29,14 @@ const FIRST_WRITE_TICKS = 50;
 const KEYS_MAX = 20;
 /** The number of keys among which to look for one with a given primary replica. */
 const HOT_KEYS = 100;
+/** A failure detector tolerates delays of which this many fit into its detection time. */
+const DELAYS_PER_DETECTION = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 
 export function faultTargetsOf(
   scenario: Scenario,
   random: RandomRoot,
-  { classes, lostDisks, lostNodes }: FaultTolerance,
+  { classes, lostDisks, lostNodes, kinds }: FaultTolerance,
   window: Pick<FaultTargets, 'firstTick' | 'lastTick'>,
 ): FaultTargets {
   const { cluster, workload, faults, network } = scenario;
@@ -51,6 +55,7 @@ export function faultTargetsOf(
   const mayChangeRing =
     hasOperatorRing &&
     classes.has('ringChanges') &&
+    kinds?.includes('membership') !== false &&
     !changesRing &&
     !lastingFaultsOf(scenario).stopsNodes;
   // A ring change cannot finish while an owner that gains keys is dead.
@@ -60,6 +65,11 @@ export function faultTargetsOf(
   // Keep one introducer, through which restarted nodes can join.
   const introducer = isProduction ? undefined : membership.introducers[0];
   const mayGrow = cluster.nodes < TARGETS_MAX && (mayChangeRing || !hasOperatorRing);
+  const custom = storeBehind(cluster.customStore);
+  const isPlugin = custom !== undefined || customProtocolOf(membership) !== undefined;
+  const isMild = isPlugin && kinds?.includes('partition') === false;
+  const noticeTicks = protocolOf(membership).noticeTicks(membership, cluster.nodes);
+  const crashTicks = faults.flatMap((step) => ('crash' in step && 'at' in step ? step.at : []));
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
@@ -74,7 +84,16 @@ export function faultTargetsOf(
     membershipMessages: protocolOf(membership)
       .messages.kinds()
       .map(({ name }) => name),
-    hasLog: hasWal(cluster.storage),
+    custom: custom && {
+      messages: custom.messages.catalog.kinds().map(({ name }) => name),
+      events: custom.events.names,
+    },
+    spacing: custom && {
+      gapTicks: settleTicksOf(scenario),
+      taken: crashTicks.sort((a, b) => a - b),
+    },
+    mildDelayTicks: isMild ? Math.ceil(noticeTicks / DELAYS_PER_DETECTION) : undefined,
+    hasLog: hasWal(cluster.storage) || custom?.records !== undefined,
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
     hasOperatorRing,

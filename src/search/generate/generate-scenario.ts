@@ -1,5 +1,6 @@
 /** Builds the scenario that `search --faults` runs for a seed. */
 
+import type { FaultKindName } from '../../common/fault-kinds';
 import { hasWal } from '../../node/storage/storage-options';
 import {
   antiEntropyCycleTicks,
@@ -17,7 +18,7 @@ import { checksOf, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './workload';
-import { type GeneratedFaults, generateFaults } from './fault-schedule';
+import { type GeneratedFaults, generateFaults, mainFaultsOf } from './fault-schedule';
 import { faultTargetsOf, withOutsiders } from './fault-targets';
 import { maxClockSkew } from './clock-skew';
 import { withSmallLimits } from './small-limits';
@@ -34,6 +35,8 @@ import { lastingFaultsOf } from '../lasting-faults';
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
   readonly beyond?: boolean;
+  /** The only kinds of fault to generate, whether or not the cluster tolerates them. */
+  readonly kinds?: readonly FaultKindName[] | undefined;
 }
 
 export interface GeneratedScenario {
@@ -61,14 +64,16 @@ export function generateScenario(
 export function generate(
   scenario: Scenario,
   seed: string,
-  { beyond = false }: GenerateOptions = {},
+  { beyond = false, kinds: named }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
-  const shape = beyond ? 'recovery' : runShapeOf(scenario, random);
+  const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
+  const drawn = runShapeOf(scenario, random);
+  const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
     ? scenario
     : withVariedSettings(scenario, random, shape);
-  const { steps, kinds } = faultsFor(scenario, limited, random, beyond, shape);
+  const { steps, kinds } = faultsFor(scenario, limited, random, { beyond, shape, tolerance });
   const joined = kinds.get('late join')?.length ? withNewcomer(limited) : limited;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const generated: Scenario = {
@@ -110,11 +115,9 @@ function faultsFor(
   scenario: Scenario,
   limited: Scenario,
   random: RandomRoot,
-  beyond: boolean,
-  shape: RunShape,
+  { beyond, shape, tolerance }: { beyond: boolean; shape: RunShape; tolerance: FaultTolerance },
 ): GeneratedFaults {
   const { cluster, expect, durationTicks } = scenario;
-  const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario);
   const { membership, nodes, store } = limited.cluster;
   const detectionTicks = protocolOf(membership).noticeTicks(membership, nodes);
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
@@ -143,9 +146,11 @@ function faultsFor(
     prefix: prefixFor(scenario.faults),
     shape,
     targets: shape === 'liveness' ? withOutsiders(targets, random) : targets,
-    classes: tolerance.classes,
+    tolerance,
     mayStartNodes,
-    required: expect.some(({ check }) => check === 'failedRemoved') ? ['permanent crash'] : [],
+    required: expect.some(({ check }) => check === 'failedRemoved')
+      ? ['permanent crash', 'spaced crashes']
+      : [],
     scaleTicks: Math.min(detectionTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity)),
     detectionTicks,
   });

@@ -15,12 +15,14 @@ const LATEST_BACKUP_TICK = 3000;
 
 export const INCIDENT_KINDS: FaultKinds = {
   'lost disk on the first node': {
+    needs: ['disk-loss'],
     appliesTo: ({ isProduction, wipeable, nodes }) => isProduction && wipeable.includes(nodes[0]!),
     steps: (_, { id, at, ticks }, { nodes }) => [
       { id, at, crash: { nodes: nodes.slice(0, 1) }, wipe: true, restartAfter: ticks },
     ],
   },
   'backup restore': {
+    needs: ['disk-loss'],
     appliesTo: ({ isProduction, wipeable }) => isProduction && wipeable.length > 0,
     steps: (draw, span, { wipeable }) => {
       const node = { nodes: [oneOf(draw, wipeable)] };
@@ -31,6 +33,7 @@ export const INCIDENT_KINDS: FaultKinds = {
     },
   },
   clone: {
+    needs: ['disk-loss'],
     appliesTo: ({ isProduction, wipeable }) => isProduction && wipeable.length > 0,
     steps: (draw, span, { wipeable }) => {
       const node = { nodes: [oneOf(draw, wipeable)] };
@@ -41,6 +44,7 @@ export const INCIDENT_KINDS: FaultKinds = {
     },
   },
   'address change': {
+    needs: ['restart'],
     // A node that is restored at a new address stops and waits for an operator.
     conflicts: () => ['backup restore'],
     faultClass: 'outages',

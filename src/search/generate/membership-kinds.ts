@@ -2,9 +2,11 @@
 
 import type { Address } from '../../node/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import type { Stream } from '../../simulation/random';
 import {
   type FaultKind,
   type FaultKinds,
+  type FaultTargets,
   isolating,
   links,
   someNodes,
@@ -25,12 +27,14 @@ const DETECTION = { faultClass: 'outages', testsDetection: true } as const;
 
 export const MEMBERSHIP_KINDS: FaultKinds = {
   'leave and rejoin': {
+    needs: ['membership', 'restart'],
     ...DETECTION,
     steps: (draw, span, { nodes }) => leaveAndRejoin(span, someNodes(draw, nodes)),
   },
   // A node that fails again while its peers still gossip about the previous failure tests that
   // stale updates never override newer ones.
   'repeated faults on one node': {
+    needs: ['membership', 'restart', 'partition'],
     ...DETECTION,
     timing: 'consecutive',
     appliesTo: ({ nodes }) => nodes.length > 1,
@@ -45,6 +49,8 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
     },
   },
   'membership message loss': {
+    needs: ['loss'],
+    isSevere: true,
     ...DETECTION,
     appliesTo: ({ membershipMessages }) => membershipMessages.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, membershipMessages }) => {
@@ -53,6 +59,7 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
     },
   },
   'late join': {
+    needs: ['membership'],
     ...DETECTION,
     timing: 'once',
     appliesTo: ({ newcomer }) => newcomer !== undefined,
@@ -63,9 +70,42 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
       return [start, { id: `${id} add`, at: at + ticks, addOwner: newcomer! }];
     },
   },
-  'permanent crash': permanent((nodes) => ({ crash: { nodes } })),
-  'permanent leave': permanent((nodes) => ({ leave: { nodes } }), 'permanent crash'),
+  'permanent crash': permanent(['crash'], (nodes) => ({ crash: { nodes } })),
+  'permanent leave': permanent(
+    ['crash', 'membership'],
+    (nodes) => ({ leave: { nodes } }),
+    'permanent crash',
+  ),
+  'spaced crashes': {
+    ...DETECTION,
+    needs: ['crash'],
+    timing: 'once',
+    appliesTo: ({ expendable, spacing }) => expendable.length > 0 && spacing !== undefined,
+    steps: spacedCrashes,
+  },
 };
+
+/** Crashes nodes permanently, one at a time, and leaves time to re-replicate around each crash. */
+function spacedCrashes(
+  draw: Stream,
+  { id, at }: Span,
+  { expendable, spacing, lastTick }: FaultTargets,
+): FaultStep[] {
+  const { gapTicks, taken } = spacing!;
+  const steps: FaultStep[] = [];
+  let next = at;
+  for (const node of expendable.slice(0, draw.integer(1, expendable.length))) {
+    for (const other of taken) if (Math.abs(next - other) < gapTicks) next = other + gapTicks;
+    if (next > lastTick) break;
+    steps.push({
+      id: steps.length === 0 ? id : `${id}.${steps.length}`,
+      at: next,
+      crash: { nodes: [node] },
+    });
+    next += gapTicks;
+  }
+  return steps;
+}
 
 function leaveAndRejoin({ id, at, ticks }: Span, nodes: Target): FaultStep[] {
   return [
@@ -76,14 +116,16 @@ function leaveAndRejoin({ id, at, ticks }: Span, nodes: Target): FaultStep[] {
 
 /** Stops nodes permanently. With the operator ring policy, it may also remove one from the ring. */
 function permanent(
+  needs: FaultKind['needs'],
   stop: (nodes: readonly Address[]) => { crash: Target } | { leave: Target },
   ...conflicts: readonly string[]
 ): FaultKind {
   return {
     ...DETECTION,
+    needs,
     timing: 'once',
     conflicts: ({ hasOperatorRing }) => [...(hasOperatorRing ? RING_CHANGES : []), ...conflicts],
-    appliesTo: ({ expendable }) => expendable.length > 0,
+    appliesTo: ({ expendable, spacing }) => expendable.length > 0 && spacing === undefined,
     steps: (draw, { id, at, ticks }, { expendable, spareOwners }) => {
       const nodes = someOf(draw, expendable, draw.integer(1, expendable.length));
       const removal = { id: `${id} remove`, at: at + ticks, removeOwner: nodes[0]! };

@@ -24,6 +24,7 @@ const CONSENSUS_MESSAGES = [
 
 export const RING_KINDS: FaultKinds = {
   'ring member removal': {
+    needs: ['membership'],
     faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -38,6 +39,7 @@ export const RING_KINDS: FaultKinds = {
   // Removes a crashed node from the ring. Its token ranges are streamed from several replicas, one
   // of which has missed writes.
   'dead ring member removal': {
+    needs: ['membership', 'restart', 'loss'],
     focuses: ['ranges'],
     faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
@@ -54,6 +56,7 @@ export const RING_KINDS: FaultKinds = {
     },
   },
   'ring member replacement': {
+    needs: ['membership', 'restart'],
     faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
@@ -71,12 +74,14 @@ export const RING_KINDS: FaultKinds = {
     },
   },
   'competing ring changes': {
+    needs: ['membership', 'restart', 'loss'],
     focuses: ['consensus'],
     faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: competingChanges,
   },
   'consensus message loss': {
+    needs: ['loss', 'delay'],
     focuses: ['consensus'],
     faultClass: 'outages',
     appliesTo: ({ spareOwners }) => spareOwners > 0,

@@ -1,5 +1,6 @@
 /** Generated faults and loads that test whether a production cluster keeps serving. */
 
+import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
 import type { Action, FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
@@ -24,6 +25,7 @@ const WRITES = ['put', 'put', 'increment', 'increment', 'delete'] as const;
 const inProduction = ({ isProduction }: FaultTargets) => isProduction;
 
 const slowDisks: FaultKind = {
+  needs: ['slow-disk'],
   timing: 'once',
   appliesTo: inProduction,
   steps: (draw, { id, at }, { nodes, spareTicks, lastTick }) => [
@@ -42,6 +44,7 @@ const slowDisks: FaultKind = {
 };
 
 const distantNode: FaultKind = {
+  needs: ['delay'],
   faultClass: 'delays',
   timing: 'once',
   appliesTo: inProduction,
@@ -55,6 +58,7 @@ const distantNode: FaultKind = {
 };
 
 const clockStepOnMost: FaultKind = {
+  needs: ['clock', 'loss'],
   faultClass: 'clocks',
   timing: 'once',
   // A jump needs a majority of correct clocks.
@@ -64,6 +68,7 @@ const clockStepOnMost: FaultKind = {
 };
 
 const clientDisconnect: FaultKind = {
+  needs: ['load'],
   appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
   steps: (draw, { id, since, at }, { clients, shortTicks }) => {
     const client = oneOf(draw, clients);
@@ -78,6 +83,7 @@ const clientDisconnect: FaultKind = {
 /** The kinds that any run of a production cluster may have. */
 export const SERVING_KINDS: FaultKinds = {
   'graceful stop': {
+    needs: ['restart'],
     faultClass: 'outages',
     appliesTo: inProduction,
     steps: (draw, { id, at, ticks }, { nodes }) => [
@@ -92,15 +98,17 @@ export const SERVING_KINDS: FaultKinds = {
 
 /** A single-fault run has one of these kinds. */
 export const SINGLE_FAULTS: FaultKinds = {
-  'single crash': single((node, ticks) => ({ crash: node, restartAfter: ticks })),
-  'single graceful stop': single((node, ticks) => ({ stop: node, restartAfter: ticks })),
-  'single pause': single((node, ticks) => ({ pause: node, for: ticks })),
+  'single crash': single('restart', (node, ticks) => ({ crash: node, restartAfter: ticks })),
+  'single graceful stop': single('restart', (node, ticks) => ({ stop: node, restartAfter: ticks })),
+  'single pause': single('pause', (node, ticks) => ({ pause: node, for: ticks })),
   'single slow link': {
+    needs: ['delay'],
     timing: 'consecutive',
     steps: (draw, span, { victim, shortTicks }) =>
       slowLinks(span, victim, slowTicksOf(draw, shortTicks)),
   },
   'single slow disk': {
+    needs: ['slow-disk'],
     timing: 'consecutive',
     steps: (draw, { id, at, ticks }, { victim, shortTicks }) => [
       { id, at, disk: { nodes: [victim] }, slowSyncTicks: slowTicksOf(draw, shortTicks) },
@@ -111,6 +119,7 @@ export const SINGLE_FAULTS: FaultKinds = {
   'distant node': distantNode,
   'clock step on most nodes': clockStepOnMost,
   overload: {
+    needs: ['load'],
     timing: 'once',
     steps: (draw, { id, at }, { clients }) => {
       const keys = Array.from({ length: 16 }, (_, i) => `load${i + 1}`);
@@ -123,6 +132,7 @@ export const SINGLE_FAULTS: FaultKinds = {
 /** The loads that a single-fault run may have besides its fault. */
 export const SINGLE_FAULT_LOADS: FaultKinds = {
   'hot key burst': {
+    needs: ['load'],
     timing: 'once',
     conflicts: () => ['overload'],
     steps: (draw, { id, at }, { clients, victim, keyOn }) => {
@@ -147,30 +157,37 @@ export const SINGLE_FAULT_LOADS: FaultKinds = {
 
 /** A liveness run has one of these kinds, on the nodes outside its healthy majority. */
 export const LASTING_FAULTS: FaultKinds = {
-  'lasting crash': lasting((_, { outsiders }) => ({ crash: { nodes: outsiders } })),
-  'lasting pause': lasting((_, { outsiders }) => ({ pause: { nodes: outsiders } })),
-  'lasting partition': lasting((draw, { outsiders, nodes }) => ({
+  'lasting crash': lasting('crash', (_, { outsiders }) => ({ crash: { nodes: outsiders } })),
+  'lasting pause': lasting('pause', (_, { outsiders }) => ({ pause: { nodes: outsiders } })),
+  'lasting partition': lasting('partition', (draw, { outsiders, nodes }) => ({
     partition: someOf(draw, [{ nodes: outsiders }, { nodes }], 2),
     oneWay: draw.below(2) === 0,
   })),
-  'lasting loss': lasting((draw, { outsiders }) => ({
+  'lasting loss': lasting('loss', (draw, { outsiders }) => ({
     link: { loss: oneOf(draw, [0.3, 0.6, 0.9]) },
     [oneOf(draw, ['from', 'to'])]: { nodes: outsiders },
   })),
-  'lasting slow link': lasting((draw, { outsiders, shortTicks }) => ({
+  'lasting slow link': lasting('delay', (draw, { outsiders, shortTicks }) => ({
     link: { delay: { distribution: 'constant', ticks: slowTicksOf(draw, shortTicks) } },
     [oneOf(draw, ['from', 'to'])]: { nodes: outsiders },
   })),
-  'lasting slow disk': lasting((draw, { outsiders, shortTicks }) => ({
+  'lasting slow disk': lasting('slow-disk', (draw, { outsiders, shortTicks }) => ({
     disk: { nodes: outsiders },
     slowSyncTicks: shortTicks * oneOf(draw, [1, 1000]),
   })),
-  'lasting full disk': lasting((_, { outsiders }) => ({ disk: { nodes: outsiders }, full: true })),
+  'lasting full disk': lasting('full-disk', (_, { outsiders }) => ({
+    disk: { nodes: outsiders },
+    full: true,
+  })),
 };
 
 /** Repeats a fault on one node, each time while the clients write a key that it coordinates. */
-function single(actionOf: (node: { nodes: Address[] }, ticks: number) => Action): FaultKind {
+function single(
+  name: FaultKindName,
+  actionOf: (node: { nodes: Address[] }, ticks: number) => Action,
+): FaultKind {
   return {
+    needs: [name],
     timing: 'consecutive',
     steps: (draw, { id, at, ticks }, { victim, clients, keyOn }) => {
       // Few writes per key keep the search for a linearization short.
@@ -191,8 +208,12 @@ function single(actionOf: (node: { nodes: Address[] }, ticks: number) => Action)
 }
 
 /** Starts a fault that never ends. In half of the runs, an operator then removes the node. */
-function lasting(actionOf: (draw: Stream, targets: FaultTargets) => Action): FaultKind {
+function lasting(
+  name: FaultKindName,
+  actionOf: (draw: Stream, targets: FaultTargets) => Action,
+): FaultKind {
   return {
+    needs: [name],
     timing: 'once',
     steps: (draw, { id, at, ticks }, targets) => {
       const { removable, nodes } = targets;

@@ -19,7 +19,7 @@ import {
 import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { skippedChecks } from '../../../search/generate/checks';
-import { coverageLines } from './coverage-report';
+import { coverageLines, describeInjected, injectedKinds } from './coverage-report';
 import { formatJson } from '../../terminal/json';
 import { NO_LOGS } from '../../files/run-directory';
 import {
@@ -79,7 +79,9 @@ export async function printSearch(
   const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
   const results: RunEvaluation['result'][] = [];
   if (short > 0 || isMissed) results.push('short');
-  if (unknown > 0 || missing.length > 0) results.push('unknown');
+  const injected = injectedKinds(coverage);
+  const isVacuous = injected?.length === 0 && short === 0;
+  if (unknown > 0 || missing.length > 0 || isVacuous) results.push('unknown');
   const code = exitCodeOf(results);
   if (isJson) {
     const withCommands = [];
@@ -89,7 +91,9 @@ export async function printSearch(
     const passed = runs - short - unknown;
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
     const groups = { failures: withCommands, undecided: open };
-    printLine(formatJson({ runs, passed, unknown, ...groups, goals, missing, skipped, coverage }));
+    printLine(
+      formatJson({ runs, passed, unknown, ...groups, goals, missing, skipped, injected, coverage }),
+    );
     return code;
   }
   for (const failure of failures.slice(0, PRINTED_MAX))
@@ -112,9 +116,11 @@ export async function printSearch(
       : []),
   ];
   const color = await loadColors();
-  const paint = verdict.length + missing.length > 0 ? color.red : color.green;
+  const paint = code !== 0 ? color.red : color.green;
   const isGood = `${formatAllRuns(runs)} met the expectations.`;
   if (verdict.length === 0) verdict.push(runs === 0 ? 'No run completed.' : isGood);
+  if (injected !== undefined && (injected.length > 0 || isVacuous))
+    verdict.push(describeInjected(injected));
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
 }

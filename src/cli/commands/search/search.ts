@@ -18,7 +18,7 @@ import {
   type SeedRange,
 } from '../../../search/saved-search';
 import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
-import { parseFaultMode } from '../../flags/fault-flags';
+import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
@@ -51,7 +51,7 @@ export const search = command({
 });
 
 /** Flags whose values are stored in a search's result file. */
-const STORED_FLAGS = ['seeds', 'faults', 'beyond', ...PLUGIN_KINDS];
+const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 const JOBS_MAX = 256;
 
@@ -76,6 +76,7 @@ function searchFlags(flags: Argv) {
       type: 'boolean',
       describe: 'Inject random faults that the cluster is configured to tolerate',
     } as const)
+    .option('fault-kinds', FAULT_KINDS_FLAG)
     .option('beyond', {
       type: 'boolean',
       describe: "Like --faults, but also inject faults that exceed the cluster's fault tolerance",

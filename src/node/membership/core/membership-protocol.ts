@@ -1,5 +1,6 @@
 /** The definition of a membership protocol: its messages, parameters, guarantees and factory. */
 
+import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../base/address';
 import type { Host } from '../../host/host';
 import type { Catalog, Message } from '../../base/message';
@@ -30,6 +31,8 @@ export interface Guarantees<Options> {
   mergeTicks?(options: Options, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossStood?: number;
+  /** The faults that `search --faults` injects. Default: all kinds. */
+  readonly tolerates?: readonly FaultKindName[];
 }
 
 /** Former name of `Guarantees`, kept as an alias. */

@@ -47,11 +47,33 @@ test('the report names undecided checks, skipped checks and what was never reach
     )!;
   expect((await runCliCommand(a.here, replay)).code).toBe(3);
   expect(stdout).toContain('Not checked under generated faults: noFalseRemovals\n');
-  expect(stdout).toMatch(/^Faults that the scenario ruled out in every run: [^:]*clone/m);
+  expect(stdout).toMatch(/^Faults that the scenario ruled out in every run: [^:]*power-failure/m);
   const few = await runCli(a.here, ...args.slice(0, -1), '1');
   expect(few.stdout).toMatch(/^Faults that never took effect: [^:]*duplicates/m);
   expect(few.stdout).toMatch(/^Events that never occurred: .*suspected/m);
   expect(few.stdout).not.toMatch(/groupStarted/);
+});
+
+test('--fault-kinds selects the faults, also when the search is saved and replayed', async () => {
+  a.here.write('small.yaml', SMALL);
+  const flags = ['--seeds', '3', '--fault-kinds', 'pause, loss', '--out', 'named.json'];
+  const verdict = /Faults: loss, pause\. Rerun: .* --fault-kinds loss,pause$/;
+  expect((await runCli(a.here, 'search', 'small.yaml', ...flags)).lastLine).toMatch(verdict);
+  expect((await runCli(a.here, 'search', '--merge', 'named.json')).lastLine).toMatch(verdict);
+});
+
+test('a search that injects nothing is undecided', async () => {
+  a.here.write('small.yaml', SMALL);
+  const { code, lastLine } = await runCli(
+    a.here,
+    'search',
+    'small.yaml',
+    '--seeds',
+    '2',
+    '--fault-kinds',
+    'load',
+  );
+  expect([code, lastLine]).toEqual([3, expect.stringContaining('it injected no fault')]);
 });
 
 describe('a result file of format version 1', () => {
@@ -116,6 +138,7 @@ test.each([
     'run testcases/read.conf --faults',
     '--faults: this flag can be used only with a .yaml scenario',
   ],
+  ['run testcases/loss.yaml --fault-kinds crashes', 'unknown fault kind "crashes"'],
   ['view --beyond', '--beyond: this flag can be used only with a .yaml scenario'],
   ['run testcases/loss.yaml --faults --seeds 1..2', '--seeds and --faults'],
 ])('%s is rejected', async (command, why) => {
