@@ -9,6 +9,7 @@ import { siblingFieldsOf } from '../../node/messages/store-events';
 import { isAtomicOperation, type OperationResponse } from '../../node/messages/store-messages';
 import { describeRequest } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';
+import { isCancellation } from '../../node/messages/client-messages';
 
 type CommandInput = Extract<NodeInput, { readonly kind: 'command' }>;
 
@@ -53,6 +54,7 @@ function libraryAttemptOf(step: CommandArgument<'library'>, wall: number): Attem
     case 'clientRead':
       return { ...common, operation: 'read' };
     case 'clientPrepare': {
+      if (isCancellation(step)) return undefined;
       const operation = step.operation === 'change' ? 'update' : step.operation;
       return { ...common, operation, isPrepare: true };
     }
