@@ -9,10 +9,18 @@
  */
 export const ACTIVE_CALLS_MAX = 192;
 const ACTIVE_BYTES_MAX = 4 * 1024 * 1024;
-/** A call starts only if this share of its time limit is left. */
-const RESERVE_SHARE = 1 / 4;
+/**
+ * The limit on calls falls by one for each call that runs for more than this share of its time limit,
+ * and rises by one for each other call. On a slow cluster, the excess then waits here, where it can
+ * be shed.
+ */
+const RUN_SHARE_MAX = 1 / 5;
+const ACTIVE_CALLS_MIN = 16;
+/** A call starts only if twice the usual duration is left, within these shares of its time limit. */
+const RESERVE_SHARE_MIN = 1 / 10;
+const RESERVE_SHARE_MAX = 1 / 2;
 /** A call is rejected on arrival if it would probably wait for this share of its time limit. */
-const WAIT_SHARE_MAX = 1 / 2;
+const WAIT_SHARE_MAX = 1 / 3;
 /** That prediction is trusted once the queue has been observed for this share of the time limit. */
 const OBSERVED_SHARE_MIN = 1 / 4;
 
@@ -35,7 +43,8 @@ interface Arrival {
 }
 
 export class CallQueue<Call extends QueuedCall> {
-  private readonly active = new Set<Call>();
+  /** When each call in progress started. */
+  private readonly active = new Map<Call, number>();
   private readonly waiting = new Map<Call, Arrival>();
   /** Yields the waiting calls in order. It must not be advanced past the last one. */
   private readonly cursor = this.waiting.entries();
@@ -43,6 +52,9 @@ export class CallQueue<Call extends QueuedCall> {
   private head: readonly [Call, Arrival] | undefined;
   private activeBytes = 0;
   private started = 0;
+  private limit = ACTIVE_CALLS_MAX;
+  /** A moving average of the time from the start of a call to its end. */
+  private runTicks = 0;
 
   constructor(private readonly listener: CallQueueListener<Call>) {}
 
@@ -51,36 +63,48 @@ export class CallQueue<Call extends QueuedCall> {
   }
 
   add(call: Call): void {
-    if (this.hasRoom) {
-      this.start(call);
-      return;
-    }
     const at = this.listener.now();
-    if (this.wouldWaitTooLong(call, at)) this.listener.shed(call);
+    if (this.hasRoom) this.start(call, at);
+    else if (this.wouldWaitTooLong(call, at)) this.listener.shed(call);
     else this.waiting.set(call, { at, started: this.started });
   }
 
   /** Removes a call that has ended, and starts waiting calls in its place. */
   remove(call: Call): void {
-    if (this.active.delete(call)) this.activeBytes -= call.bytes;
+    const now = this.listener.now();
+    if (this.active.has(call)) this.finish(call, now);
     else this.waiting.delete(call);
     while (this.waiting.size > 0 && this.hasRoom) {
       const [next, { at }] = this.oldest();
       this.waiting.delete(next);
-      if (this.listener.now() - at <= next.timeoutTicks * (1 - RESERVE_SHARE)) this.start(next);
+      if (at + next.timeoutTicks - now >= this.reserveFor(next)) this.start(next, now);
       else this.listener.shed(next);
     }
   }
 
   private get hasRoom(): boolean {
-    return this.active.size < ACTIVE_CALLS_MAX && this.activeBytes < ACTIVE_BYTES_MAX;
+    return this.active.size < this.limit && this.activeBytes < ACTIVE_BYTES_MAX;
   }
 
-  private start(call: Call): void {
-    this.active.add(call);
+  private start(call: Call, now: number): void {
+    this.active.set(call, now);
     this.activeBytes += call.bytes;
     this.started++;
     this.listener.start(call);
+  }
+
+  private finish(call: Call, now: number): void {
+    const ticks = now - this.active.get(call)!;
+    this.active.delete(call);
+    this.activeBytes -= call.bytes;
+    this.runTicks += (ticks - this.runTicks) / 8;
+    const limit = this.limit + (ticks > call.timeoutTicks * RUN_SHARE_MAX ? -1 : 1);
+    this.limit = Math.min(Math.max(limit, ACTIVE_CALLS_MIN), ACTIVE_CALLS_MAX);
+  }
+
+  private reserveFor({ timeoutTicks }: Call): number {
+    const wanted = Math.max(2 * this.runTicks, timeoutTicks * RESERVE_SHARE_MIN);
+    return Math.min(wanted, timeoutTicks * RESERVE_SHARE_MAX);
   }
 
   /**
@@ -88,7 +112,7 @@ export class CallQueue<Call extends QueuedCall> {
    * queue accepts every call, because it can empty at once when a failover completes.
    */
   private wouldWaitTooLong({ timeoutTicks }: Call, now: number): boolean {
-    if (this.waiting.size < ACTIVE_CALLS_MAX) return false;
+    if (this.waiting.size < this.limit) return false;
     const [, { at, started }] = this.oldest();
     if (now - at < timeoutTicks * OBSERVED_SHARE_MIN) return false;
     const rate = (this.started - started) / (now - at);
