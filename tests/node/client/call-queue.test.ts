@@ -49,7 +49,11 @@ test.each([1, 4, 20])(
   'at four times a capacity of one call in %i ms, goodput stays high and the excess fails at once',
   (interval) => {
     const serves = (tick: number) => tick % interval === 0;
-    const { ok, shed } = offer({ timeoutTicks: 2_000, serves, load: (tick) => 4 * Number(serves(tick)) });
+    const { ok, shed } = offer({
+      timeoutTicks: 2_000,
+      serves,
+      load: (tick) => 4 * Number(serves(tick)),
+    });
     expect(ok.length / (30_000 / interval)).toBeGreaterThan(0.85);
     expect(shed.filter((ticks) => ticks === 0).length / shed.length).toBeGreaterThan(0.85);
   },
