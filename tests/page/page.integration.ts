@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runCli } from '../support/run-cli';
-import { tempDirectoryPerTest } from '../support/cli-program';
+import { SHORT, tempDirectoryPerTest } from '../support/cli-program';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = tempDirectoryPerTest();
@@ -71,7 +71,7 @@ describeInBrowser('the viewer in a browser', () => {
   });
 
   test('explains a clicked course test', async () => {
-    a.here.write('short.conf', 'MAX_NNB: 5\nCRUD_TEST: READ\n');
+    a.here.write('short.conf', SHORT);
     await open('short.conf');
     const panel = tab.page.locator('.failure-panel');
     expect(await panel.innerText()).toMatch(/^T3 part 2 failed\s+This test verifies that re-repl/);
@@ -83,8 +83,11 @@ describeInBrowser('the viewer in a browser', () => {
     const source = readFileSync('examples/raft-store.ts', 'utf8');
     const elected = /^.*kind: 'elected'.*$/m.exec(source)![0];
     a.here.write('mine.ts', source.replace(elected, `${elected}\nthrow new Error('oops');`));
-    await open(resolve('examples/raft.yaml'), '--store', 'mine.ts');
+    // Jest replaces the source maps of its own process, so this test needs the real program.
+    a.here.run('view', resolve('examples/raft.yaml'), '--store', 'mine.ts', '--no-open');
     const { page } = tab;
+    await page.goto(pathToFileURL(a.here.at('raft.run.html')).href);
+    await page.locator('.shown').waitFor();
     expect(await page.locator('.verdict').textContent()).toBe('The run stopped with an exception.');
     expect(await page.locator('.source').textContent()).toMatch(/^> +\d+ +throw new Error/m);
     await page.locator('.failure-panel .store-states', { hasText: 'commitIndex' }).waitFor();

@@ -14,13 +14,14 @@ const STATES: Readonly<Record<string, readonly (string | undefined)[]>> = {
   paused: ['paused'],
 };
 const LIFECYCLE = ['started', 'crashed', 'stopped', 'paused', 'resumed'];
+/** The kinds of event that each verb may cite. */
 const VERBS: Readonly<Record<string, string>> = {
   crashed: 'crashed',
   'lost power': 'crashed',
   'was paused': 'paused',
   'were paused': 'paused',
   suspected: 'suspected',
-  removed: 'removed',
+  removed: 'removed|left',
 };
 
 /** Returns the faults of the explanations of a failed check. It is empty if they are sound. */
@@ -67,7 +68,7 @@ function wrongCitations(text: string, history: History, scenario: Scenario): str
     const isRight =
       event !== undefined &&
       timeOf(event.time, scenario) === time &&
-      (verb === undefined || event.kind.toLowerCase().endsWith(VERBS[verb]!));
+      (verb === undefined || new RegExp(VERBS[verb]!, 'i').test(event.kind));
     return isRight ? [] : `wrong citation: ${citation}`;
   });
 }

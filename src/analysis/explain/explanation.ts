@@ -40,6 +40,9 @@ const DRAWN_MAX = 40;
 /** Events that do not depend on the state of the ring or the store. */
 const MEMBERSHIP_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain', 'removed', 'left'];
 
+/** Events that depend on every node, unless they concern one key. */
+const CLUSTER_KINDS = ['command', 'ringChanged', 'moveRefused', 'scanned'];
+
 /** What an explanation covers besides the event itself. */
 export interface Scope {
   /** ID of the event that ends the replay; by default, the event being explained. */
@@ -85,11 +88,15 @@ export class Explanation {
     const { chain, lines } = this.chainOf(analysis, context);
     const causes = chain.slice(0, DRAWN_MAX).flatMap((id) => trace.causes.get(id) ?? []);
     const nodes = this.nodesOf(analysis, causes);
-    const since = this.startOf(analysis);
+    const since = this.startOf(analysis, causes);
     const isMembership = MEMBERSHIP_KINDS.includes(event.kind);
     // A custom store may keep a key on any node.
+    const isClusterWide =
+      scenario.cluster.customStore === undefined
+        ? key === undefined && CLUSTER_KINDS.includes(event.kind)
+        : !isMembership;
     const involved =
-      scenario.cluster.customStore !== undefined && !isMembership
+      isClusterWide
         ? undefined
         : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
     const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
@@ -127,12 +134,13 @@ export class Explanation {
   }
 
   /** Returns the tick at which the interval that the explanation covers begins. */
-  private startOf({ marks, start }: EventAnalysis): number {
+  private startOf({ marks, start }: EventAnalysis, causes: readonly SimulationEvent[]): number {
     // A mark that is always shown can be an old fault, which should not stretch the interval.
     const times = marks.flatMap(({ time, weight, message }) => {
       return message?.sentAt ?? (weight < 4 ? time : []);
     });
-    const events = [this.event, ...(this.scope.earlier ?? []), ...(start ? [start] : [])];
+    const first = start ?? (marks.length > 0 ? undefined : causes.find(({ kind }) => kind === 'command'));
+    const events = [this.event, ...(this.scope.earlier ?? []), ...(first ? [first] : [])];
     return [...times, ...events.map(({ time }) => time)].reduce((a, b) => Math.min(a, b));
   }
 
@@ -328,6 +336,8 @@ function textOf(event: SimulationEvent, sign: string): string {
       return event.ending === undefined ? sign : 'END';
     case 'answered':
       return `=${event.outcome}`;
+    case 'command':
+      return sign;
     case 'storeEvent':
       return event.name;
     case 'hinted':

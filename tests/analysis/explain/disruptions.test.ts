@@ -1,6 +1,9 @@
 /** Explanations name the restarts, pauses, delays and retries that the history shows. */
 
-import { explanationOf } from '../../support/explained-runs';
+import { cluster } from 'ringsim';
+import raft from '../../../examples/raft-store';
+import { auditCheck } from '../../support/audit-explanation';
+import { explainedCheck, explanationOf, unwrap } from '../../support/explained-runs';
 
 test('a paused replacement is not called down, and the node that it replaces is not blamed', () => {
   const text = explanationOf(
@@ -44,6 +47,20 @@ expect: [linearizable]`,
       'n1, n2 and n3 crashed at 4 s (step "all") and restarted at 5 s with an empty disk. ' +
       'The step "hold" held 1 message (replicaRequest) for up to 1.001 s.',
   );
+});
+
+test("a violated invariant lists the store's events and the restart between them", () => {
+  const firstTermOnly = (nodes: ReadonlyMap<string, { term: number; isLeader: boolean }>) =>
+    [...nodes.values()].every(({ term, isLeader }) => term < 2 || !isLeader);
+  const store = { ...raft, invariants: { firstTermOnly } };
+  const scenario = cluster({ nodes: 3, duration: '4s', replication: {} }, { store })
+    .at('2s')
+    .crash({ nodeOf: 'elected', restartAfter: '50ms' })
+    .build();
+  expect(unwrap(explainedCheck(scenario, '1', 'invariants')[0]!.lines)).toMatch(
+    /violated the invariant firstTermOnly.*recorded elected \(term 1\).*n\d crashed at 2 s .* restarted at 2.05 s/s,
+  );
+  expect(auditCheck(scenario, '1', 'invariants')).toEqual([]);
 });
 
 const LATE_HEARTBEATS = `duration: 120s

@@ -4,6 +4,7 @@ import { Expectations } from '../../../src/analysis/checks/expectations';
 import { runScenario } from '../../../src/experiment/application';
 import { ANOMALIES } from '../../support/anomalies';
 import { auditCheck } from '../../support/audit-explanation';
+import { explanationOf } from '../../support/explained-runs';
 import { scenarioOf } from '../../support/yaml-files';
 
 function auditFailures(yaml: string, seed: string): { checks: string[]; faults: string[] } {
@@ -61,8 +62,9 @@ test('a ring change that never finishes', () => {
 cluster: { nodes: 5, ring: { policy: operator }, replication: { n: 3 } }
 faults:
   - { at: 5s, removeOwner: n4 }
-  - { when: ringChanged, from: 5s, pause: [n1, n2, n5] }
+  - { at: 4s, pause: [n3, n4, n5] }
 expect: [{ ringChangesFinish: { within: 1s } }]
 `;
   expect(auditFailures(yaml, '1')).toEqual({ checks: ['ringChangesFinish'], faults: [] });
+  expect(explanationOf(yaml, 'ringChangesFinish')).toContain('n3, n4 and n5 were paused at 4 s');
 });

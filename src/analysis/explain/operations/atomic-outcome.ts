@@ -12,8 +12,9 @@ import type { Reason } from '../../../node/messages/store-messages';
 import type { Version } from '../../../node/data/record';
 import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
+import { joinWithAnd } from '../format/join-with-and';
 import { describeConditions } from '../format/node-condition';
-import { describeFate, faultMarksOf, marksOf } from '../network/message-fates';
+import { describeFate, describeFateCause, faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
@@ -39,17 +40,21 @@ const LABELS: Readonly<Record<string, string>> = {
   copied: 'stored',
   roundEnded: 'round ends',
 };
-const CAUSES: Readonly<Partial<Record<Reason, string>>> = {
+/** What each reason means. A reason is the node's own claim, so the report attributes it. */
+const MEANINGS: Readonly<Partial<Record<Reason, string>>> = {
+  'no quorum': 'it had no result in time',
+  stale: 'it could not tell whether an earlier attempt had taken effect',
+  'clock skew': 'a node did not trust its clock',
+  'clock ahead': "a timestamp was too far ahead of the replicas' clocks",
+  full: 'the disks of too many replicas were full',
+  'out of memory': 'a replica was at its memory limit',
+  'upgrade pending': 'not every node was known to support atomic operations yet',
+};
+/** The reasons that are results of the operation rather than failures to execute it. */
+const RESULTS: Readonly<Partial<Record<Reason, string>>> = {
   'no such key': 'The key had no value when the operation took effect.',
   exists: 'The key had a value when the operation took effect.',
   'not an integer': 'The value or the sum was not a 64-bit integer.',
-  'no quorum': "A majority of the key's replicas did not respond in time.",
-  stale: 'A newer write replaced the evidence of whether an earlier attempt had taken effect.',
-  'clock skew': 'A node did not trust its clock.',
-  'clock ahead': "The operation's timestamp was too far ahead of the replicas' clocks.",
-  full: 'The disks of too many replicas were full.',
-  'out of memory': 'A replica was at its memory limit.',
-  'upgrade pending': 'Not every node was known to support atomic operations yet.',
 };
 
 export class AtomicOutcomeExplainer implements Explainer {
@@ -132,6 +137,8 @@ export class AtomicOutcomeExplainer implements Explainer {
 
   private details(context: ExplainContext): string[] {
     if (this.event.reason === 'no such key') return this.values.describe(this.event.time, context);
+    if (this.event.outcome === 'unknown' || this.event.reason in MEANINGS)
+      return this.describeObstacles(context);
     const text = describeChange((this.event as AnsweredEvent).change ?? {});
     return text === '' ? [] : [`The operation ${text}.`];
   }
@@ -140,14 +147,14 @@ export class AtomicOutcomeExplainer implements Explainer {
     const { event, end } = this;
     if (event.reason === 'mismatch')
       return `The key did not have the expected value${this.expected} when the operation took effect.`;
-    if (event.reason !== '') return CAUSES[event.reason] ?? '';
+    if (event.reason !== '') {
+      const meaning = MEANINGS[event.reason];
+      const reported = `The node reported "${event.reason}"${meaning === undefined ? '' : `: ${meaning}`}.`;
+      return RESULTS[event.reason] ?? reported;
+    }
     if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
-    const isHeard = ({ fate, from, to }: TrackedMessage) =>
-      fate === 'arrived' && !isClientName(from) && !isClientName(to);
-    const repliers = new Set(
-      [...this.messages.all.values()].filter(isHeard).map(({ from }) => from),
-    );
+    const repliers = this.nodesHeardFrom();
     if (2 * repliers.size <= replicas)
       return `The history shows messages about the key from only ${repliers.size} node${repliers.size === 1 ? '' : 's'}, and the key has ${replicas} replicas.`;
     if (event.operation === 'read') return 'A majority of the replicas answered the read.';
@@ -156,10 +163,40 @@ export class AtomicOutcomeExplainer implements Explainer {
       : 'A majority of the replicas promised a round of consensus and stored its result.';
   }
 
+  /** The nodes whose messages about the key reached a node. */
+  private nodesHeardFrom(): Set<string> {
+    const isHeard = ({ fate, from, to }: TrackedMessage) =>
+      fate === 'arrived' && !isClientName(from) && !isClientName(to);
+    return new Set([...this.messages.all.values()].filter(isHeard).map(({ from }) => from));
+  }
+
+  /** Describes what stood in the way: failed rounds, silent nodes and undelivered messages. */
+  private describeObstacles(context: ExplainContext): string[] {
+    const failed = this.steps.flatMap((step) => {
+      return step.kind === 'roundEnded' && step.reason !== '' ? step : [];
+    });
+    const coordinators = joinWithAnd([...new Set(failed.map(({ node }) => node))].sort());
+    const reasons = joinWithAnd([...new Set(failed.map(({ reason }) => reason))]);
+    const rounds = `${failed.length} round${failed.length === 1 ? '' : 's'} of consensus on the key`;
+    const heard = this.nodesHeardFrom();
+    const messages = [...this.messages.all.values()];
+    const silent = [...new Set(messages.map(({ to }) => to))].filter((node) => {
+      return !heard.has(node) && !isClientName(node) && node !== this.event.node;
+    });
+    const undelivered = messages.filter(({ fate }) => fate !== 'arrived');
+    const blocked = undelivered.filter((message) => describeFateCause(message, context) !== '');
+    const types = joinWithAnd([...new Set(blocked.map(({ type }) => type))]);
+    return [
+      ...(failed.length === 0 ? [] : [`Meanwhile, ${rounds} failed on ${coordinators} (${reasons}).`]),
+      ...(silent.length === 0 ? [] : [`No node heard from ${joinWithAnd(silent.sort())} about the key.`]),
+      ...(blocked.length === 0 ? [] : [`Messages that did not arrive (${types}): ${summarizeFates(blocked, context)}.`]),
+    ];
+  }
+
   private progress(): string {
     if (this.end !== undefined) return 'The operation had ended, but its response did not arrive.';
     return this.isInvoked
-      ? "The operation was still waiting for the key's coordinator or a majority of its replicas."
+      ? 'A node had started the operation but had not finished it.'
       : 'No node had started to execute the request.';
   }
 }
