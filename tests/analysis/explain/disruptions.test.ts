@@ -1,7 +1,8 @@
 /** Explanations name the restarts, pauses, delays and retries that the history shows. */
 
-import { cluster } from 'ringsim';
 import raft from '../../../examples/raft-store';
+import { createPlugins } from '../../../src/scenario/builder/plugins';
+import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
 import { explainedCheck, explanationOf, unwrap } from '../../support/explained-runs';
 
@@ -53,10 +54,11 @@ test("a violated invariant lists the store's events and the restart between them
   const firstTermOnly = (nodes: ReadonlyMap<string, { term: number; isLeader: boolean }>) =>
     [...nodes.values()].every(({ term, isLeader }) => term < 2 || !isLeader);
   const store = { ...raft, invariants: { firstTermOnly } };
-  const scenario = cluster({ nodes: 3, duration: '4s', replication: {} }, { store })
-    .at('2s')
-    .crash({ nodeOf: 'elected', restartAfter: '50ms' })
-    .build();
+  const yaml = `duration: 4s
+cluster: { nodes: 3, replication: {} }
+faults: [{ at: 2s, crash: { nodeOf: elected, restartAfter: 50ms } }]`;
+  const plugins = createPlugins({ store });
+  const scenario = readYaml('x.yaml', Buffer.from(yaml), [], plugins).scenarioFor('1');
   expect(unwrap(explainedCheck(scenario, '1', 'invariants')[0]!.lines)).toMatch(
     /violated the invariant firstTermOnly.*recorded elected \(term 1\).*n\d crashed at 2 s .* restarted at 2.05 s/s,
   );
