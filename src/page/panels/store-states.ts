@@ -5,7 +5,7 @@ import { element } from '../ui/dom';
 import type { NodeStateResponse } from '../worker/protocol';
 import { formatInline } from './node-state-tree';
 
-const ROWS_MAX = 6;
+const ROWS_MAX = 7;
 
 /** Formats a list of records, such as a log, by its length and its newest entry. */
 function formatField(value: unknown): string {

@@ -14,7 +14,7 @@ import { buildSequence } from './sequence';
 /** Number of events replayed before checking whether a pass has seen enough. */
 const SLICE_EVENTS = 20_000;
 /** The rows of a sequence diagram that fit on the first screen, with and without a state table. */
-const ROWS_MAX = { builtIn: 22, customStore: 17 };
+const ROWS_MAX = { builtIn: 22, customStore: 16 };
 const ORDER = ['short', 'unknown', 'good'];
 /** Sections that the first screen shows. The others are in the complete report. */
 const LEADING_SECTIONS = /^(Why |Disruptions |Active faults|Source of |Latest events of the store)/;

@@ -21,6 +21,7 @@ import type {
 import { isOperationBoundary, labelOfEvent, labelOfMessage, toneOf } from './sequence-labels';
 
 const LANES_MAX = 7;
+const CLIENTS_MAX = 2;
 /** Maximum number of messages considered. Rows are limited further. */
 const MESSAGES_MAX = 300;
 /** Routine messages are added only until the diagram has this many rows. */
@@ -60,10 +61,13 @@ export interface SequenceSource {
 }
 
 export function buildSequence(source: SequenceSource, rowsMax: number): Sequence {
-  const { picture, findings, plan } = source;
+  const { history, picture, findings, plan } = source;
   const outages = findings.disruptions.outages.slice(-DISRUPTIONS_MAX);
   const candidates = new Set([...picture.nodes, ...outages.map(({ start }) => start.node!)]);
-  const nodes = [...candidates].slice(0, LANES_MAX);
+  const cited = [findings.event, ...findings.keyEvents].map((id) => history.at(id - 1)!.node ?? '');
+  const clients = [...new Set([...cited, ...candidates])].filter((name) => name.startsWith('c'));
+  const bystanders = clients.slice(CLIENTS_MAX);
+  const nodes = [...candidates].filter((name) => !bystanders.includes(name)).slice(0, LANES_MAX);
   const all = mergeRepeats(new StepFinder(source, nodes).steps());
   const routine = all.filter(({ priority }) => priority < PRIORITY.note).length;
   const count = Math.min(rowsMax, Math.max(all.length - routine, ROUTINE_ROWS));
@@ -107,7 +111,8 @@ class StepFinder {
     private readonly nodes: readonly string[],
   ) {
     const { event, last, since, keyEvents } = source.findings;
-    const marks = source.picture.marks.filter(({ message }) => {
+    const triggers = keyEvents.flatMap((id) => this.triggerOf(id));
+    const marks = [...triggers, ...source.picture.marks].filter(({ message }) => {
       // The causes of an old event, such as a removal, say nothing about a state at the end.
       if (message === undefined || (last !== event && message.fateAt < since)) return false;
       return nodes.includes(message.from) && nodes.includes(message.to);
@@ -128,6 +133,16 @@ class StepFinder {
     if (this.failure === undefined) this.addVerdict();
     else this.addNote(this.eventOf(this.failure), PRIORITY.failure);
     return [...this.found.values()].sort((a, b) => a.id - b.id);
+  }
+
+  /** Returns the message, if any, in response to which a custom store recorded an event. */
+  private triggerOf(id: number): DiagramMark[] {
+    const { kind, cause } = this.eventOf(id);
+    const arrival = kind === 'storeEvent' && cause > 0 ? this.eventOf(cause) : undefined;
+    if (arrival?.kind !== 'delivered') return [];
+    const { node: to, from, time, cause: sent } = arrival;
+    const message = { id: sent, from, to, sentAt: this.eventOf(sent).time, fateAt: time };
+    return [{ time, node: to, text: '', weight: 2, message: { ...message, fate: 'arrived' } }];
   }
 
   /** Adds the messages, the operations that sent them, and what their receivers did with them. */

@@ -10,6 +10,7 @@ import type { EventView } from '../../../node/base/events';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
+import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf } from '../format/times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { describeStuckRingChange } from '../operations/cluster-state';
@@ -57,10 +58,12 @@ export class KeyStory implements Explainer {
     const why = [
       ...(key === undefined ? describeStuckRingChange(context) : []),
       ...(cited.length === 0 ? [] : [`Earlier, ${cited.join('; ')}.`]),
-      ...losses.map(
-        (loss) =>
-          `${loss.node} had ${quoteValue(key)} but ${loss.how} at ${eventTimeOf(loss, context)}.`,
-      ),
+      ...[...new Set(losses.map(({ how }) => how))].map((how) => {
+        const alike = losses.filter((loss) => loss.how === how);
+        const nodes = joinWithAnd([...new Set(alike.map(({ node }) => node))]);
+        const when = `${alike.length > 1 ? 'first ' : ''}at ${eventTimeOf(alike[0]!, context)}`;
+        return `${nodes} had ${quoteValue(key)} but ${how}, ${when}.`;
+      }),
     ];
     const lines = changes.map((change) => `${describeEventWithTime(change, context)}.`);
     const events = [...earlier, ...losses];

@@ -40,10 +40,10 @@ const LABELS: Readonly<Record<string, string>> = {
   copied: 'stored',
   roundEnded: 'round ends',
 };
-/** What each reason means. A reason is the node's own claim, so the report attributes it. */
+/** What each reason means. A reason is the system's own claim, so the report only quotes it. */
 const MEANINGS: Readonly<Partial<Record<Reason, string>>> = {
-  'no quorum': 'it had no result in time',
-  stale: 'it could not tell whether an earlier attempt had taken effect',
+  'no quorum': 'there was no result in time',
+  stale: 'it was not known whether an earlier attempt had taken effect',
   'clock skew': 'a node did not trust its clock',
   'clock ahead': "a timestamp was too far ahead of the replicas' clocks",
   full: 'the disks of too many replicas were full',
@@ -149,7 +149,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       return `The key did not have the expected value${this.expected} when the operation took effect.`;
     if (event.reason !== '') {
       const meaning = MEANINGS[event.reason];
-      const reported = `The node reported "${event.reason}"${meaning === undefined ? '' : `: ${meaning}`}.`;
+      const reported = `The reported reason was "${event.reason}"${meaning === undefined ? '' : `: ${meaning}`}.`;
       return RESULTS[event.reason] ?? reported;
     }
     if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
