@@ -52,7 +52,9 @@ workload: { operations: [{ at: 7s, operation: increment, key: k, value: "1", coo
   );
   const end = [...simulation(scenario).finish().events].find(({ kind }) => kind === 'completed')!;
   const text = unwrap(explained(scenario, '1', end.id));
-  expect(text).toMatch(/The reported reason was "no quorum".* did not arrive \(keyAccept\): all lost/);
+  expect(text).toMatch(
+    /The reported reason was "no quorum".* did not arrive \(keyAccept\): all lost/,
+  );
   expect(text).toMatch(/proposed 1 change of "k".*keyAccept to n\d was lost/s);
 });
 

@@ -95,10 +95,9 @@ export class Explanation {
       scenario.cluster.customStore === undefined
         ? key === undefined && CLUSTER_KINDS.includes(event.kind)
         : !isMembership;
-    const involved =
-      isClusterWide
-        ? undefined
-        : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
+    const involved = isClusterWide
+      ? undefined
+      : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
     const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
     const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
@@ -139,7 +138,8 @@ export class Explanation {
     const times = marks.flatMap(({ time, weight, message }) => {
       return message?.sentAt ?? (weight < 4 ? time : []);
     });
-    const first = start ?? (marks.length > 0 ? undefined : causes.find(({ kind }) => kind === 'command'));
+    const first =
+      start ?? (marks.length > 0 ? undefined : causes.find(({ kind }) => kind === 'command'));
     const events = [this.event, ...(this.scope.earlier ?? []), ...(first ? [first] : [])];
     return [...times, ...events.map(({ time }) => time)].reduce((a, b) => Math.min(a, b));
   }

@@ -14,7 +14,13 @@ import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
 import { describeConditions } from '../format/node-condition';
-import { describeFate, describeFateCause, faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
+import {
+  describeFate,
+  describeFateCause,
+  faultMarksOf,
+  marksOf,
+  summarizeFates,
+} from '../network/message-fates';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
@@ -187,9 +193,15 @@ export class AtomicOutcomeExplainer implements Explainer {
     const blocked = undelivered.filter((message) => describeFateCause(message, context) !== '');
     const types = joinWithAnd([...new Set(blocked.map(({ type }) => type))]);
     return [
-      ...(failed.length === 0 ? [] : [`Meanwhile, ${rounds} failed on ${coordinators} (${reasons}).`]),
-      ...(silent.length === 0 ? [] : [`No node heard from ${joinWithAnd(silent.sort())} about the key.`]),
-      ...(blocked.length === 0 ? [] : [`Messages that did not arrive (${types}): ${summarizeFates(blocked, context)}.`]),
+      ...(failed.length === 0
+        ? []
+        : [`Meanwhile, ${rounds} failed on ${coordinators} (${reasons}).`]),
+      ...(silent.length === 0
+        ? []
+        : [`No node heard from ${joinWithAnd(silent.sort())} about the key.`]),
+      ...(blocked.length === 0
+        ? []
+        : [`Messages that did not arrive (${types}): ${summarizeFates(blocked, context)}.`]),
     ];
   }
 
