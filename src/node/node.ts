@@ -48,7 +48,7 @@ export interface NodeStatus {
 
 export interface NodeOptions extends Pick<
   StoreDependencies,
-  'isConnected' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
+  'isConnected' | 'isCurrent' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
 > {
   readonly membership: MembershipOptions;
   /**
@@ -141,6 +141,7 @@ export class Node implements Program {
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
         isConnected: options.isConnected,
+        isCurrent: options.isCurrent,
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,

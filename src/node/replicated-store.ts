@@ -22,6 +22,7 @@ import type { RingVersion } from './ring/ring-version';
 import { Store, type StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
+import { RoundTime } from './requests/round-time';
 
 const DELAY: TimerKind = { name: 'requestTimer', layer: 'store' };
 const SWEEPS_PER_TIMEOUT = 20;
@@ -63,7 +64,7 @@ export class ReplicatedStore {
       hints?.onMissed.bind(hints),
     );
     const isReachable = (node: Address) =>
-      view.isUp(node) && (dependencies.isConnected?.(node) ?? true);
+      node === host.self || (view.isUp(node) && (dependencies.isConnected?.(node) ?? true));
     this.store = store;
     this.calls = calls;
     this.delayed = new DelayedActions(host, DELAY);
@@ -79,6 +80,8 @@ export class ReplicatedStore {
       writeBack,
       isReachable,
       isStopping: (node) => dependencies.isStopping?.(node) ?? false,
+      isCurrent: (node) => node === host.self || (dependencies.isCurrent?.(node) ?? true),
+      roundTime: new RoundTime(host, options.operationTimeoutTicks),
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
       nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),

@@ -30,6 +30,7 @@ const profile = contact.extend({
   storageId: count,
   settings,
   supportsAtomic: z.boolean().optional(),
+  protocol: count.optional(),
   expects: count.optional(),
   member: z
     .object({

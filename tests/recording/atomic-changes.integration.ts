@@ -4,7 +4,7 @@ import '../../src/jest';
 import type { ClientReply } from '../../src/node/messages/client-messages';
 import * as batch from '../../src/node/requests/linearizable/batch';
 import { type Change, changeOf } from '../../src/node/data/change';
-import { NO_VERSION } from '../../src/node/data/record';
+import type { KeyState } from '../../src/node/requests/linearizable/key-state';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { RecordedCluster, type RecordedClusterOptions } from '../support/recorded-cluster';
@@ -37,13 +37,14 @@ async function check() {
   return (JSON.parse(stdout) as { recordings: object }).recordings;
 }
 
-/** Changes the promises from which each round of consensus starts. */
-function alterPromises(alter: (promise: batch.BatchInput['promises'][0]) => object): void {
+/** Changes the state from which each round of consensus starts. */
+function alterState(changed: Partial<KeyState>): void {
   const { applyBatch } = batch;
-  jest.spyOn(batch, 'applyBatch').mockImplementation((input) => {
-    const promises = input.promises.map((promise) => ({ ...promise, ...alter(promise) }));
-    return applyBatch({ ...input, promises, held: undefined });
-  });
+  jest
+    .spyOn(batch, 'applyBatch')
+    .mockImplementation((input) =>
+      applyBatch({ ...input, state: Object.assign(input.state, changed) }),
+    );
 }
 
 test('every kind of change is an operation with the values that it found and left', async () => {
@@ -125,7 +126,7 @@ test('explain says why a key had no value, and labels internal reads', async () 
 test('check finds a lost update', async () => {
   const cluster = atomicCluster();
   change(cluster, 0, INCREMENT);
-  alterPromises(() => ({ record: undefined }));
+  alterState({ record: undefined });
   change(cluster, 1, INCREMENT);
   cluster.save(a.here.at('rec'));
   const { code, text } = await cli('check', 'rec');
@@ -136,7 +137,7 @@ test('check finds a lost update', async () => {
 test('check finds an increment that was applied twice', async () => {
   let slowNode = -1;
   const cluster = atomicCluster({ latencyMicros: (_, to) => (to === slowNode ? 2e6 : 200) });
-  alterPromises(() => ({ receipts: { since: NO_VERSION, list: [] } }));
+  alterState({ find: () => 'new' });
   // If the coordinator's response is late, the node sends the command to the next replica.
   for (slowNode of [0, 1, 2]) {
     cluster.submit(slowNode, 'submit', changeCommand('k', changeOf(INCREMENT)), () => undefined);

@@ -113,7 +113,7 @@ function sendCommands(application: Application, replies: string[]): void {
   ) => {
     application.simulation.at(tick, 'application', () => {
       const active = application.deployment!.server(node).program!.active!;
-      executeCommand(active, name, argument, (reply) => {
+      executeCommand(active, { id: 0, name, argument }, (reply) => {
         const { outcome, reason, previous, keys } = (reply ?? {}) as Record<string, unknown>;
         const parts = typeof reply === 'number' ? [reply] : [outcome, reason, previous, keys];
         replies.push(`${tick} ${name}: ${parts.filter(Boolean).join(' ')}`);

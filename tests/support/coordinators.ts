@@ -34,7 +34,7 @@ export function coordinatorOn(
   const context = { host, options, clock: versions, calls, writeBack };
   const coordinator = new Coordinator(context, new RetryMemory(options), respond);
   return {
-    fastPath: new FastPath({ ...context, after: jest.fn() }),
+    fastPath: new FastPath({ ...context, after: jest.fn() }, () => false),
     onOperation: coordinator.onOperation.bind(coordinator),
     onHeld: coordinator.repairs.onHeld.bind(coordinator.repairs),
     onReply: calls.onReply.bind(calls),

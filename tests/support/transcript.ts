@@ -12,7 +12,12 @@
 
 import { type Address, clientAddress, nodeName, parseAddress } from '../../src/node/base/address';
 import type { Message } from '../../src/node/base/message';
-import type { StoredRecord, Version } from '../../src/node/data/record';
+import {
+  isSameVersion,
+  NO_VERSION,
+  type StoredRecord,
+  type Version,
+} from '../../src/node/data/record';
 import type {
   Operation,
   OperationResponse,
@@ -20,7 +25,7 @@ import type {
   ReplicaRequest,
 } from '../../src/node/messages/store-messages';
 import { isBallot } from '../../src/node/requests/linearizable/ballot';
-import type { AtomicMessage, Receipts } from '../../src/node/requests/linearizable/messages';
+import type { AtomicMessage, Lineage } from '../../src/node/requests/linearizable/messages';
 import { ProductionCluster } from './production-cluster';
 
 const SEPARATOR = '\n----';
@@ -145,11 +150,31 @@ class MessageFormat {
       case 'keyAccepted':
         return [this.name(message.ballot)];
       case 'keyPromise': {
-        const { ballot, record, receipts } = message;
-        return [this.name(ballot), this.record(record), this.receipts(receipts)];
+        const { ballot, record, evidence } = message;
+        const { lineage, receipts, witnessed } = evidence!;
+        const isEmpty = isSameVersion(record!.version, NO_VERSION);
+        return [
+          this.name(ballot),
+          this.record(isEmpty ? undefined : record),
+          ...this.lineage(lineage),
+          this.list(
+            'receipts',
+            receipts.map(({ stamp }) => stamp),
+          ),
+          this.list('witnessed', witnessed),
+        ];
       }
-      case 'keyAccept':
-        return [this.record(message.record), this.receipts(message.receipts)];
+      case 'keyAccept': {
+        const { record, receipts, lineage } = message;
+        return [
+          this.record(record),
+          this.list(
+            'receipts',
+            receipts.list.map(({ stamp }) => stamp),
+          ),
+          ...this.lineage(lineage),
+        ];
+      }
       case 'keyRefusal': {
         const { ballot, refused, reason, conflict } = message;
         return [this.name(ballot), refused, reason, `below=${this.name(conflict)}`];
@@ -164,8 +189,14 @@ class MessageFormat {
     return `${record.deleted ? 'tombstone' : record.value}@${this.name(record.version)}`;
   }
 
-  private receipts({ list }: Receipts): string | false {
-    return list.length > 0 && `receipts=${list.map(({ stamp }) => this.name(stamp)).join(',')}`;
+  private lineage(lineage: Lineage | undefined): (string | false)[] {
+    return (['chosen', 'pending'] as const).map((name) =>
+      this.list(name, lineage?.[name].map(({ ballot }) => ballot) ?? []),
+    );
+  }
+
+  private list(name: string, versions: readonly Version[]): string | false {
+    return versions.length > 0 && `${name}=${versions.map((each) => this.name(each)).join(',')}`;
   }
 
   private name(version: Version): string {

@@ -83,6 +83,7 @@ export class ActiveNode {
       isConnected,
       isStopping: (each) =>
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
+      isCurrent: (peer) => peers.isCurrent(peer),
       isAtomicEnabled: () => identityStore.isAtomic,
       markUsed:
         identity.isNew === true

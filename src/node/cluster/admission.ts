@@ -246,7 +246,7 @@ export class Admission {
       if (member.restores > this.identity.restores)
         this.identityStore.change({ restores: member.restores });
       if (member.state === 'active' && !this.isStale(member))
-        this.peers.admit(peerOf(sender, member), sender.session);
+        this.peers.admit(peerOf(sender, member), sender.session, sender.protocol);
       this.peers.setConditions(member.number, sender.session, member.conditions);
       if (member.isAtomic === true) this.enableAtomicIfReady(true);
     }

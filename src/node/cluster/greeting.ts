@@ -15,6 +15,9 @@ export const STARTUP_WAIT_TICKS = 3 * ROUND_TICKS;
 /** A node that has not responded for this long counts as disconnected. */
 export const SILENCE_TICKS = 3_000;
 
+/** The revision of the messages between nodes. Each revision only adds optional fields. */
+export const PROTOCOL = 1;
+
 /** A node's identity, address, settings and state, which it sends in every handshake message. */
 export interface Profile extends Contact {
   readonly id: string;
@@ -24,6 +27,8 @@ export interface Profile extends Contact {
   readonly settings: SharedSettings;
   /** Whether the node can take part in atomic operations. */
   readonly supportsAtomic?: boolean | undefined;
+  /** The node's `PROTOCOL`. Undefined if it runs release 0.3 or an earlier one. */
+  readonly protocol?: number | undefined;
   /**
    * The node's `--bootstrap-expect` value. Undefined if the flag is not set or the node has already
    * found a cluster.

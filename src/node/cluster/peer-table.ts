@@ -4,7 +4,7 @@
 
 import type { Address } from '../base/address';
 import type { Endpoint } from './cluster-host';
-import { SILENCE_TICKS } from './greeting';
+import { PROTOCOL, SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
 import { type Contact, contactOf, isSameAddress } from '../base/contact';
 import { NODE_CONDITIONS, type NodeCondition } from '../ring/diagnosis';
@@ -13,6 +13,8 @@ interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */
   repliedAt: number;
   conditions: readonly NodeCondition[];
+  /** See `Profile.protocol`. */
+  readonly protocol: number;
 }
 
 export class PeerTable {
@@ -57,6 +59,11 @@ export class PeerTable {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
   }
 
+  /** Whether a peer understands all of this node's messages. */
+  isCurrent(number: Address): boolean {
+    return (this.links.get(number)?.protocol ?? 0) >= PROTOCOL;
+  }
+
   /** The conditions that a peer last reported in its current session. */
   conditionsOf(number: Address): readonly NodeCondition[] {
     return this.links.get(number)?.conditions ?? [];
@@ -69,13 +76,14 @@ export class PeerTable {
     link.conditions = NODE_CONDITIONS.filter((condition) => reported.includes(condition));
   }
 
-  admit(peer: Peer, session: number): void {
+  admit(peer: Peer, session: number, protocol = 0): void {
     if (this.links.get(peer.number)?.session !== session) {
       this.links.set(peer.number, {
         ...contactOf(peer),
         session,
         repliedAt: -Infinity,
         conditions: [],
+        protocol,
       });
     }
     this.put(peer);

@@ -53,6 +53,7 @@ export interface NodeQueries {
 export function queriesOf(active: ActiveNode, session: number): NodeQueries {
   const { host, node, store, identityStore } = active;
   const { peers } = identityStore;
+  const acceptor = store.linearizable?.coordinator.acceptor;
   return {
     self: host.self,
     bootIdentity: () => {
@@ -76,7 +77,7 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     isAtomic: () => identityStore.isAtomic,
     evictedRequestIds: () =>
       store.eventual.planned.deduplicator.votes.evictions +
-      (store.linearizable?.coordinator.acceptor.requests.evictions ?? 0),
+      (acceptor === undefined ? 0 : acceptor.requests.evictions + acceptor.histories.evictions),
     cacheReaders: () => active.readers.status(),
   };
 }

@@ -6,7 +6,7 @@
 import type { Random } from '../host/host';
 import type { PeerFailedEvent, StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
-import type { Profile } from './greeting';
+import { type Profile, PROTOCOL } from './greeting';
 import type { StoredIdentity } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
 import { SeedList } from './seeds';
@@ -54,7 +54,15 @@ export class NodeSession {
   profile(storageId: number): Profile {
     const { id, address } = this.options;
     const { settings, supportsAtomic } = this;
-    return { id, ...contactOf(address), session: this.id, storageId, settings, supportsAtomic };
+    return {
+      id,
+      ...contactOf(address),
+      session: this.id,
+      storageId,
+      settings,
+      supportsAtomic,
+      protocol: PROTOCOL,
+    };
   }
 
   /** Saves the identity. Calls `then` once this identity or a later one is durable. */

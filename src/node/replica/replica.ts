@@ -130,6 +130,12 @@ export interface ReplicaListener {
   graceEnded(key: string): void;
   /** Whether this replica has promised a round of consensus to reject the key's stored version. */
   isPromised?(key: string): boolean;
+  /** Whether a read must not count on the record with this version. */
+  isHidden?(version: Version): boolean;
+  /** A record is being submitted to storage, in place of one with the version `before`. */
+  writing?(key: string, before: Version, version: Version, isAccept: boolean): void;
+  /** A tombstone is about to be removed from storage. */
+  purging?(version: Version): void;
   /** Returns the version of a promise or record that forbids a write, if there is one. */
   conflictOf?(write: ReplicaRequest): Version | undefined;
   /** A key that this node no longer owns is being dropped. */
@@ -402,7 +408,8 @@ export class Replica {
       const stored = isPurged ? this.records.get(key) : this.get(key);
       const purgedVersion = stored === undefined ? this.purged.get(key) : undefined;
       const found = isAlive(stored, now) ? '' : 'no such key';
-      const reason = this.listener.isPromised?.(key) === true ? 'contended' : found;
+      const isHidden = stored !== undefined && this.listener.isHidden?.(stored.version) === true;
+      const reason = isHidden || this.listener.isPromised?.(key) === true ? 'contended' : found;
       this.reply(coordinators, request, reason, stored, purgedVersion && tombstone(purgedVersion));
       return;
     }
@@ -516,6 +523,12 @@ export class Replica {
       this.endWrite(key, purpose, false);
       return;
     }
+    this.listener.writing?.(
+      key,
+      present?.version ?? NO_VERSION,
+      merged.version,
+      purpose.kind === 'accept',
+    );
     const write = { key, record: merged, purpose, then: [] };
     this.memory.add(recordBytes(key, merged));
     this.accepted.set(key, write);
@@ -599,6 +612,7 @@ export class Replica {
   private remove(removal: Removal): boolean {
     const { key } = removal;
     if (this.accepted.has(key)) return false;
+    if (removal.purged !== undefined) this.listener.purging?.(removal.purged);
     this.removing.set(key, removal);
     this.removals.set(this.storage.remove(key), removal);
     this.deadlines.onRemoved(key);

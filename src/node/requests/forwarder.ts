@@ -24,6 +24,8 @@ export interface Route<M extends Message> {
   messageOf(command: Command, above: Version | undefined): M;
   /** Marks an attempt that has been sent before. */
   asRetry(message: M): M;
+  /** Tells a coordinator how much time is left, if the engine's messages can. */
+  withTimeout?(message: M, ticks: number): M;
   /** The ID with which the response refers to an attempt. */
   idOf(message: M): RequestId;
   /** Coordinates an attempt on this node. The response must not arrive synchronously. */
@@ -46,8 +48,9 @@ interface Pending {
   rejections: number;
 }
 
-/** The number of sweeps for which a coordinator may be silent. */
+/** A coordinator may be silent for this many sweeps or this many rounds, whichever takes longer. */
 const FAILOVER_SWEEPS = 4;
+const FAILOVER_ROUNDS = 3;
 const REJECTIONS_MAX = 8;
 /** The delay after the first rejection. It doubles with each further one. */
 const BACKOFF_TICKS = 5;
@@ -103,6 +106,8 @@ export class Forwarder {
     const { outcome, reason, version } = result;
     if (outcome !== 'ok' && from !== pending.coordinator) return;
     this.context.clock.observe(version);
+    if (outcome === 'ok' && from === pending.coordinator)
+      this.context.roundTime.observe(this.context.host.monotonicNow() - pending.sentAt);
     const mayRetry = outcome !== 'ok' && pending.rejections < REJECTIONS_MAX;
     // A stale attempt that had no effect can start over with a higher stamp.
     const canRestamp =
@@ -134,21 +139,27 @@ export class Forwarder {
     const now = host.monotonicNow();
     this.isSweepScheduled = false;
     for (const pending of [...this.pending]) {
-      const { coordinator, sentAt, endsAt } = pending;
+      const { coordinator, endsAt } = pending;
       // The coordinator has the same deadline. Wait one more sweep for its response, which may show
       // that the command had no effect.
       if (now >= endsAt + sweepTicks) this.end(pending, failure('unknown', 'no quorum'));
-      else if (
-        coordinator !== undefined &&
-        now < endsAt &&
-        now - sentAt >= FAILOVER_SWEEPS * sweepTicks
-      ) {
+      else if (coordinator !== undefined && now < endsAt && this.isOverdue(pending, coordinator)) {
         // Sending a command to this node again cannot help, and would make a failure uncertain.
         if (coordinator !== host.self || this.coordinatorsOf(pending).length > 1)
           this.failOver(pending, coordinator);
       }
     }
     if (this.pending.size > 0) this.scheduleSweep();
+  }
+
+  private isOverdue({ sentAt }: Pending, coordinator: Address): boolean {
+    const { context } = this;
+    const silence = context.host.monotonicNow() - sentAt;
+    if (silence < FAILOVER_SWEEPS * context.sweepTicks) return false;
+    // A second coordinator would only interrupt the rounds of one that is slow.
+    return (
+      !context.isReachable(coordinator) || silence >= FAILOVER_ROUNDS * context.roundTime.ticks
+    );
   }
 
   private scheduleSweep(): void {
@@ -166,7 +177,7 @@ export class Forwarder {
       .preferenceList(key, context.options.replicas)
       .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
-    const reachable = nodes.filter((node) => node === self || context.isReachable(node));
+    const reachable = nodes.filter((node) => context.isReachable(node));
     const staying = reachable.filter((node) => !context.isStopping(node));
     return staying.length > 0 ? staying : reachable;
   }
@@ -191,8 +202,12 @@ export class Forwarder {
     pending.coordinator = coordinator;
     pending.sentAt = host.monotonicNow();
     this.byId.set(route.idOf(message), pending);
-    if (coordinator === host.self) route.coordinate(message);
-    else host.send(coordinator, message);
+    const ticks = Math.max(0, pending.endsAt - pending.sentAt);
+    const timed = this.context.isCurrent(coordinator)
+      ? route.withTimeout?.(message, ticks)
+      : undefined;
+    if (coordinator === host.self) route.coordinate(timed ?? message);
+    else host.send(coordinator, timed ?? message);
   }
 
   private end(pending: Pending, result: Result): void {

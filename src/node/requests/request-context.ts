@@ -10,6 +10,7 @@ import type { ClusterView, QuorumCalls } from './quorum-call';
 import type { WriteBack } from './write-back';
 import { laterVersion, NO_VERSION, type Version } from '../data/record';
 import type { RequestId } from '../messages/store-messages';
+import type { RoundTime } from './round-time';
 
 export interface RequestContext extends ClusterView {
   readonly host: Host;
@@ -23,6 +24,9 @@ export interface RequestContext extends ClusterView {
   isReachable(node: Address): boolean;
   /** Whether a node has announced that it is shutting down. */
   isStopping(node: Address): boolean;
+  /** Whether a node understands the message fields that release 0.3 lacks. */
+  isCurrent(node: Address): boolean;
+  readonly roundTime: RoundTime;
   /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean;
   /** The interval at which timeouts are checked, which is cheaper than a timer for each request. */

@@ -23,6 +23,8 @@ export interface StoreDependencies {
   readonly isConnected?: ((node: Address) => boolean) | undefined;
   /** Whether a node has announced that it is shutting down. */
   readonly isStopping?: ((node: Address) => boolean) | undefined;
+  /** See `RequestContext.isCurrent`; true by default. */
+  readonly isCurrent?: ((node: Address) => boolean) | undefined;
   /** Whether all nodes are known to support atomic operations; true by default. */
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */

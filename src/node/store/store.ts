@@ -29,6 +29,7 @@ import { Repairs } from './repairs';
 import { RingGuard } from './ring-guard';
 import type { StoreDependencies } from './store-dependencies';
 import type { StoreOptions } from './store-options';
+import { PurgeMark } from '../replica/purge-mark';
 
 /** The state of a node's store, for monitoring. */
 export interface StoreStatus {
@@ -68,7 +69,20 @@ export interface LocalKeyPage {
   readonly next: number;
 }
 
+/** Follows the writes of a replica on behalf of per-key consensus. */
+export interface WriteObserver {
+  /**
+   * Called when a record is submitted to storage.
+   * @param before the version of the key's previous record
+   */
+  onWrite(key: string, before: Version, version: Version, isAccept: boolean): void;
+  /** Whether a read must not count on the record with this version. */
+  isHidden(version: Version): boolean;
+}
+
 export class Store {
+  observer: WriteObserver | undefined;
+  readonly purgeMark: PurgeMark;
   readonly clock: VersionClock;
   readonly storage: Storage;
   readonly systemRecords: SystemRecords;
@@ -108,6 +122,7 @@ export class Store {
     this.systemRecords = systemRecords;
     this.replica = replica;
     this.index = index;
+    this.purgeMark = new PurgeMark(systemRecords, options.graceTicks);
     if (options.atomic === true) this.promises = new Promises(host, replica, systemRecords);
     if (options.clock === 'vector')
       this.dots = new DotIssuer(host, options, replica, this.clock.wall);
@@ -260,6 +275,7 @@ export class Store {
     const { identity, ringRecord } = this.recovery;
     this.clock.observe(record.version);
     if (identity.onRecovered(name, record) || ringRecord.onRecovered(name, record)) return;
+    if (this.purgeMark.onRecovered(name, record)) return;
     const promised = promisedKeyOf(name);
     if (promised !== undefined) this.promises?.onRecovered(promised, record.version);
     else if (this.repairs.hints?.onRecovered(name, record) !== true)
@@ -288,6 +304,12 @@ export class Store {
         this.repairs.tombstones.onGraceEnded(key);
       },
       isPromised: (key) => this.promises?.openOf(key) !== undefined,
+      isHidden: (version) => this.observer?.isHidden(version) === true,
+      writing: (key, before, version, isAccept) =>
+        this.observer?.onWrite(key, before, version, isAccept),
+      purging: (version) => {
+        if (this.isAtomic) this.purgeMark.onPurging(version);
+      },
       conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),
       dropped: (record) => this.dots?.onDropped(record),
       canCollect: () => this.repairs.tombstones.hasRoom,

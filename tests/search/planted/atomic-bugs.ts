@@ -29,17 +29,17 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'retry without evidence',
     effect: 'A retried command is applied again after its receipt was lost.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/batch.ts',
-    right: 'return order < 0 && covers(stamp, horizon)',
-    wrong: 'return covers(stamp, horizon)',
+    file: 'requests/linearizable/key-state.ts',
+    right: "if (covers(this.since, stamp)) return 'missing';",
+    wrong: "if (covers(this.since, stamp)) return 'new';",
   },
   {
     name: 'failure not proposed',
     effect: 'A failed condition is reported before a quorum has stored the value that it saw.',
     scenario: scenarioOf('contention'),
     file: 'requests/linearizable/key-queue.ts',
-    right: 'const { base, changes, effects, responses } = output;',
-    wrong: `const { base, changes, effects, responses } = output;
+    right: 'const { base, changes, effects, responses, record, receipts } = output;',
+    wrong: `const { base, changes, effects, responses, record, receipts } = output;
       responses.forEach((each, i) => each.result?.status === 'unmet' && batch[i]!.done(each));`,
   },
   {
@@ -54,8 +54,8 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'receipt ignored',
     effect: 'A command that a competing coordinator has adopted is applied again.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/batch.ts',
-    right: 'if (receipt !== undefined) return this.confirm(receipt);',
+    file: 'requests/linearizable/key-state.ts',
+    right: "if (receipt !== undefined) return receipt.result ?? 'result lost';",
     wrong: '',
   },
   {

@@ -11,6 +11,7 @@ import {
   covers,
   isSameVersion,
   NO_VERSION,
+  tombstone,
 } from '../../data/record';
 import type { Version } from '../../data/record';
 import { isPastGrace } from '../../replica/expiry';
@@ -18,57 +19,54 @@ import { recordBytes } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
 import type { Accept, AtomicEvent, AtomicMessage, KnownRequest } from './messages';
-import type { Prepare, Receipt, Receipts } from './messages';
+import type { Prepare, Receipt } from './messages';
 import type { Promises } from '../../replica/promises';
-import { appendReceipts, bytesOfReceipts, bytesOfResult, type HeldReceipts } from './receipts';
-
-/** How long receipts are kept, in operation timeouts. It covers the retries of the client library. */
-const RECEIPT_TIMEOUTS = 3;
-/** The limit on the known results in one promise, which keeps it within the message size. */
-const RESULT_BYTES_MAX = 1_100_000;
+import { KeyHistories } from './key-histories';
+import { bytesOfResult, RESULT_BYTES_MAX } from './receipts';
+import { isTooFarAhead } from '../../clock/hybrid-clock';
 
 export class Acceptor {
   readonly promises: Promises;
   readonly requests: ExpiringTable<KnownRequest>;
-  /** By key. Losing receipts is safe: a retry that needs them ends with an unknown outcome. */
-  private readonly receipts: ExpiringTable<HeldReceipts>;
+  readonly histories: KeyHistories;
 
   constructor(private readonly context: AtomicContext) {
-    const { host, options, store, replica } = context;
+    const { host, store, replica } = context;
     this.promises = store.promises!;
     this.promises.onAdded = () => {
       context.scheduleSweep();
     };
     this.requests = new ExpiringTable(host, replica.retryMemory, REQUEST_WINDOW_TICKS);
-    const receiptTicks = RECEIPT_TIMEOUTS * options.operationTimeoutTicks;
-    this.receipts = new ExpiringTable(host, replica.retryMemory, receiptTicks);
+    this.histories = new KeyHistories(context);
+    store.observer = this.histories;
   }
 
   get isIdle(): boolean {
-    return this.promises.size + this.requests.size + this.receipts.size === 0;
-  }
-
-  /** The receipts of the key's most recently accepted record, if they are still in memory. */
-  heldReceiptsOf(key: string): HeldReceipts | undefined {
-    return this.receipts.get(key);
+    return this.promises.size + this.requests.size === 0;
   }
 
   onPrepare(from: Address, prepare: Prepare): void {
-    const { key, ballot } = prepare;
-    const { replica } = this.context;
-    if (!this.context.store.isAtomic || !this.admits(from, prepare, ballot)) return;
+    const { key, ballot, inquiry } = prepare;
+    const { host, replica, store, roundTime } = this.context;
+    if (!store.isAtomic || !this.admits(from, prepare, ballot)) return;
     const floor = this.promises.floorOf(key);
     const isNew = replica.get(key) === undefined;
     // Ballots with equal times would have equal fencing tokens.
     if (compareTimes(ballot, floor) === 0 && !isSameVersion(ballot, floor))
       this.refuse(from, prepare, ballot, 'stale');
+    // A token must also exceed those of holders whose tombstones have been purged.
+    else if (inquiry?.needsToken === true && compareTimes(ballot, store.purgeMark.version) <= 0)
+      this.refuse(from, prepare, ballot, 'stale', store.purgeMark.version);
     else if (isNew && !replica.memory.admitsCopy(recordBytes(key, { value: '' })))
       this.refuse(from, prepare, ballot, 'out of memory');
     // Rounds without writes are exempt, because they close the promises of other replicas.
     else if (prepare.growth > 0 && !this.promises.hasRoomFor(key))
       this.refuse(from, prepare, ballot, 'no quorum');
     else {
+      const startedAt = host.monotonicNow();
       this.promises.add(key, ballot, (isStored) => {
+        // A round waits for two such writes.
+        roundTime.observe(2 * (host.monotonicNow() - startedAt));
         if (!isStored) this.refuse(from, prepare, ballot, 'full');
         // The ring or the key may have changed while the promise was being stored.
         else if (this.admits(from, prepare, ballot)) this.promise(from, prepare);
@@ -86,11 +84,14 @@ export class Acceptor {
       this.refuse(from, accept, ballot, 'out of memory');
       return;
     }
-    this.keepReceipts(accept);
     this.context.scheduleSweep();
     replica.accept(from, key, record, (isStored) => {
-      if (isStored) this.send(from, { kind: 'keyAccepted', ballot });
-      else this.refuse(from, accept, ballot, 'full');
+      if (!isStored) {
+        this.refuse(from, accept, ballot, 'full');
+        return;
+      }
+      this.histories.onAccepted(accept);
+      this.send(from, { kind: 'keyAccepted', ballot });
     });
   }
 
@@ -104,7 +105,6 @@ export class Acceptor {
   sweep(settle: (key: string) => void): void {
     const { host, options, replica } = this.context;
     this.requests.expire();
-    this.receipts.expire();
     if (replica.recovering) return;
     const isOwned = (key: string) => this.context.store.guard.replicasOf(key).includes(host.self);
     this.promises.sweep(isOwned, options.operationTimeoutTicks, settle);
@@ -120,7 +120,7 @@ export class Acceptor {
       return this.refuse(from, proposal, ballot, 'wrong epoch');
     if (!context.store.recovery.isIntact(key)) return false;
     const record = replica.stateOf(key);
-    if (replica.isTooFarAhead(ballot, record))
+    if (this.isClockAhead(proposal, ballot))
       return this.refuse(from, proposal, ballot, 'clock ahead');
     // A tombstone above an old ballot may have been purged.
     if (record === undefined && isPastGrace(ballot, options, clock.wall.now()))
@@ -130,33 +130,26 @@ export class Acceptor {
     );
   }
 
-  private keepReceipts({ key, record, receipts, isIncremental }: Accept): void {
-    const ballot = record.version;
-    // The receipts that a duplicate accept would extend have already been replaced.
-    if (this.receiptsOf(key, ballot) !== undefined) return;
-    const earlier = isIncremental ? this.receiptsOf(key, receipts.since) : undefined;
-    const { since, list } =
-      earlier === undefined ? receipts : appendReceipts(earlier, receipts.list);
-    this.receipts.set(key, { since, list, ballot }, bytesOfReceipts(list));
+  /**
+   * Checks the coordinator's clock. The ballot itself may be in the future, because it must exceed
+   * any record or promise that was made while the clocks were wrong.
+   */
+  private isClockAhead(proposal: Prepare | Accept, ballot: Version): boolean {
+    const { clock, options, replica } = this.context;
+    if (proposal.kind === 'keyPrepare' && proposal.inquiry !== undefined)
+      return isTooFarAhead({ timestamp: proposal.inquiry.now }, options, clock.wall.now());
+    if (proposal.kind === 'keyAccept' && proposal.lineage !== undefined) return false;
+    // Release 0.3 does not send its clock.
+    return replica.isTooFarAhead(ballot, tombstone(this.promises.floorOf(proposal.key)));
   }
 
-  private receiptsOf(key: string, version: Version): Receipts | undefined {
-    const known = this.receipts.get(key);
-    return known !== undefined && isSameVersion(known.ballot, version) ? known : undefined;
-  }
-
-  private promise(to: Address, { key, ballot, growth, ids, held }: Prepare): void {
+  private promise(to: Address, { key, ballot, growth, ids, held, inquiry }: Prepare): void {
     const { host, replica } = this.context;
     const record = replica.stateOf(key);
     const version = record?.version ?? NO_VERSION;
     // This is a duplicate of a prepare whose round has already stored its record.
     if (isSameVersion(version, ballot)) return;
-    const none = { since: version, list: [] };
-    const receipts = this.receiptsOf(key, version) ?? none;
-    const isHeld =
-      held !== undefined &&
-      isSameVersion(held.ballot, version) &&
-      covers(receipts.since, held.since);
+    const evidence = inquiry && this.histories.evidenceOf(key, version, inquiry, held!.ballot);
     const event: AtomicEvent = { kind: 'promised', key, ballot };
     host.record(event);
     this.send(to, {
@@ -164,8 +157,9 @@ export class Acceptor {
       ballot,
       isFull: growth > 0 && !replica.memory.admitsWrite(growth),
       requests: this.register(ids, ballot),
-      receipts: isHeld ? none : receipts,
-      record,
+      receipts: { since: version, list: [] },
+      record: record ?? (evidence && tombstone(NO_VERSION)),
+      evidence,
     });
   }
 

@@ -1,27 +1,25 @@
 /**
  * Applies a batch of commands to the newest state that a quorum has promised, each at most once.
- *
  * Another coordinator may have adopted an attempt that seemed to fail, so a command is applied only
- * with evidence that it has not taken effect: its stamp is above `Receipts.since`, and it has no
- * receipt.
+ * with evidence that it has not taken effect.
  */
 
+import { applyChange, type Entry } from '../../data/apply-change';
 import {
-  laterVersion,
-  compareVersions,
   covers,
   isAlive,
-  isSameVersion,
-  newest,
+  laterVersion,
   NO_VERSION,
+  type StoredRecord,
+  tombstone,
+  type Version,
 } from '../../data/record';
-import { type StoredRecord, tombstone, type Version } from '../../data/record';
-import { applyChange, type Entry } from '../../data/apply-change';
-import { isBallot, tokenOf } from './ballot';
-import type { CommandEffect } from './messages';
-import { type Result, failure, success, APPLIED } from '../command';
-import type { KeyCommand, KeyPromise, KnownRequest, Receipt, Receipts } from './messages';
-import { appendReceipts, bytesOfResult, type HeldReceipts } from './receipts';
+import { APPLIED, failure, type Result, success } from '../command';
+import { tokenOf } from './ballot';
+import type { KeyState } from './key-state';
+import type { CommandEffect, KeyCommand, KeyPromise, KnownRequest, Receipt } from './messages';
+import { bytesOfResult, nameOf } from './receipts';
+import type { ChangeResult } from '../../data/change';
 
 export interface BatchInput {
   readonly ballot: Version;
@@ -29,12 +27,13 @@ export interface BatchInput {
   /** The IDs that the prepare listed. */
   readonly ids: readonly string[];
   readonly promises: readonly KeyPromise[];
-  /** The receipts that the prepare asked the acceptors to omit. */
-  readonly held: HeldReceipts | undefined;
+  readonly state: KeyState;
   /** The wall-clock time. */
   readonly now: number;
   /** The version below which a command's effect may have been deleted and purged. */
   readonly horizon: Version;
+  /** The stamp below which a command is too late to be applied. */
+  readonly oldestStamp: Version;
 }
 
 export interface BatchOutput {
@@ -44,11 +43,10 @@ export interface BatchOutput {
   /** The commands that this batch executed, in order. */
   readonly effects: readonly CommandEffect[];
   readonly record: StoredRecord;
-  readonly receipts: Receipts;
-  /** The receipts of this batch's commands. */
-  readonly added: readonly Receipt[];
-  /** Whether the whole quorum has the base record, and the coordinator already had its receipts. */
-  readonly isInSync: boolean;
+  /** The receipts of this batch's commands, whether they took effect now or earlier. */
+  readonly receipts: readonly Receipt[];
+  /** Whether some command could not be decided for lack of evidence. */
+  readonly lacksEvidence: boolean;
   /**
    * The responses to the first commands, which hold once a quorum has accepted the record. Any
    * further commands wait for the next round.
@@ -64,34 +62,21 @@ export function applyBatch(input: BatchInput): BatchOutput {
 }
 
 class Batch {
-  private readonly base: StoredRecord | undefined;
-  private readonly earlier: Receipts;
-  /** The receipts of this batch's commands, whether they took effect now or earlier. */
-  private readonly receipts = new Set<Receipt>();
+  private readonly receipts = new Map<string, Receipt>();
   private readonly effects: CommandEffect[] = [];
-  private readonly isInSync: boolean;
   private entry: Entry | undefined;
   private bytes = 0;
   private changes = 0;
   private hasIssuedToken = false;
+  private lacksEvidence = false;
 
   constructor(private readonly input: BatchInput) {
-    const { promises, held, now } = input;
-    const base = promises.map(({ record }) => record).reduce(newest);
-    const isBase = (version = NO_VERSION) => isSameVersion(version, base?.version ?? NO_VERSION);
-    const candidates = promises
-      .filter(({ record }) => isBase(record?.version))
-      .map(({ receipts }) => receipts);
-    const isUnanimous = candidates.length === promises.length;
-    if (held !== undefined && isBase(held.ballot)) candidates.unshift(held);
-    this.base = base;
-    this.earlier = candidates.reduce((a, b) => (covers(b.since, a.since) ? a : b));
-    this.isInSync = isUnanimous && this.earlier === held;
-    this.entry = isAlive(base, now) ? base : undefined;
+    const { record } = input.state;
+    this.entry = isAlive(record, input.now) ? record : undefined;
   }
 
   run(): BatchOutput {
-    const { ballot, commands, now } = this.input;
+    const { ballot, commands, state, now } = this.input;
     const written: (Result | undefined)[] = [];
     for (const command of commands) {
       // A ballot yields only one fencing token.
@@ -106,45 +91,41 @@ class Batch {
         response ??
         success(applyChange(commands[i]!.change, entry, now).result, ballot, entry?.expiresAt),
     );
-    const added = [...this.receipts];
-    const others = this.earlier.list.filter((receipt) => !this.receipts.has(receipt));
     return {
-      base: this.base?.version ?? NO_VERSION,
+      base: state.record?.version ?? NO_VERSION,
       changes: this.changes,
       effects: this.effects,
       record:
         entry === undefined
           ? tombstone(ballot)
           : { version: ballot, deleted: false, value: entry.value, expiresAt: entry.expiresAt },
-      receipts: appendReceipts({ since: this.earlier.since, list: others }, added),
-      added,
-      isInSync: this.isInSync,
+      receipts: [...this.receipts.values()],
+      lacksEvidence: this.lacksEvidence,
       responses,
     };
   }
 
   private execute(command: KeyCommand): Result {
-    const { ballot, horizon } = this.input;
-    const { type, stamp } = command;
-    const receipt = this.receiptOf(command);
-    if (receipt !== undefined) return this.confirm(receipt);
+    const { ballot, state, horizon, oldestStamp } = this.input;
     const requests = this.requestsOf(command);
-    const known = requests.flatMap(({ results }) => results)[0];
-    if (known !== undefined) return success(known, ballot);
-    const { since } = this.earlier;
-    // A `since` that is not a ballot is the version of the last plain write. Either it is this put,
-    // or it had not completed when an ordered put began, and may have overwritten that at once.
-    const order = compareVersions(since, stamp);
-    if (!isBallot(since) && (order === 0 || (order > 0 && type === 'ordered put')))
-      return success(APPLIED, ballot);
-    if (requests.some(({ firstBallot }) => covers(laterVersion(since, horizon), firstBallot)))
-      return failure('unknown', 'contended', ballot);
-    return order < 0 && covers(stamp, horizon)
+    const found =
+      this.receipts.get(nameOf(command))?.result ??
+      requests.flatMap(({ results }) => results)[0] ??
+      state.find(command);
+    if (typeof found === 'object') return this.confirm(command, found);
+    // The earlier attempts of an ID had other stamps, but none was applied below its first ballot.
+    const unknown = laterVersion(state.since, horizon);
+    const isUncertain =
+      found === 'result lost' || requests.some(({ firstBallot }) => covers(unknown, firstBallot));
+    this.lacksEvidence ||= isUncertain || found === 'missing';
+    if (isUncertain) return failure('unknown', 'contended', ballot);
+    return found === 'new' && covers(command.stamp, laterVersion(horizon, oldestStamp))
       ? this.apply(command)
       : failure('fail', 'stale', ballot);
   }
 
-  private apply({ type, stamp, id, change }: KeyCommand): Result {
+  private apply(command: KeyCommand): Result {
+    const { type, stamp, change } = command;
     const { ballot, now, promises } = this.input;
     const token = change.returns === 'token' ? tokenOf(ballot) : '';
     const { entry, result } = applyChange(change, this.entry, now, token);
@@ -161,24 +142,16 @@ class Batch {
     this.entry = entry;
     if (result.status === 'applied') this.changes++;
     this.hasIssuedToken ||= token !== '' && result.status === 'applied';
+    return this.confirm(command, type === 'change' ? result : APPLIED);
+  }
+
+  private confirm(command: KeyCommand, result: ChangeResult): Result {
+    const { ballot } = this.input;
+    const { stamp, id } = command;
     // The attempts of an ID have different stamps, but all are below the ballot that applies one.
-    return this.confirm({
-      stamp: id === '' ? stamp : ballot,
-      id,
-      result: type === 'change' ? result : APPLIED,
-    });
-  }
-
-  private confirm(receipt: Receipt): Result {
-    this.receipts.add(receipt);
-    this.bytes += bytesOfResult(receipt.result);
-    return success(receipt.result, this.input.ballot);
-  }
-
-  private receiptOf({ stamp, id }: KeyCommand): Receipt | undefined {
-    const { list } = this.earlier;
-    if (id === '') return list.find((receipt) => isSameVersion(receipt.stamp, stamp));
-    return [...list, ...this.receipts].find((receipt) => receipt.id === id);
+    this.receipts.set(nameOf(command), { stamp: id === '' ? stamp : ballot, id, result });
+    this.bytes += bytesOfResult(result);
+    return success(result, ballot);
   }
 
   private requestsOf({ id }: KeyCommand): KnownRequest[] {

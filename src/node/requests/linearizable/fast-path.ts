@@ -1,6 +1,6 @@
 /** Reads and puts that need one round trip to a quorum, as long as no other write interferes. */
 
-import { isExpired, NO_VERSION } from '../../data/record';
+import { isExpired, NO_VERSION, type Version } from '../../data/record';
 import { FIRST_INTERNAL_CLIENT, firstRequestOf } from '../../messages/request-numbers';
 import type { Outcome, Reason } from '../../messages/store-messages';
 import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
@@ -14,12 +14,18 @@ import {
 import { APPLIED, type Done, type Result, failure, success } from '../command';
 import type { AtomicContext } from './context';
 import type { KeyCommand } from './messages';
+import { isBallot } from './ballot';
 
 type Contents = Omit<RequestContents, 'client' | 'request' | 'version'>;
 
 /** Whether a round of consensus can complete an attempt that failed for this reason. */
 export function needsRound(reason: Reason): boolean {
-  return reason === 'contended' || reason === 'stale' || reason === 'wrong epoch';
+  return (
+    reason === 'contended' ||
+    reason === 'clock ahead' ||
+    reason === 'stale' ||
+    reason === 'wrong epoch'
+  );
 }
 
 /** Each method calls `done` exactly once, and never synchronously. */
@@ -31,6 +37,7 @@ export class FastPath {
       AtomicContext,
       'host' | 'clock' | 'calls' | 'writeBack' | 'after'
     >,
+    private readonly isRecent: (version: Version) => boolean,
   ) {
     this.nextRequest = firstRequestOf(context.host.boot);
   }
@@ -66,7 +73,7 @@ export class FastPath {
 
   private call(
     { operation, key, value, expiresAt }: Contents,
-    stamp: KeyCommand['stamp'] | undefined,
+    stamp: Version | undefined,
     onQuorum: (call: QuorumCall) => Result,
     done: Done,
   ): void {
@@ -96,10 +103,17 @@ export class FastPath {
       onTimeout: () => {
         end(this.failureOf(call, 'unknown'));
       },
-      onClosed: stamp === undefined ? writeBack.afterRead : writeBack.afterWrite,
+      onClosed: stamp === undefined ? writeBack.afterRead && this.repair : writeBack.afterWrite,
     });
     calls.send(call);
   }
+
+  private readonly repair = (call: QuorumCall): void => {
+    const { writeBack } = this.context;
+    const { version = NO_VERSION } = mergeFound(writeBack.conflicts, call.replies) ?? {};
+    // A copy would spread the record of a round without the receipts that a retry may still need.
+    if (!isBallot(version) || !this.isRecent(version)) writeBack.repair(call);
+  };
 
   private failureOf(call: QuorumCall, outcome: Outcome, reason = reasonOf(call, outcome)) {
     const found = isRead(call)

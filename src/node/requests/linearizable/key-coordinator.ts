@@ -20,15 +20,16 @@ export class KeyCoordinator {
 
   constructor(node: RequestContext) {
     const context = { ...node, scheduleSweep: this.scheduleSweep.bind(this) };
-    this.fastPath = new FastPath(context);
     this.acceptor = new Acceptor(context);
+    const { histories } = this.acceptor;
+    this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
     this.attempts = new Attempts(node.replica.retryMemory);
     this.context = {
       ...context,
       fastPath: this.fastPath,
       rounds: new Map(),
       floorOf: (key) => this.acceptor.promises.floorOf(key),
-      heldReceiptsOf: (key) => this.acceptor.heldReceiptsOf(key),
+      histories,
       onIdle: (key) => this.queues.delete(key),
     };
   }

@@ -6,9 +6,9 @@
 import type { Reason } from '../../messages/store-messages';
 import {
   laterVersion,
-  compareVersions,
   covers,
   NO_VERSION,
+  tombstone,
   type Version,
   versionAt,
 } from '../../data/record';
@@ -19,18 +19,20 @@ import type { AtomicContext } from './context';
 import { type FastPath, needsRound } from './fast-path';
 import type { AtomicEvent, AtomicMessage } from './messages';
 import { type Result, failure, type Done, withUncertainty } from '../command';
-import type { KeyCommand, KeyPromise, Prepare } from './messages';
-import type { HeldReceipts } from './receipts';
-import { type ProposedState, Round } from './round';
+import type { KeyCommand, Prepare } from './messages';
+import { type Head, type KeyHistories, RETRY_WINDOW_TIMEOUTS } from './key-histories';
+import { KeyState, type ReceivedPromise } from './key-state';
+import { lineageToSend } from './receipts';
+import { Round } from './round';
+import type { Address } from '../../base/address';
 
 export interface QueueContext extends AtomicContext {
   readonly fastPath: FastPath;
   /** The rounds in progress on this node, by the counter of their ballots. */
   readonly rounds: Map<number, Round>;
-  /** See `Acceptor.floorOf`. */
+  readonly histories: KeyHistories;
+  /** See `Promises.floorOf`. */
   floorOf(key: string): Version;
-  /** See `Acceptor.heldReceiptsOf`. */
-  heldReceiptsOf(key: string): HeldReceipts | undefined;
   /** Called when a key's queue has nothing left to do or to remember. */
   onIdle(key: string): void;
 }
@@ -44,7 +46,7 @@ interface Queued {
   isProposed: boolean;
 }
 
-const BATCH_MAX = 256;
+const BATCH_MAX = 1_024;
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 const BACKOFF_DOUBLINGS_MAX = 4;
@@ -60,11 +62,7 @@ export class KeyQueue {
   /** The highest version that has made a ballot stale. */
   private conflict = NO_VERSION;
   private failures = 0;
-  /**
-   * Until this monotonic time, puts go through rounds. A plain put discards the key's receipts, so
-   * it would make a command stale again that was just sent back for a new stamp.
-   */
-  private contendedUntil = -Infinity;
+  private lastChosen = NO_VERSION;
 
   constructor(
     private readonly context: QueueContext,
@@ -72,7 +70,7 @@ export class KeyQueue {
   ) {}
 
   add(command: KeyCommand, done: Done): void {
-    const endsAt = this.now + this.context.options.operationTimeoutTicks;
+    const endsAt = this.now + (command.timeoutTicks ?? this.context.options.operationTimeoutTicks);
     this.waiting.push({ command, done, endsAt, isProposed: false });
     this.advance();
   }
@@ -90,7 +88,9 @@ export class KeyQueue {
       this.preparing.push(...this.failExpired(this.preparing.splice(0)));
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
-      if (++step.sweeps > FAST_PATH_SWEEPS && this.waiting.length > 0) this.fallBack(step.batch);
+      const { roundTime, sweepTicks } = this.context;
+      const isSlow = ++step.sweeps > FAST_PATH_SWEEPS + roundTime.boundedTicks / sweepTicks;
+      if (isSlow && this.waiting.length > 0) this.fallBack(step.batch);
     } else this.advance();
   }
 
@@ -110,18 +110,56 @@ export class KeyQueue {
     if (this.step !== undefined) return;
     const first = waiting[0]?.command;
     if (this.needsRound) this.beginRound();
-    else if (first === undefined) {
-      if (this.now >= this.contendedUntil) context.onIdle(key);
-    } else if (waiting.every(({ command }) => command.type === 'read'))
+    else if (first === undefined) context.onIdle(key);
+    else if (waiting.every(({ command }) => command.type === 'read'))
       context.fastPath.read(key, this.beginFastStep());
-    else if (waiting.length === 1 && this.isPlainPut(first))
-      context.fastPath.put(first, this.beginFastStep());
+    else if (waiting.length === 1 && this.isPlainPut(first)) this.putWithoutRound(first);
     else this.beginRound();
   }
 
-  private isPlainPut({ type, stamp }: KeyCommand): boolean {
-    if (type === 'change' || this.now < this.contendedUntil) return false;
-    return covers(stamp, this.context.floorOf(this.key));
+  /**
+   * A retry must be able to tell whether a plain put has taken effect. That relies on its coordinator
+   * being a replica that had nothing newer, and on one set of replicas.
+   */
+  private isPlainPut({ type, stamp, isRetry }: KeyCommand): boolean {
+    const { context, key } = this;
+    if (type === 'change' || isRetry || context.ring().next !== undefined) return false;
+    if (!context.store.recovery.isIntact(key) || !this.replicas.includes(context.host.self))
+      return false;
+    return covers(stamp, context.floorOf(key)) && covers(stamp, this.oldestStamp);
+  }
+
+  private putWithoutRound(command: KeyCommand): void {
+    const { context, key } = this;
+    const confirm = context.histories.beginPut(key, command.stamp);
+    const done = this.beginFastStep();
+    context.fastPath.put(command, (result) => {
+      if (result.outcome !== 'ok') done(result);
+      // This replica may have told a round that it is no witness, and that round may apply the put.
+      else if (!covers(command.stamp, context.floorOf(key))) done(failure('unknown', 'contended'));
+      else {
+        confirm();
+        done(result);
+      }
+    });
+  }
+
+  private get replicas(): Address[] {
+    const { context, key } = this;
+    return context
+      .ring()
+      .preferenceList(key, context.options.replicas)
+      .map(({ address }) => address);
+  }
+
+  /** Older commands are rejected, which limits how late an unanswered write can take effect. */
+  private get oldestStamp(): Version {
+    const { operationTimeoutTicks, maxClockOffsetTicks = Infinity } = this.context.options;
+    return this.versionAgo(RETRY_WINDOW_TIMEOUTS * operationTimeoutTicks + 2 * maxClockOffsetTicks);
+  }
+
+  private versionAgo(ticks: number): Version {
+    return versionAt({ timestamp: Math.max(0, this.context.clock.wall.now() - ticks) }, 0, 0);
   }
 
   /** Takes all waiting commands, and returns the handler for their common response. */
@@ -154,14 +192,12 @@ export class KeyQueue {
 
   private beginRound(): void {
     const { context } = this;
-    // Take the lowest stamps first, so that dropping old receipts makes no waiting command stale.
-    this.waiting.sort((a, b) => compareVersions(a.command.stamp, b.command.stamp));
     const batch = this.waiting.splice(0, BATCH_MAX).filter((queued) => this.checkStamp(queued));
     if (!context.clock.wall.isKnown()) {
       this.abandon(batch, 'clock skew');
       return;
     }
-    const held = context.heldReceiptsOf(this.key);
+    const held = context.histories.headOf(this.key);
     const prepare = this.prepareFor(
       batch.map(({ command }) => command),
       held,
@@ -169,10 +205,22 @@ export class KeyQueue {
     const { key, ballot } = prepare;
     let output: BatchOutput | undefined;
     const round: Round = new Round(context, prepare, {
-      propose: (promises) => {
+      propose: (promises, mayWait) => {
+        const { lastChosen, replicas } = this;
+        const state = new KeyState({ promises, quorum: round.quorum, replicas, held, lastChosen });
+        output = this.execute(prepare, batch, promises, state);
+        // A replica that has not restarted may remember what these do not.
+        if (mayWait && (output.lacksEvidence || state.hasDroppedReceipts)) return undefined;
         this.preparing = undefined;
-        output = this.propose(prepare, batch, promises, held);
-        return this.stateToSend(batch, output);
+        const { base, changes, effects, responses, record, receipts } = output;
+        for (const [i, { outcome }] of responses.entries())
+          batch[i]!.isProposed ||= outcome === 'ok';
+        this.record({ kind: 'proposed', key, ballot, base, changes, effects });
+        return {
+          record,
+          receipts: { since: base, list: receipts },
+          lineage: lineageToSend(state.lineage),
+        };
       },
       ended: (reason, conflict) => {
         this.preparing = undefined;
@@ -191,14 +239,15 @@ export class KeyQueue {
 
   /** Fails a write whose stamp would make the replicas reject the ballot of the whole batch. */
   private checkStamp(queued: Queued): boolean {
-    const { replica } = this.context;
+    const { context, key } = this;
     const { type, stamp } = queued.command;
-    if (type === 'read' || !replica.isTooFarAhead(stamp, replica.stateOf(this.key))) return true;
+    const floor = tombstone(laterVersion(this.conflict, context.floorOf(key)));
+    if (type === 'read' || !context.replica.isTooFarAhead(stamp, floor)) return true;
     this.fail(queued, 'clock ahead');
     return false;
   }
 
-  private prepareFor(commands: readonly KeyCommand[], held: HeldReceipts | undefined): Prepare {
+  private prepareFor(commands: readonly KeyCommand[], held: Head | undefined): Prepare {
     const { context, key } = this;
     const writes = commands.filter(({ type }) => type !== 'read');
     const floor = laterVersion(this.conflict, context.floorOf(key));
@@ -218,53 +267,42 @@ export class KeyQueue {
       ballot,
       growth,
       ids,
-      held: held && { ballot: held.ballot, since: held.since },
+      held: { ballot: held?.ballot ?? NO_VERSION, since: NO_VERSION },
+      inquiry: {
+        now: Math.max(0, context.clock.wall.now()),
+        needsToken: writes.some(({ change }) => change.returns === 'token'),
+        writes: writes.map(({ stamp, id }) => ({ stamp, id })),
+      },
     };
   }
 
-  private propose(
-    { key, ballot, ids }: Prepare,
+  private execute(
+    { ballot, ids }: Prepare,
     batch: readonly Queued[],
-    promises: readonly KeyPromise[],
-    held: HeldReceipts | undefined,
+    promises: readonly ReceivedPromise[],
+    state: KeyState,
   ): BatchOutput {
-    const now = this.context.clock.wall.now();
-    // Half of the tombstone grace period is left as a margin for clock skew.
     const { graceTicks = Infinity } = this.context.options;
-    const horizon = versionAt({ timestamp: Math.max(0, now - Math.ceil(graceTicks / 2)) }, 0, 0);
-    const commands = batch.map(({ command }) => command);
-    const output = applyBatch({ ballot, commands, ids, promises, held, now, horizon });
-    const { base, changes, effects, responses } = output;
-    for (const [i, { outcome }] of responses.entries()) batch[i]!.isProposed ||= outcome === 'ok';
-    this.record({ kind: 'proposed', key, ballot, base, changes, effects });
-    return output;
-  }
-
-  /**
-   * Omits the earlier receipts unless there is a sign of a fault or of another coordinator. A replica
-   * may then lack them, and they are likely to be needed.
-   */
-  private stateToSend(batch: readonly Queued[], output: BatchOutput): ProposedState {
-    const { record, receipts, base, added, isInSync } = output;
-    const isIncremental =
-      isInSync && this.failures === 0 && !batch.some(({ command }) => command.isRetry);
-    return {
-      record,
-      receipts: isIncremental ? { since: base, list: added } : receipts,
-      isIncremental,
-    };
+    return applyBatch({
+      ballot,
+      commands: batch.map(({ command }) => command),
+      ids,
+      promises: promises.map(({ promise }) => promise),
+      state,
+      now: this.context.clock.wall.now(),
+      // Half of the tombstone grace period is left as a margin for clock skew.
+      horizon: this.versionAgo(Math.ceil(graceTicks / 2)),
+      oldestStamp: this.oldestStamp,
+    });
   }
 
   private onChosen({ prepare, quorum }: Round, batch: Queued[], output: BatchOutput): void {
-    const { host, options } = this.context;
-    const receipts = output.receipts.list.filter(({ id }) => prepare.ids.includes(id));
+    const { host } = this.context;
+    const receipts = output.receipts.filter(({ id }) => id !== '');
     const learn: AtomicMessage = { kind: 'keyLearn', receipts };
     if (receipts.length > 0) for (const { address } of quorum.targets) host.send(address, learn);
-    for (const [i, response] of output.responses.entries()) {
-      if (response.reason === 'stale')
-        this.contendedUntil = this.now + options.operationTimeoutTicks;
-      this.respond(batch[i]!, response);
-    }
+    for (const [i, response] of output.responses.entries()) this.respond(batch[i]!, response);
+    this.lastChosen = prepare.ballot;
     this.needsRound = false;
     this.failures = 0;
     this.endStep(batch.slice(output.responses.length));
@@ -278,7 +316,9 @@ export class KeyQueue {
     this.needsRound = this.waiting.length > 0;
     this.step = 'backoff';
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
-    const limit = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
+    const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
+    // The other coordinator needs time for a whole round.
+    const limit = Math.max(growing, doublings === 0 ? 0 : context.roundTime.boundedTicks);
     context.after(context.host.random.below(limit + 1), () => {
       this.endStep([]);
     });

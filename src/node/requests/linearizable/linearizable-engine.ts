@@ -39,6 +39,7 @@ export class LinearizableEngine implements Engine {
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
       messageOf: this.keyCommandOf.bind(this),
       asRetry: (message) => ({ ...message, isRetry: true }),
+      withTimeout: (message, timeoutTicks) => ({ ...message, timeoutTicks }),
       idOf: ({ stamp }) => requestIdOf(stamp),
       coordinate: this.coordinator.onCommand.bind(this.coordinator, context.host.self),
     };
@@ -103,7 +104,16 @@ export class LinearizableEngine implements Engine {
         expiry: 'at',
         time: expiryTimeOf(change, this.context.clock.wall.now()),
       };
-    return { kind: 'keyCommand', stamp, key, type, change, id, isRetry: false };
+    return {
+      kind: 'keyCommand',
+      stamp,
+      key,
+      type,
+      change,
+      id,
+      isRetry: false,
+      timeoutTicks: undefined,
+    };
   }
 
   /** Records the start of an operation in the history. Returns the callback that records its end. */

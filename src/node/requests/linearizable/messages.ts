@@ -45,6 +45,8 @@ export interface KeyCommand {
   readonly id: string;
   /** Whether the command has been sent before, so that a failure is not taken as definite. */
   readonly isRetry: boolean;
+  /** The time left until the command's deadline. Release 0.3 neither sends nor decodes it. */
+  readonly timeoutTicks?: number | undefined;
 }
 
 /** A `Result`, whose `ChangeResult` is sent only if the outcome is `ok`. */
@@ -74,7 +76,60 @@ export interface Receipt {
   readonly result: ChangeResult;
 }
 
-/** The recent commands that led to a record. */
+/** A receipt from an earlier round. A large result is omitted if the message has no room for it. */
+export interface InheritedReceipt extends Omit<Receipt, 'result'> {
+  readonly result: ChangeResult | undefined;
+}
+
+/** Consecutive rounds, which leave no place for a plain put between `base` and `ballot`. */
+export interface Span {
+  /** The version of the record that the first round built on. */
+  readonly base: Version;
+  readonly ballot: Version;
+}
+
+export interface RoundSummary extends Span {
+  readonly receipts: readonly InheritedReceipt[];
+}
+
+/** The latest rounds that led to a record. A quorum has stored the receipts of all earlier ones. */
+export interface Lineage {
+  /** Nothing is known about the commands whose stamps are not above this version. */
+  readonly since: Version;
+  /** Rounds that are known to have been chosen, oldest first. */
+  readonly chosen: readonly RoundSummary[];
+  /** Later rounds, which take effect if a round that builds on them is chosen. */
+  readonly pending: readonly RoundSummary[];
+}
+
+/** What a coordinator needs to know about the writes of its batch. */
+export interface Inquiry {
+  /** The coordinator's wall clock. */
+  readonly now: number;
+  /** Whether a write needs a fencing token. */
+  readonly needsToken: boolean;
+  readonly writes: readonly Pick<KeyCommand, 'stamp' | 'id'>[];
+}
+
+/** What a replica remembers about a key's recent writes. */
+export interface Evidence {
+  /** The replica may have acknowledged versions up to this one that it does not remember. */
+  readonly forgotten: Version;
+  /** The highest ballot whose record the replica received from repair, without a lineage. */
+  readonly copied: Version;
+  /** The highest ballot that the replica has accepted and remembers; `NO_VERSION` if there is none. */
+  readonly accepted: Version;
+  /** The lineage of that ballot, unless the coordinator has it already. */
+  readonly lineage: Lineage | undefined;
+  /** The receipts of the inquiry's writes that are known to have been chosen. */
+  readonly receipts: readonly InheritedReceipt[];
+  /** The inquiry's stamps for which the replica is a witness: it stored them as plain puts. */
+  readonly witnessed: readonly Version[];
+  /** The chosen rounds above the inquiry's lowest stamp. */
+  readonly spans: readonly Span[];
+}
+
+/** The recent commands that led to a record, in the form that release 0.3 keeps them. */
 export interface Receipts {
   /** Every command that took effect with a higher stamp than this has a receipt. */
   readonly since: Version;
@@ -101,8 +156,10 @@ export interface Prepare extends Proposal {
   readonly growth: number;
   /** The IDs of the commands in the round that have one. */
   readonly ids: readonly string[];
-  /** Describes the receipts that the coordinator already has, which a promise need not repeat. */
+  /** The ballot whose lineage the coordinator already has, which a promise need not repeat. */
   readonly held?: ReceiptsSummary | undefined;
+  /** Release 0.3 neither sends nor decodes it. The wire format requires `held` to be present too. */
+  readonly inquiry?: Inquiry | undefined;
 }
 
 /** An acceptor's record of a command ID. */
@@ -120,20 +177,23 @@ export interface KeyPromise {
   readonly isFull: boolean;
   /** One entry for each of `Prepare.ids`. */
   readonly requests: readonly KnownRequest[];
+  /** Only release 0.3 lists any. */
   readonly receipts: Receipts;
   readonly record?: StoredRecord | undefined;
+  /** The reply to an inquiry. The wire format requires `record`, so a missing one has `NO_VERSION`. */
+  readonly evidence?: Evidence | undefined;
 }
 
 /** Asks an acceptor to store a record whose version is the ballot. */
 export interface Accept extends Proposal {
   readonly kind: 'keyAccept';
   readonly record: StoredRecord;
+  /** This round's receipts. `since` is the version of the record that the round built on. */
   readonly receipts: Receipts;
-  /**
-   * Whether `receipts` has only this round's receipts. Its `since` is then the version of the record
-   * that the round built on, and an acceptor that has that record's receipts keeps them.
-   */
+  /** Only release 0.3 sets it to false, when `receipts` includes those of earlier rounds. */
   readonly isIncremental: boolean;
+  /** The rounds before this one. Release 0.3 neither sends nor decodes it. */
+  readonly lineage?: Lineage | undefined;
 }
 
 export interface Refusal {
@@ -200,6 +260,27 @@ const receiptList = listOf(
   LIST_MAX,
 );
 const receipts = struct<Receipts>({ since: versionField, list: receiptList });
+const inheritedList = listOf(
+  struct<InheritedReceipt>({ stamp: versionField, id, result: maybe(changeResultField) }),
+  LIST_MAX,
+);
+const span = { base: versionField, ballot };
+const rounds = listOf(struct<RoundSummary>({ ...span, receipts: inheritedList }), LIST_MAX);
+const lineage = struct<Lineage>({ since: versionField, chosen: rounds, pending: rounds });
+const inquiry = struct<Inquiry>({
+  now: counter,
+  needsToken: flag,
+  writes: listOf(struct({ stamp: versionField, id }), LIST_MAX),
+});
+const evidence = struct<Evidence>({
+  forgotten: versionField,
+  copied: ballot,
+  accepted: ballot,
+  lineage: maybe(lineage),
+  receipts: inheritedList,
+  witnessed: listOf(versionField, LIST_MAX),
+  spans: listOf(struct<Span>(span), LIST_MAX),
+});
 const request = struct<KnownRequest>({
   firstBallot: ballot,
   results: listOf(changeResultField, 1),
@@ -223,6 +304,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
       change: changeField,
       id,
       isRetry: flag,
+      timeoutTicks: optional(counter),
     },
   },
   keyResponse: {
@@ -246,6 +328,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
       growth: counter,
       ids: listOf(id, LIST_MAX),
       held: optional(struct<ReceiptsSummary>({ ballot, since: versionField })),
+      inquiry: optional(inquiry),
     },
   },
   keyPromise: {
@@ -257,12 +340,19 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
       requests: listOf(request, LIST_MAX),
       receipts,
       record: optional(recordField),
+      evidence: optional(evidence),
     },
   },
   keyAccept: {
     number: 134,
     isDivisible: true,
-    fields: { ...proposal, record: recordField, receipts, isIncremental: flag },
+    fields: {
+      ...proposal,
+      record: recordField,
+      receipts,
+      isIncremental: flag,
+      lineage: optional(lineage),
+    },
   },
   keyAccepted: { number: 135, fields: { ballot } },
   keyRefusal: {

@@ -1,37 +1,67 @@
-/** The size of a key's receipts, and the rule that limits it. */
+/** The names and sizes of receipts, and the rules that keep a lineage small. */
 
-import { laterVersion, type Version } from '../../data/record';
-import { asBallot } from './ballot';
 import type { ChangeResult } from '../../data/change';
-import type { Receipt, Receipts } from './messages';
-
-/** The receipts of the record whose version is `ballot`. */
-export interface HeldReceipts extends Receipts {
-  readonly ballot: Version;
-}
+import { laterVersion } from '../../data/record';
+import type { InheritedReceipt, Lineage, Receipt, RoundSummary } from './messages';
 
 const RECEIPT_BYTES = 200;
-/** The size of the receipts kept from earlier rounds. */
-const EARLIER_BYTES = 128 * RECEIPT_BYTES;
+/** The limit on the results in one list of a message, which keeps it within the message size. */
+export const RESULT_BYTES_MAX = 1_100_000;
+/** Most replicas already have the results of chosen rounds, so large ones are not sent again. */
+const CHOSEN_RESULT_BYTES_MAX = 64_000;
+/** The number of pending rounds and receipts beyond which a lineage drops its oldest round. */
+const PENDING_MAX = 8_192;
 
-export function bytesOfResult({ previous, number }: ChangeResult): number {
-  return RECEIPT_BYTES + previous.length + number.length;
+/** A command's request ID or, if it has none, a name for its stamp. */
+export function nameOf({ id, stamp }: Pick<Receipt, 'id' | 'stamp'>): string {
+  return id === '' ? `${stamp.storageId} ${stamp.counter}` : id;
 }
 
-export function bytesOfReceipts(receipts: readonly Receipt[]): number {
+export function bytesOfResult(result: ChangeResult | undefined): number {
+  return RECEIPT_BYTES + (result === undefined ? 0 : result.previous.length + result.number.length);
+}
+
+export function bytesOfRounds(rounds: readonly RoundSummary[]): number {
   let bytes = 0;
-  for (const { result } of receipts) bytes += bytesOfResult(result);
+  for (const { receipts } of rounds)
+    for (const { result } of receipts) bytes += bytesOfResult(result);
   return bytes;
 }
 
-/** Adds the receipts of a round. Drops the oldest earlier ones, and raises `since` above them. */
-export function appendReceipts(earlier: Receipts, added: readonly Receipt[]): Receipts {
-  let { since } = earlier;
-  let dropped = 0;
-  for (let bytes = bytesOfReceipts(earlier.list); bytes > EARLIER_BYTES; dropped++) {
-    const { stamp, result } = earlier.list[dropped]!;
-    bytes -= bytesOfResult(result);
-    since = laterVersion(since, asBallot(stamp));
+/** Returns a function that omits the previous values of receipts once they exceed a total size. */
+export function resultLimiter(bytesMax: number): (receipt: InheritedReceipt) => InheritedReceipt {
+  let room = bytesMax;
+  return (receipt) => {
+    const length = receipt.result?.previous.length ?? 0;
+    if (length > room) return { ...receipt, result: undefined };
+    room -= length;
+    return receipt;
+  };
+}
+
+/** Limits the size of a lineage for a message. */
+export function lineageToSend({ since, chosen, pending }: Lineage): Lineage {
+  let first = pending.length;
+  for (let count = 0; first > 0; first--) {
+    count += 1 + pending[first - 1]!.receipts.length;
+    if (count > PENDING_MAX) break;
   }
-  return { since, list: earlier.list.slice(dropped).concat(added) };
+  return {
+    since: laterVersion(since, pending[first - 1]?.ballot),
+    chosen: withLimitedResults(chosen, CHOSEN_RESULT_BYTES_MAX),
+    pending: withLimitedResults(pending.slice(first), RESULT_BYTES_MAX),
+  };
+}
+
+function withLimitedResults(
+  rounds: readonly RoundSummary[],
+  bytesMax: number,
+): readonly RoundSummary[] {
+  if (bytesOfRounds(rounds) <= bytesMax) return rounds;
+  const limit = resultLimiter(bytesMax);
+  // The latest round is the most likely to be retried.
+  const limited = rounds
+    .toReversed()
+    .map((round) => ({ ...round, receipts: round.receipts.map(limit) }));
+  return limited.reverse();
 }

@@ -8,13 +8,17 @@ import type { Quorum } from '../quorum';
 import type { Reason } from '../../messages/store-messages';
 import { NO_VERSION, type Version } from '../../data/record';
 import type { AtomicContext } from './context';
-import type { Accept, AcceptorReply, KeyPromise, Prepare, Refusal } from './messages';
+import type { Accept, AcceptorReply, Prepare, Refusal } from './messages';
+import type { ReceivedPromise } from './key-state';
 
-export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'isIncremental'>;
+export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'lineage'>;
 
 export interface RoundListener {
-  /** Returns the state to propose, given the promises of a quorum. */
-  propose(promises: readonly KeyPromise[]): ProposedState;
+  /**
+   * Returns the state to propose, given the promises of a quorum.
+   * @param mayWait whether it may return undefined to wait for the promise of another replica
+   */
+  propose(promises: readonly ReceivedPromise[], mayWait: boolean): ProposedState | undefined;
   /**
    * Called once. The reason is empty if a quorum accepted the record.
    * @param conflict for a `stale` ballot, the version that the next ballot must exceed
@@ -28,7 +32,8 @@ export class Round {
   /** The replicas that have agreed to the current phase, and those that never will. */
   private agreed: Address[] = [];
   private refused: Address[] = [];
-  private readonly promises: KeyPromise[] = [];
+  private readonly promises: ReceivedPromise[] = [];
+  private readonly startedAt: number;
   private readonly endsAt: number;
   private sentAt = 0;
   private resendTicks: number;
@@ -40,8 +45,9 @@ export class Round {
   ) {
     this.quorum = context.calls.quorumFor(prepare.key, false);
     this.request = prepare;
-    this.endsAt = context.host.monotonicNow() + context.options.operationTimeoutTicks;
-    this.resendTicks = context.sweepTicks;
+    this.startedAt = context.host.monotonicNow();
+    this.endsAt = this.startedAt + context.options.operationTimeoutTicks;
+    this.resendTicks = Math.max(context.sweepTicks, Math.floor(context.roundTime.boundedTicks / 2));
   }
 
   start(): void {
@@ -60,10 +66,14 @@ export class Round {
       return;
     }
     agreed.push(from);
-    if (reply.kind === 'keyPromise') this.promises.push(reply);
+    if (reply.kind === 'keyPromise') this.promises.push({ from, promise: reply });
     if (!this.quorum.isMetBy(agreed)) return;
-    if (request.kind === 'keyAccept') this.listener.ended('', NO_VERSION);
-    else this.beginAccept();
+    if (request.kind === 'keyPrepare') {
+      this.propose(this.awaited.some((node) => this.context.isReachable(node)));
+      return;
+    }
+    this.context.roundTime.observe(this.context.host.monotonicNow() - this.startedAt);
+    this.listener.ended('', NO_VERSION);
   }
 
   /** Ends the round if it cannot succeed anymore, and otherwise resends unanswered requests. */
@@ -72,7 +82,9 @@ export class Round {
     if (now >= this.endsAt) this.listener.ended('no quorum', NO_VERSION);
     else if (this.context.ring().requestTag !== this.request.ring)
       this.listener.ended('wrong epoch', NO_VERSION);
-    else if (now - this.sentAt >= this.resendTicks) {
+    else if (now - this.sentAt < this.resendTicks) return;
+    else if (this.quorum.isMetBy(this.agreed)) this.propose(false);
+    else {
       this.resendTicks *= 2;
       this.send();
     }
@@ -98,18 +110,27 @@ export class Round {
     if (reason === 'stale' || !this.isPossible) this.listener.ended(reason, conflict);
   }
 
-  private beginAccept(): void {
+  private propose(mayWait: boolean): void {
     const { key, ring } = this.prepare;
-    const { record, receipts, isIncremental } = this.listener.propose(this.promises);
-    this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental };
+    const state = this.listener.propose(this.promises, mayWait);
+    if (state === undefined) return;
+    const { record, receipts, lineage } = state;
+    this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental: true, lineage };
     this.agreed = [];
     this.refused = [];
     this.send();
   }
 
   private send(): void {
-    const { host } = this.context;
-    this.sentAt = host.monotonicNow();
-    for (const node of this.awaited) host.send(node, this.request);
+    const { context, request } = this;
+    this.sentAt = context.host.monotonicNow();
+    for (const node of this.awaited)
+      context.host.send(node, context.isCurrent(node) ? request : forRelease03(request));
   }
+}
+
+function forRelease03(request: Prepare | Accept): Prepare | Accept {
+  return request.kind === 'keyAccept'
+    ? { ...request, lineage: undefined }
+    : { ...request, held: undefined, inquiry: undefined };
 }

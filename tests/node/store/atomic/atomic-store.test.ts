@@ -123,68 +123,6 @@ test('an increment is applied once if its coordinator crashes before it responds
   expect(sim.request(second, 'read', 'k')).toBe('1');
 });
 
-describe('the receipts of a key that has been changed many times', () => {
-  function withReceipts() {
-    const sim = start();
-    for (let i = 0; i < 140; i++) change(sim, 1, INCREMENT);
-    return sim.wait(0.1);
-  }
-
-  test('are not sent again in later rounds, but every replica keeps them', () => {
-    const sim = withReceipts();
-    const sends = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
-    change(sim, 1, INCREMENT);
-    sim.wait(0.1);
-    const sent = sends.flatMap(({ mock }) => mock.calls.map(([, each]) => each as AtomicMessage));
-    const counts = sent.flatMap((each) =>
-      'receipts' in each && 'list' in each.receipts ? [each.receipts.list.length] : [],
-    );
-    expect(counts.sort()).toEqual([0, 0, 0, 1, 1, 1]);
-    const held = [1, 2, 3].map((node) => acceptorOf(sim, node).heldReceiptsOf('k'));
-    expect(held[0]!.list).toHaveLength(127);
-    expect(held).toEqual([held[0], held[0], held[0]]);
-  });
-
-  test('survive a duplicate of an accept', () => {
-    const sim = withReceipts().inject({ ...lose('keyAccepted'), for: 100 });
-    expect(change(sim, 1, INCREMENT).number).toBe('141');
-    for (const node of [1, 2, 3])
-      expect(acceptorOf(sim, node).heldReceiptsOf('k')!.list).toHaveLength(127);
-  });
-
-  test('are not extended by a replica that missed a round', () => {
-    const sim = withReceipts();
-    const [primary, , third] = replicasOf(sim);
-    sim.inject({
-      ...lose('keyAccept'),
-      from: { nodes: [primary] },
-      to: { nodes: [third] },
-      for: 100,
-    });
-    const missed = change(sim, primary, INCREMENT).version;
-    sim.wait(0.2).inject({
-      ...lose('keyPromise'),
-      from: { nodes: [third] },
-      to: { nodes: [primary] },
-      for: 100,
-    });
-    change(sim, primary, INCREMENT);
-    expect(acceptorOf(sim.wait(0.1), third).heldReceiptsOf('k')).toMatchObject({
-      since: missed,
-      list: [{ result: { number: '142' } }],
-    });
-  });
-});
-
-test('a retry ends as unknown once a put has replaced its receipt', () => {
-  const sim = start();
-  const [primary, second] = replicasOf(sim);
-  const responses = beginIncrement(sim.inject({ ...lose('keyResponse'), for: 50 }), second);
-  sim.wait(0.1).request(primary, 'put', 'k', '10');
-  expect(sim.wait(3).request(second, 'read', 'k')).toBe('10');
-  expect(responses).toMatchObject([{ outcome: 'unknown', reason: 'stale' }]);
-});
-
 describe('the promise of an abandoned round', () => {
   function withPromise(nodes?: number) {
     const sim = start(nodes);
@@ -330,23 +268,6 @@ describe('a delayed message', () => {
     expect(response).toMatchObject({ outcome: 'unknown', reason: 'stale' });
     expect(sim.request(1, 'read', 'k')).toBe('no such key');
   });
-});
-
-test('promises stop piling up while rounds fail, and writes resume afterward', () => {
-  const sim = start().inject({ ...lose('keyAccept'), for: 8_000 });
-  const increment = (prefix: string, keys: number) => {
-    sim.await<undefined>((done) => {
-      for (let i = 0; i < keys; i++)
-        sim.submit(1, changeCommand(prefix + String(i), INCREMENT), jest.fn());
-      done(undefined);
-    });
-  };
-  increment('early', 10_000);
-  sim.wait(6);
-  increment('late', 100);
-  expect(acceptorOf(sim.wait(0.5), 1).promises.size).toBe(10_000);
-  expect(acceptorOf(sim.wait(15), 1).promises.size).toBe(0);
-  expect(change(sim, 1, INCREMENT).number).toBe('1');
 });
 
 test('a key that a fast clock has seen expire does not reappear', () => {

@@ -9,6 +9,12 @@ const result = { status: 'applied', existed: true, previous: '\xff', number: '-1
 const receipts = { since: ballot, list: [{ stamp: ballot, id: '1/2', result }] };
 const record = { version: ballot, deleted: false, value: 'v', expiresAt: 9 };
 const change = changeOf({ condition: 'equal', expected: 'a', expiry: 'after', time: 3 });
+const round = { base: ballot, ballot, receipts: [{ stamp: ballot, id: '', result: undefined }] };
+const lineage = {
+  since: ballot,
+  chosen: [round],
+  pending: [{ ...round, receipts: receipts.list }],
+};
 const key = 'k';
 
 const MESSAGES: readonly AtomicMessage[] = [
@@ -50,4 +56,28 @@ test('every message of per-key consensus round-trips', () => {
   expect(MESSAGES.map((each) => atomicMessages.decode(atomicMessages.encode(each)))).toEqual(
     MESSAGES,
   );
+});
+
+test('the fields that release 0.3 lacks round-trip, and only extend its encoding', () => {
+  const evidence = {
+    forgotten: ballot,
+    copied: ballot,
+    accepted: ballot,
+    lineage,
+    receipts: round.receipts,
+    witnessed: [ballot],
+    spans: [{ base: ballot, ballot }],
+  };
+  const added: Record<string, object> = {
+    keyCommand: { timeoutTicks: 9 },
+    keyPrepare: { inquiry: { now: 5, needsToken: true, writes: [{ stamp: ballot, id: '' }] } },
+    keyPromise: { evidence },
+    keyAccept: { lineage },
+  };
+  for (const old of MESSAGES) {
+    const message = { ...old, ...added[old.kind] };
+    const [before, after] = [atomicMessages.encode(old), atomicMessages.encode(message)];
+    expect(atomicMessages.decode(after)).toEqual(message);
+    expect(after.slice(0, before.length)).toEqual(before);
+  }
 });

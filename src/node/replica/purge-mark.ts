@@ -1,0 +1,52 @@
+/**
+ * A durable version above all tombstones that a replica has purged. If the clocks are set back, it
+ * keeps a key's fencing tokens from falling below those of its earlier holders.
+ */
+
+import {
+  covers,
+  INTERNAL_KEY_PREFIX,
+  NO_VERSION,
+  type StoredRecord,
+  type Version,
+  versionAt,
+} from '../data/record';
+import type { SystemRecords } from '../storage/system-records';
+
+const NAME = `${INTERNAL_KEY_PREFIX}purged`;
+
+export class PurgeMark {
+  version = NO_VERSION;
+  /** False if the last write of the mark failed. */
+  private isStored = true;
+
+  constructor(
+    private readonly systemRecords: SystemRecords,
+    private readonly graceTicks = 0,
+  ) {}
+
+  /** Called before a tombstone's removal is submitted, so that storage has the mark first. */
+  onPurging(purged: Version): void {
+    if (covers(this.version, purged) && this.isStored) return;
+    // Advancing by half of the grace period makes writes rare, and keeps the mark in the past.
+    const timestamp = Math.max(
+      this.version.timestamp,
+      purged.timestamp + 1 + Math.floor(this.graceTicks / 2),
+    );
+    this.version = versionAt({ timestamp }, 0, 0);
+    this.isStored = true;
+    this.systemRecords.put(
+      NAME,
+      { version: NO_VERSION, deleted: false, value: String(timestamp) },
+      (ok) => {
+        this.isStored &&= ok;
+      },
+    );
+  }
+
+  /** Loads the mark during recovery. Returns false for any other record. */
+  onRecovered(name: string, { value }: StoredRecord): boolean {
+    if (name === NAME) this.version = versionAt({ timestamp: Number(value) }, 0, 0);
+    return name === NAME;
+  }
+}
