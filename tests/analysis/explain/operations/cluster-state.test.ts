@@ -97,7 +97,7 @@ expect: [{ availability: { atLeast: 99% } }]`,
     );
   expect(withFault('crash: [n1, n2, n3]')).toMatch(/No node had started.* was dropped .* crashed/s);
   expect(withFault('link: { loss: 100%, messages: [keyPromise] }')).toMatch(
-    /still waiting for .* a majority .* keyPromise to n\d was lost/s,
+    /had not finished it\. .* keyPromise to n\d was lost/s,
   );
 });
 
