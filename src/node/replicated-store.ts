@@ -147,6 +147,7 @@ const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | D
   // Per-key consensus.
   keyCommand: ({ linearizable }, from, command) =>
     linearizable?.coordinator.onCommand(from, command),
+  keyCancel: ({ linearizable }, _, cancel) => linearizable?.coordinator.onCancel(cancel),
   keyResponse: ({ linearizable }, from, response) => linearizable?.onResponse(from, response),
   keyPrepare: ({ linearizable }, from, prepare) =>
     linearizable?.coordinator.acceptor.onPrepare(from, prepare),

@@ -26,6 +26,8 @@ export interface Route<M extends Message> {
   asRetry(message: M): M;
   /** Tells a coordinator how much time is left, if the engine's messages can. */
   withTimeout?(message: M, ticks: number): M;
+  /** The message that withdraws an attempt from a coordinator, if the engine has one. */
+  cancellationOf?(message: M): Message;
   /** The ID with which the response refers to an attempt. */
   idOf(message: M): RequestId;
   /** Coordinates an attempt on this node. The response must not arrive synchronously. */
@@ -42,6 +44,8 @@ interface Pending {
   /** Undefined during the backoff that follows a rejection. */
   coordinator: Address | undefined;
   sentAt: number;
+  /** The coordinators that have received the attempt and have not answered. */
+  unanswered: Address[];
   /** Whether the attempt has been sent before, by this node or by its client. */
   isRetry: boolean;
   /** The number of rejections that were followed by another attempt. */
@@ -85,6 +89,7 @@ export class Forwarder {
       message,
       coordinator: undefined,
       sentAt: 0,
+      unanswered: [],
       isRetry,
       rejections: 0,
     };
@@ -104,7 +109,12 @@ export class Forwarder {
     const { command, route, isRetry } = pending;
     const result = toResult(command, isRetry);
     const { outcome, reason, version } = result;
+    if (outcome !== 'ok') pending.unanswered = pending.unanswered.filter((node) => node !== from);
     if (outcome !== 'ok' && from !== pending.coordinator) return;
+    if (outcome !== 'ok' && this.canceled.has(command)) {
+      this.end(pending, failure(outcome, 'canceled'));
+      return;
+    }
     this.context.clock.observe(version);
     if (outcome === 'ok' && from === pending.coordinator)
       this.context.roundTime.observe(this.context.host.monotonicNow() - pending.sentAt);
@@ -126,6 +136,7 @@ export class Forwarder {
   /** Withdraws a command, which need not have been forwarded yet. */
   cancel(command: Command): void {
     this.canceled.add(command);
+    for (const pending of this.pending) if (pending.command === command) this.withdraw(pending);
   }
 
   onDisconnected(peer: Address): void {
@@ -198,8 +209,13 @@ export class Forwarder {
 
   private send(pending: Pending, coordinator: Address): void {
     const { host } = this.context;
-    const { route, message } = pending;
+    const { command, route, message } = pending;
+    if (this.canceled.has(command)) {
+      this.end(pending, failure('fail', 'canceled'));
+      return;
+    }
     pending.coordinator = coordinator;
+    pending.unanswered.push(coordinator);
     pending.sentAt = host.monotonicNow();
     this.byId.set(route.idOf(message), pending);
     const ticks = Math.max(0, pending.endsAt - pending.sentAt);
@@ -210,7 +226,17 @@ export class Forwarder {
     else host.send(coordinator, timed ?? message);
   }
 
+  private withdraw({ route, message, unanswered }: Pending): void {
+    const { context } = this;
+    const cancellation = route.cancellationOf?.(message);
+    if (cancellation === undefined) return;
+    for (const node of new Set(unanswered))
+      if (context.isCurrent(node)) context.host.send(node, cancellation);
+  }
+
   private end(pending: Pending, result: Result): void {
+    // A paused coordinator would otherwise begin the command when it resumes.
+    if (result.outcome !== 'ok') this.withdraw(pending);
     this.pending.delete(pending);
     this.byId.delete(pending.route.idOf(pending.message));
     pending.done(withUncertainty(result, pending.isRetry));

@@ -8,7 +8,7 @@ import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
 import { KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, KeyCommand, KeyResponse } from './messages';
+import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
 
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
@@ -72,6 +72,10 @@ export class KeyCoordinator {
         this.queueOf(key).add(command, done);
       },
     );
+  }
+
+  onCancel({ key, stamp }: KeyCancel): void {
+    this.queues.get(key)?.cancel(stamp);
   }
 
   onReply(from: Address, reply: AcceptorReply): void {

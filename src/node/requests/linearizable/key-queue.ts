@@ -7,6 +7,7 @@ import type { Reason } from '../../messages/store-messages';
 import {
   laterVersion,
   covers,
+  isSameVersion,
   NO_VERSION,
   tombstone,
   type Version,
@@ -75,6 +76,10 @@ export class KeyQueue {
     this.advance();
   }
 
+  cancel(stamp: Version): void {
+    this.giveUp(({ command, isProposed }) => !isProposed && isSameVersion(command.stamp, stamp));
+  }
+
   /** Runs a round even without commands, which closes the promises of an abandoned round. */
   settle(): void {
     this.needsRound = true;
@@ -82,10 +87,8 @@ export class KeyQueue {
   }
 
   sweep(): void {
-    const { step } = this;
-    this.waiting = this.failExpired(this.waiting);
-    if (this.preparing !== undefined)
-      this.preparing.push(...this.failExpired(this.preparing.splice(0)));
+    const { step, now } = this;
+    this.giveUp(({ endsAt }) => endsAt <= now);
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
       const { roundTime, sweepTicks } = this.context;
@@ -94,11 +97,14 @@ export class KeyQueue {
     } else this.advance();
   }
 
-  /** Fails the commands whose deadline has passed, and returns the others. */
-  private failExpired(commands: readonly Queued[]): Queued[] {
-    const { now } = this;
-    for (const queued of commands) if (queued.endsAt <= now) this.fail(queued, 'no quorum');
-    return commands.filter(({ endsAt }) => endsAt > now);
+  /** Fails the matching commands, except those of a step that has already sent them to replicas. */
+  private giveUp(matches: (queued: Queued) => boolean): void {
+    const others = (commands: readonly Queued[]) => {
+      for (const queued of commands) if (matches(queued)) this.fail(queued, 'no quorum');
+      return commands.filter((queued) => !matches(queued));
+    };
+    this.waiting = others(this.waiting);
+    this.preparing?.push(...others(this.preparing.splice(0)));
   }
 
   private get now(): number {

@@ -22,7 +22,7 @@ import { endOfOperation } from '../operations';
 import { type RequestContext, stampFor } from '../request-context';
 import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
-import { type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
+import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
 
 export class LinearizableEngine implements Engine {
   readonly coordinator: KeyCoordinator;
@@ -40,6 +40,7 @@ export class LinearizableEngine implements Engine {
       messageOf: this.keyCommandOf.bind(this),
       asRetry: (message) => ({ ...message, isRetry: true }),
       withTimeout: (message, timeoutTicks) => ({ ...message, timeoutTicks }),
+      cancellationOf: ({ key, stamp }): KeyCancel => ({ kind: 'keyCancel', key, stamp }),
       idOf: ({ stamp }) => requestIdOf(stamp),
       coordinate: this.coordinator.onCommand.bind(this.coordinator, context.host.self),
     };

@@ -205,11 +205,17 @@ export interface Refusal {
   readonly conflict: Version;
 }
 
+/** Withdraws a command that its coordinator has not proposed yet. Its response is then a failure. */
+export interface KeyCancel extends Pick<KeyCommand, 'key' | 'stamp'> {
+  readonly kind: 'keyCancel';
+}
+
 export type AcceptorReply =
   KeyPromise | Refusal | { readonly kind: 'keyAccepted'; readonly ballot: Version };
 
 export type AtomicMessage =
   | KeyCommand
+  | KeyCancel
   | KeyResponse
   | Prepare
   | Accept
@@ -365,6 +371,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
     },
   },
   keyLearn: { number: 137, isDivisible: true, fields: { receipts: receiptList } },
+  keyCancel: { number: 138, fields: { key: keyField, stamp: versionField } },
 });
 
 export const atomicEvents = Catalog.of<AtomicEvent>({

@@ -49,6 +49,7 @@ const MESSAGES: readonly AtomicMessage[] = [
   { kind: 'keyAccepted', ballot },
   { kind: 'keyRefusal', ballot, refused: 'keyAccept', reason: 'stale', conflict: ballot },
   { kind: 'keyLearn', receipts: receipts.list },
+  { kind: 'keyCancel', key: 'k', stamp: ballot },
 ];
 
 test('every message of per-key consensus round-trips', () => {
