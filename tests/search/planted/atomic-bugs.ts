@@ -1,7 +1,7 @@
 /**
  * Bugs in per-key consensus, each of which makes some history not linearizable. A promise that is
  * lost in a restart or a stream, or a round with an outdated ring, needs too rare a schedule for a
- * search. `tests/node/store/atomic/atomic-store.test.ts` tests those cases directly.
+ * search. `tests/node/requests/linearizable` tests those cases directly.
  */
 
 import type { PlantedBug } from './planted-bug';
