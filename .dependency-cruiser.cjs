@@ -27,6 +27,40 @@ const SCENARIO_LAYERS = [
   'formats',
   'fluent',
 ];
+/** Every folder of src/node, lowest first. A subfolder is a layer of its own, and '' is the root. */
+const NODE_LAYERS = [
+  'base/',
+  'data/',
+  'host/',
+  'clock/',
+  'membership/core/',
+  'membership/heartbeat/',
+  'membership/swim/table/',
+  'membership/swim/',
+  'membership/phi/',
+  'membership/',
+  'ring/placement/',
+  'ring/consensus/',
+  'ring/',
+  'index/',
+  'messages/',
+  'conflicts/',
+  'storage/',
+  'storage/lsm/',
+  'replica/',
+  'repair/',
+  'streaming/',
+  'store/',
+  'requests/',
+  'requests/linearizable/',
+  'requests/eventual/',
+  '',
+  'custom-store/',
+  'client/cache/',
+  'client/',
+  'cluster/client-service/',
+  'cluster/',
+];
 /** The only parts of src/node that the simulation kernel may use. */
 const HOST =
   'node/(host/(host|table)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
@@ -44,6 +78,11 @@ function layered(root, layers) {
   }));
 }
 
+/** Matches the files that are directly in one of some folders of src/node. */
+function nodeFilesIn(folders) {
+  return `^src/node/(${folders.join('|')})[^/]+$`;
+}
+
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
   forbidden: [
@@ -56,6 +95,18 @@ module.exports = {
     },
     ...layered('src', LAYERS),
     ...layered('src/scenario', SCENARIO_LAYERS),
+    ...NODE_LAYERS.map((layer, index) => ({
+      name: 'layers-of-node',
+      severity: 'error',
+      from: { path: nodeFilesIn([layer]) },
+      to: { path: '^src/node/', pathNot: nodeFilesIn(NODE_LAYERS.slice(0, index + 1)) },
+    })),
+    {
+      name: 'node-folder-has-a-layer',
+      severity: 'error',
+      from: { path: '^src/node/', pathNot: nodeFilesIn(NODE_LAYERS) },
+      to: {},
+    },
     {
       name: 'simulation-knows-no-protocol',
       comment: 'The kernel interacts with nodes only through the Host interface.',

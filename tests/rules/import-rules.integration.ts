@@ -71,6 +71,16 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
     'imports-of-node: src/node/store/c.ts -> src/scenario/formats/read.ts',
   ],
   [
+    'a folder of node imports a higher one',
+    { 'src/node/storage/a.ts': "export { y } from '../node';\n" },
+    'layers-of-node: src/node/storage/a.ts -> src/node/node.ts',
+  ],
+  [
+    'a folder of node has no layer',
+    { 'src/node/other/a.ts': USES('../host/host') },
+    'node-folder-has-a-layer: src/node/other/a.ts -> src/node/host/host.ts',
+  ],
+  [
     'simulation imports protocol code',
     { 'src/simulation/d.ts': "export { y } from '../node/node';\n" },
     'simulation-knows-no-protocol: src/simulation/d.ts -> src/node/node.ts',

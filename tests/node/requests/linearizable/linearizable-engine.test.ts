@@ -2,7 +2,7 @@ import { cluster } from '../../../../src/experiment/cluster';
 import type { Address } from '../../../../src/node/base/address';
 import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/node/data/change';
-import type { Accept, AtomicMessage } from '../../../../src/node/requests/linearizable/messages';
+import type { Accept } from '../../../../src/node/requests/linearizable/messages';
 import { Promises } from '../../../../src/node/replica/promises';
 import type { ReplicaRequest } from '../../../../src/node/messages/store-messages';
 import { type Version, versionAt } from '../../../../src/node/data/record';

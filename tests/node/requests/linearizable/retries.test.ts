@@ -242,7 +242,7 @@ test('peers of release 0.3 get no field that they cannot decode, and increments 
 
 test('with 600 ms fsyncs, an increment takes one round', () => {
   const { sim, third } = start();
-  sim.inject({ disk: { nodes: [1, 2, 3] }, slowSync: 600 });
+  sim.inject({ disk: { nodes: [1, 2, 3] }, slowSyncTicks: 600 });
   const results = begin(sim, third, INCREMENT);
   sim.wait(1.4);
   expect(results).toMatchObject([{ outcome: 'ok', number: '1' }]);
