@@ -24,7 +24,7 @@ export function notApplicable(
   { cluster, workload }: Scenario,
 ): Verdict | undefined {
   const { customStore, preset } = cluster;
-  if (check === 'healthyQuorumServes' && preset === undefined)
+  if (check === 'healthyQuorumServes' && preset === undefined && customStore === undefined)
     return { check, verdict: 'unknown', reason: 'needs `preset: production`', evidence: [] };
   if (customStore === undefined || !needsStore(check)) return undefined;
   const undecided = (reason: string): Verdict => ({
