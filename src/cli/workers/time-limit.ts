@@ -45,6 +45,8 @@ export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
  * CPU milliseconds after which `runSlicesWithTimeLimit` returns, so that the event loop can run.
  */
 const TURN_MS = 200;
+/** Much cheaper than reading the CPU time. It is bound here, because runs may not use `performance`. */
+const nowMs = performance.now.bind(performance);
 
 /**
  * Calls `piece` repeatedly until it returns a value. Returns undefined if the caller should yield
@@ -56,11 +58,11 @@ export function runSlicesWithTimeLimit<T>(
   limitMs = LIMIT_MS,
 ): T | undefined {
   // A wall-clock limit cannot be restarted for each call, so a turn must use only a small part of it.
-  const endMs = cpuMs() + (CAN_BE_INTERRUPTED ? TURN_MS : Math.min(TURN_MS, limitMs / 10));
+  const endMs = nowMs() + (CAN_BE_INTERRUPTED ? TURN_MS : Math.min(TURN_MS, limitMs / 10));
   const turn = (beginNext?: () => void) => {
     for (;;) {
       const result = piece();
-      if (result !== undefined || cpuMs() >= endMs) return result;
+      if (result !== undefined || nowMs() >= endMs) return result;
       beginNext?.();
     }
   };

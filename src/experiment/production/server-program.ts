@@ -117,7 +117,7 @@ export class ServerProgram implements Program {
   }
 
   private get isServing(): boolean {
-    return this.exit === undefined && this.active?.node.status().store?.isRecovered === true;
+    return this.exit === undefined && this.active?.store.status().isRecovered === true;
   }
 
   private exitIfIdle(): void {

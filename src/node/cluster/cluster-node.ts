@@ -137,7 +137,7 @@ export class ClusterNode implements NodeBoundary {
         this.active.node.start();
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),
-      store: () => this.active?.node.status().store,
+      store: () => this.active?.store.status(),
       conditions: () => this.active?.conditionsOf(identity.number),
       owners: () => this.active?.trustedOwners(),
     });

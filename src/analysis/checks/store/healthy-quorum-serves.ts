@@ -9,6 +9,7 @@ import type { RunRecord } from '../../../history/run';
 import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
 import { type Address, clientAddress, isClient, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView } from '../../../node/base/events';
+import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
 import type { ScannedEvent } from '../../../node/cluster/cluster-events';
 import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
@@ -20,7 +21,7 @@ const CHECK = 'healthyQuorumServes';
 /** Rejections that are due to the cluster's settings, not to its health. */
 const LIMIT_REASONS: readonly string[] = ['out of memory', 'too many siblings', 'not atomic'];
 /** With more requests than this in progress, the cluster may reject some without executing them. */
-const OVERLOAD_REQUESTS = 512;
+const OVERLOAD_REQUESTS = ACTIVE_CALLS_MAX;
 /** Bounds memory use. Later errors are not checked, and the check is then undecided. */
 const ERRORS_MAX = 100_000;
 
@@ -133,9 +134,8 @@ export class HealthyQuorumServes implements EventSink {
   private end({ id, time }: EventView, data: StoreAnsweredEvent, node: Address | undefined): void {
     const request = this.pending.get(nameOf(data, node));
     if (request === undefined) return;
-    const { outcome, reason } = data;
-    const isShed =
-      this.overloadedAt >= request.from && (outcome === 'fail' || request.what === 'read');
+    const { reason } = data;
+    const isShed = reason === 'overloaded' && this.overloadedAt >= request.from;
     if (isAnswered(data)) this.answered++;
     else if (!isShed && !LIMIT_REASONS.includes(reason)) {
       if (request.event === request.start) request.event = id;
