@@ -1,7 +1,7 @@
 # A workload for raft-store.ts. `search --faults` adds the faults that the store tolerates.
 name: raft
 duration: 10s
-cluster: { nodes: 3, replication: {} }
+cluster: { nodes: 3, membership: swim, replication: {} }
 network: { latency: { distribution: uniform, min: 1ms, max: 10ms } }
 disk: { fsync: 5ms }
 workload:

@@ -14,6 +14,7 @@ import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { logUniform, oneOf } from './random-choice';
 import { RING_KINDS } from './ring-kinds';
+import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
 import type { FaultClass, FaultTolerance } from '../fault-tolerance';
@@ -24,6 +25,7 @@ const KINDS: FaultKinds = {
   ...INCIDENT_KINDS,
   ...MEMBERSHIP_KINDS,
   ...SERVING_KINDS,
+  ...STORE_EVENT_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
