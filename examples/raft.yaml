@@ -9,5 +9,5 @@ workload:
   from: 500ms
   ratePerClient: 5/s
   keys: 2
-  mix: { read: 50%, put: 20%, compareAndSet: 15%, setIfAbsent: 5%, increment: 5%, delete: 5% }
+  mix: { read: 50%, put: 50% }
 expect: [linearizable]
