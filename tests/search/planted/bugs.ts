@@ -4,6 +4,7 @@
  */
 
 import { ATOMIC_BUGS } from './atomic-bugs';
+import { AVAILABILITY_BUGS } from './availability-bugs';
 import { CACHE_BUGS } from './cache-bugs';
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
@@ -26,6 +27,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...MEMBERSHIP_BUGS,
   ...CONSENSUS_BUGS,
   ...ATOMIC_BUGS,
+  ...AVAILABILITY_BUGS,
   ...RAFT_BUGS,
   {
     name: 'early tombstone ack',

@@ -1,0 +1,48 @@
+/** Bugs that keep a healthy majority from serving, without any loss of safety. */
+
+import type { PlantedBug } from './planted-bug';
+
+const scenario = 'testcases/production.yaml';
+
+export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'availability: fixed timeouts',
+    effect: 'Failover and backoff ignore how long a round takes, so slow disks cause duels.',
+    scenario,
+    file: 'requests/round-time.ts',
+    right: 'return Math.max(this.current, this.previous);',
+    wrong: 'return 0;',
+  },
+  {
+    name: 'availability: future promise',
+    effect: 'A promise made while most clocks were ahead blocks its key once they are corrected.',
+    scenario,
+    file: 'requests/linearizable/acceptor.ts',
+    right: 'if (this.isClockAhead(proposal, ballot))',
+    wrong: 'if (this.context.replica.isTooFarAhead(ballot, record))',
+  },
+  {
+    name: 'availability: stalled source',
+    effect: 'A joining node waits forever for a source that is up but sends nothing.',
+    scenario,
+    file: 'streaming/range-streamer.ts',
+    right: 'version.epoch, finish, widen)',
+    wrong: 'version.epoch, finish)',
+  },
+  {
+    name: 'availability: put forgets',
+    effect: "A plain put discards its key's receipts, so a retry after a failover ends as unknown.",
+    scenario,
+    file: 'requests/linearizable/key-histories.ts',
+    right: "this.add(history, 'witnessed', version);",
+    wrong: 'history.forgotten = version;',
+  },
+  {
+    name: 'availability: few receipts',
+    effect: 'A hot key keeps only its latest receipts, so commands from a distant node are stale.',
+    scenario,
+    file: 'requests/linearizable/key-histories.ts',
+    right: 'replica.retryMemory.enforce();',
+    wrong: 'while (history.facts > 128) this.forgetOldest();',
+  },
+];
