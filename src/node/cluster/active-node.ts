@@ -58,13 +58,14 @@ export class ActiveNode {
   private readonly departures = new Departures();
   /** The number of client commands in progress. */
   private commands = 0;
+  private announcedConditions = '';
   private rounds = 0;
   private hasSettled = false;
 
   constructor(
     private readonly session: NodeSession,
     readonly identityStore: IdentityStore,
-    announce: () => void,
+    private readonly announce: () => void,
   ) {
     const { settings, isSpare, address } = session.options;
     const { identity, peers } = identityStore;
@@ -223,6 +224,7 @@ export class ActiveNode {
     this.disk.onRound();
     this.ringMonitor.onRound();
     this.blockedKeys.onRound();
+    this.announceConditions();
     this.ownership.onRound();
     this.readers.onRound();
     this.store.eventual.planned.deduplicator.votes.expire();
@@ -231,6 +233,12 @@ export class ActiveNode {
     const { peers } = this.identityStore;
     this.departures.watch(peers.present.map(({ number }) => nodeName(number)));
     this.markDepartures();
+  }
+
+  private announceConditions(): void {
+    const conditions = this.conditionsOf(this.host.self).join();
+    if (conditions !== this.announcedConditions) this.announce();
+    this.announcedConditions = conditions;
   }
 
   private markDepartures(): void {
