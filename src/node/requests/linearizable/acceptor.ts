@@ -149,14 +149,19 @@ export class Acceptor {
     const version = record?.version ?? NO_VERSION;
     // This is a duplicate of a prepare whose round has already stored its record.
     if (isSameVersion(version, ballot)) return;
-    const evidence = inquiry && this.histories.evidenceOf(key, version, inquiry, held!.ballot);
+    const requests = this.register(ids, ballot);
+    const room = requests
+      .flatMap(({ results }) => results)
+      .reduce((left, result) => left - bytesOfResult(result), RESULT_BYTES_MAX);
+    const evidence =
+      inquiry && this.histories.evidenceOf(key, version, inquiry, held!.ballot, room);
     const event: AtomicEvent = { kind: 'promised', key, ballot };
     host.record(event);
     this.send(to, {
       kind: 'keyPromise',
       ballot,
       isFull: growth > 0 && !replica.memory.admitsWrite(growth),
-      requests: this.register(ids, ballot),
+      requests,
       receipts: { since: version, list: [] },
       record: record ?? (evidence && tombstone(NO_VERSION)),
       evidence,

@@ -5,14 +5,7 @@
  */
 
 import type { ChangeResult } from '../../data/change';
-import {
-  compareVersions,
-  covers,
-  isSameVersion,
-  laterVersion,
-  NO_VERSION,
-  type Version,
-} from '../../data/record';
+import { covers, isSameVersion, laterVersion, NO_VERSION, type Version } from '../../data/record';
 import { RequestMap } from '../../messages/request-map';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { RetryTable } from '../../replica/retry-memory';
@@ -29,14 +22,7 @@ import type {
   RoundSummary,
   Span,
 } from './messages';
-import {
-  bytesOfResult,
-  bytesOfRounds,
-  lineageToSend,
-  nameOf,
-  RESULT_BYTES_MAX,
-  resultLimiter,
-} from './receipts';
+import { bytesOfResult, bytesOfRounds, lineageToSend, nameOf, resultLimiter } from './receipts';
 
 /** How long facts are kept, in operation timeouts. It covers the retries of the client library. */
 export const RETRY_WINDOW_TIMEOUTS = 3;
@@ -136,7 +122,9 @@ export class KeyHistories implements RetryTable, WriteObserver {
   /** Called before this node sends a plain put. Returns the function that confirms it. */
   beginPut(key: string, stamp: Version): () => void {
     const before = this.context.replica.stateOf(key)?.version ?? NO_VERSION;
-    const fact = this.add(this.historyOf(key, before), 'unconfirmed', stamp);
+    const history = this.historyOf(key, before);
+    // If the command is a duplicate, a read may have returned the put already.
+    const fact = this.puts.get(requestIdOf(stamp)) ?? this.add(history, 'unconfirmed', stamp);
     return () => {
       fact.kind = 'witnessed';
     };
@@ -168,8 +156,15 @@ export class KeyHistories implements RetryTable, WriteObserver {
   /**
    * @param version the version of the key's record
    * @param held the ballot whose lineage the coordinator already has
+   * @param room the limit on the results of the receipts, in bytes
    */
-  evidenceOf(key: string, version: Version, { writes }: Inquiry, held: Version): Evidence {
+  evidenceOf(
+    key: string,
+    version: Version,
+    { writes }: Inquiry,
+    held: Version,
+    room: number,
+  ): Evidence {
     const {
       forgotten = version,
       copied = NO_VERSION,
@@ -177,10 +172,10 @@ export class KeyHistories implements RetryTable, WriteObserver {
       spans = [],
     } = this.byKey.get(key) ?? {};
     const accepted = head?.ballot ?? NO_VERSION;
-    const limit = resultLimiter(RESULT_BYTES_MAX);
+    const limit = resultLimiter(room);
     const receipts: InheritedReceipt[] = [];
     const witnessed: Version[] = [];
-    let lowest = version;
+    const relevant = new Set<Span>();
     for (const write of writes) {
       const { stamp } = write;
       const name = nameOf(write);
@@ -188,7 +183,8 @@ export class KeyHistories implements RetryTable, WriteObserver {
       if (receipt !== undefined)
         receipts.push(limit({ ...receipt, result: receipt.result ?? this.largeResults.get(name) }));
       if (this.puts.get(requestIdOf(stamp))?.kind === 'witnessed') witnessed.push(stamp);
-      if (compareVersions(stamp, lowest) < 0) lowest = stamp;
+      const span = firstSpanAbove(spans, stamp);
+      if (span !== undefined) relevant.add(span);
     }
     return {
       forgotten,
@@ -200,7 +196,7 @@ export class KeyHistories implements RetryTable, WriteObserver {
           : lineageToSend(head.lineage),
       receipts,
       witnessed,
-      spans: spans.slice(spans.findLastIndex(({ ballot }) => covers(lowest, ballot)) + 1),
+      spans: [...relevant],
     };
   }
 
@@ -306,6 +302,17 @@ export class KeyHistories implements RetryTable, WriteObserver {
     this.setHead(history, undefined);
     this.byKey.delete(history.key);
   }
+}
+
+/** The span that shows whether the rounds built on a put with this stamp or passed over it. */
+function firstSpanAbove(spans: readonly Span[], stamp: Version): Span | undefined {
+  let low = 0;
+  for (let high = spans.length; low < high;) {
+    const middle = (low + high) >> 1;
+    if (covers(stamp, spans[middle]!.ballot)) low = middle + 1;
+    else high = middle;
+  }
+  return spans[low];
 }
 
 function bytesOf({ history, receipt }: Fact): number {

@@ -130,7 +130,11 @@ export class KeyQueue {
   private isPlainPut({ type, stamp, isRetry }: KeyCommand): boolean {
     const { context, key } = this;
     if (type === 'change' || isRetry || context.ring().next !== undefined) return false;
-    if (!context.store.recovery.isIntact(key) || !this.replicas.includes(context.host.self))
+    const { replicas } = this;
+    if (!context.store.recovery.isIntact(key) || !replicas.includes(context.host.self))
+      return false;
+    // Release 0.3 discards its receipts on a plain put, which makes the commands in transit stale.
+    if (replicas.some((node) => !context.isCurrent(node) && context.isReachable(node)))
       return false;
     return covers(stamp, context.floorOf(key)) && covers(stamp, this.oldestStamp);
   }
@@ -213,10 +217,12 @@ export class KeyQueue {
     const round: Round = new Round(context, prepare, {
       propose: (promises, mayWait) => {
         const { lastChosen, replicas } = this;
-        const state = new KeyState({ promises, quorum: round.quorum, replicas, held, lastChosen });
+        const { quorum } = round;
+        const isRecent = (version: Version) => context.histories.isRecent(version);
+        const state = new KeyState({ promises, quorum, replicas, held, lastChosen, isRecent });
         output = this.execute(prepare, batch, promises, state);
         // A replica that has not restarted may remember what these do not.
-        if (mayWait && (output.lacksEvidence || state.hasDroppedReceipts)) return undefined;
+        if (mayWait && (output.lacksEvidence || state.losesEvidence)) return undefined;
         this.preparing = undefined;
         const { base, changes, effects, responses, record, receipts } = output;
         for (const [i, { outcome }] of responses.entries())

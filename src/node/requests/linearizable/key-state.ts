@@ -36,6 +36,8 @@ export interface KeyStateInput {
   readonly held: Head | undefined;
   /** A ballot that the coordinator has seen chosen. */
   readonly lastChosen: Version;
+  /** See `KeyHistories.isRecent`. */
+  readonly isRecent: (version: Version) => boolean;
 }
 
 /** A write has taken effect with a result, or has not (`new`), or the evidence is `missing`. */
@@ -49,8 +51,8 @@ export class KeyState {
   readonly record: StoredRecord | undefined;
   /** The rounds that the next round builds on. */
   readonly lineage: Lineage;
-  /** Whether the latest receipts had to be dropped, because a later round may have been forgotten. */
-  readonly hasDroppedReceipts: boolean;
+  /** Whether the lineage starts anew, so that later rounds cannot decide on a command below it. */
+  readonly losesEvidence: boolean;
   /** Every write that took effect with a higher stamp has left evidence. */
   readonly since: Version;
   private readonly reports: readonly Report[];
@@ -58,7 +60,7 @@ export class KeyState {
   private readonly spans: Span[] = [];
 
   constructor(private readonly input: KeyStateInput) {
-    const { promises, quorum, replicas, held, lastChosen } = input;
+    const { promises, quorum, replicas, held, lastChosen, isRecent } = input;
     this.reports = promises.map(({ from, promise }) => ({
       from,
       promise,
@@ -80,8 +82,9 @@ export class KeyState {
     const found =
       held !== undefined && isSameVersion(held.ballot, accepted) ? held.lineage : latest.lineage;
     this.record = record;
-    this.hasDroppedReceipts = found !== undefined && !covers(accepted, unknown);
-    if (found === undefined || this.hasDroppedReceipts)
+    // The latest receipts must be dropped if a later round may have been forgotten.
+    this.losesEvidence = !covers(accepted, unknown) && (found !== undefined || isRecent(unknown));
+    if (found === undefined || this.losesEvidence)
       this.lineage = { since: unknown, chosen: [], pending: [] };
     else {
       const holders = this.reports.filter(({ evidence }) =>

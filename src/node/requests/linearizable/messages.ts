@@ -125,7 +125,7 @@ export interface Evidence {
   readonly receipts: readonly InheritedReceipt[];
   /** The inquiry's stamps for which the replica is a witness: it stored them as plain puts. */
   readonly witnessed: readonly Version[];
-  /** The chosen rounds above the inquiry's lowest stamp. */
+  /** For each stamp of the inquiry, the first chosen rounds above it. */
   readonly spans: readonly Span[];
 }
 

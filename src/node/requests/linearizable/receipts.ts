@@ -9,8 +9,14 @@ const RECEIPT_BYTES = 200;
 export const RESULT_BYTES_MAX = 1_100_000;
 /** Most replicas already have the results of chosen rounds, so large ones are not sent again. */
 const CHOSEN_RESULT_BYTES_MAX = 64_000;
-/** The number of pending rounds and receipts beyond which a lineage drops its oldest round. */
-const PENDING_MAX = 8_192;
+/** The overhead of pending rounds beyond which a lineage drops the oldest. */
+const PENDING_OVERHEAD_MAX = 500_000;
+/** What a frame has left for a lineage, beside a record and a batch's receipts of the largest size. */
+const LINEAGE_BYTES_MAX = 1_500_000;
+/** A bound on the encoded size of a span, or of a receipt without its ID and values. */
+const OVERHEAD_BYTES = 64;
+/** The overhead of a receipt includes a number of this length. */
+const SHORT_NUMBER_LENGTH = 20;
 
 /** A command's request ID or, if it has none, a name for its stamp. */
 export function nameOf({ id, stamp }: Pick<Receipt, 'id' | 'stamp'>): string {
@@ -28,11 +34,12 @@ export function bytesOfRounds(rounds: readonly RoundSummary[]): number {
   return bytes;
 }
 
-/** Returns a function that omits the previous values of receipts once they exceed a total size. */
+/** Returns a function that omits the results of receipts once they exceed a total size. */
 export function resultLimiter(bytesMax: number): (receipt: InheritedReceipt) => InheritedReceipt {
   let room = bytesMax;
   return (receipt) => {
-    const length = receipt.result?.previous.length ?? 0;
+    const { previous = '', number = '' } = receipt.result ?? {};
+    const length = previous.length + Math.max(0, number.length - SHORT_NUMBER_LENGTH);
     if (length > room) return { ...receipt, result: undefined };
     room -= length;
     return receipt;
@@ -42,15 +49,23 @@ export function resultLimiter(bytesMax: number): (receipt: InheritedReceipt) => 
 /** Limits the size of a lineage for a message. */
 export function lineageToSend({ since, chosen, pending }: Lineage): Lineage {
   let first = pending.length;
-  for (let count = 0; first > 0; first--) {
-    count += 1 + pending[first - 1]!.receipts.length;
-    if (count > PENDING_MAX) break;
+  let overhead = 0;
+  for (; first > 0; first--) {
+    const total = overhead + overheadOf(pending[first - 1]!);
+    if (total > PENDING_OVERHEAD_MAX) break;
+    overhead = total;
   }
+  for (const round of chosen) overhead += overheadOf(round);
+  const room = LINEAGE_BYTES_MAX - CHOSEN_RESULT_BYTES_MAX - overhead;
   return {
     since: laterVersion(since, pending[first - 1]?.ballot),
     chosen: withLimitedResults(chosen, CHOSEN_RESULT_BYTES_MAX),
-    pending: withLimitedResults(pending.slice(first), RESULT_BYTES_MAX),
+    pending: withLimitedResults(pending.slice(first), room),
   };
+}
+
+function overheadOf({ receipts }: RoundSummary): number {
+  return receipts.reduce((bytes, { id }) => bytes + OVERHEAD_BYTES + id.length, OVERHEAD_BYTES);
 }
 
 function withLimitedResults(

@@ -3,13 +3,19 @@
 import type { Address } from '../../../../src/node/base/address';
 import { changeOf } from '../../../../src/node/data/change';
 import {
+  APPLIED,
   changeCommand,
   type Command,
   putCommand,
   type Result,
 } from '../../../../src/node/requests/command';
 import { KeyHistories } from '../../../../src/node/requests/linearizable/key-histories';
-import type { AtomicMessage } from '../../../../src/node/requests/linearizable/messages';
+import {
+  type AtomicMessage,
+  atomicMessages,
+} from '../../../../src/node/requests/linearizable/messages';
+import { lineageToSend } from '../../../../src/node/requests/linearizable/receipts';
+import { VALUE_BYTES_MAX } from '../../../../src/node/data/record';
 import { PeerTable } from '../../../../src/node/cluster/peer-table';
 import { stampFor } from '../../../../src/node/requests/request-context';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
@@ -53,6 +59,12 @@ function begin(sim: ProductionCluster, node: Address, ...commands: Command[]): R
     done(undefined);
   });
   return results;
+}
+
+/** Returns a function that lists the messages that the nodes have sent since this call. */
+function watch(sim: ProductionCluster, ...nodes: Address[]): () => AtomicMessage[] {
+  const sends = nodes.map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
+  return () => sends.flatMap(({ mock }) => mock.calls.map(([, each]) => each as AtomicMessage));
 }
 
 describe('an increment whose response was lost', () => {
@@ -184,9 +196,9 @@ describe('a plain put that is retried', () => {
 test('a round sends only its own receipts and those of the round before', () => {
   const { sim, first } = start();
   for (let i = 0; i < 20; i++) sim.execute(first, INCREMENT);
-  const sends = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.host, 'send'));
+  const messages = watch(sim, 1, 2, 3);
   sim.wait(0.1).execute(first, INCREMENT);
-  const sent = sends.flatMap(({ mock }) => mock.calls.map(([, each]) => each as AtomicMessage));
+  const sent = messages();
   const accept = sent.find((each) => each.kind === 'keyAccept');
   expect(accept).toMatchObject({
     receipts: { list: [{}] },
@@ -194,6 +206,86 @@ test('a round sends only its own receipts and those of the round before', () => 
   });
   for (const each of sent)
     if (each.kind === 'keyPromise') expect(each.evidence!.lineage).toBeUndefined();
+});
+
+test('a round with a restarted replica does not make an earlier command undecidable', () => {
+  const { sim, first, second, third } = start();
+  const command = { ...INCREMENT, stamp: stampFor(sim.active(second)!.store.context, 'k') };
+  sim.request(first, 'put', 'k', '10');
+  sim.inject({ crash: { nodes: [first] }, restartAfter: 10 }).wait(3);
+  sim.inject({ disk: { nodes: [third] }, slowSyncTicks: 50 }).execute(first, INCREMENT);
+  expect(sim.execute(second, { ...command, isRetry: true })).toMatchObject({ number: '12' });
+});
+
+test('a duplicate of a confirmed put does not take away its witness', () => {
+  const { sim, first } = start();
+  const { version } = sim.execute(first, putCommand('k', 'v'));
+  const histories = sim.active(first)!.store.store.observer as KeyHistories;
+  histories.beginPut('k', version);
+  expect(histories.isHidden(version)).toBe(false);
+});
+
+describe('the size of a message', () => {
+  const FRAME_BYTES = 4 * 1024 * 1024;
+  const large = (fill: string) => fill.repeat(VALUE_BYTES_MAX);
+
+  test('fits in a frame if a retry and the latest round both have large results', () => {
+    const { sim, first, second, third } = start();
+    for (const id of ['a', 'b']) sim.execute(first, put(id, large(id)));
+    sim.inject(lose('keyAccept', first, [second], 500)).execute(first, put('c', large('c')));
+    sim.inject({ crash: { nodes: [first] } });
+    const sent = watch(sim, second, third);
+    expect(sim.execute(second, put('b', large('b'))).previous === large('a')).toBe(true);
+    const sizes = sent()
+      .filter(({ kind }) => kind === 'keyPromise' || kind === 'keyAccept')
+      .map((each) => atomicMessages.size(each));
+    expect(Math.max(...sizes)).toBeGreaterThan(3 * VALUE_BYTES_MAX);
+    expect(Math.max(...sizes)).toBeLessThan(FRAME_BYTES);
+  });
+
+  test('fits in a frame after many interrupted rounds of full batches', () => {
+    const stamp = { timestamp: 1, logical: 1, storageId: 1, counter: 1 };
+    const receipt = (previous: string) => ({
+      stamp,
+      id: 'i'.repeat(80),
+      result: { ...APPLIED, previous },
+    });
+    const list = Array.from({ length: 1_023 }, () => receipt('p'.repeat(300)));
+    const round = { base: stamp, ballot: stamp, receipts: [...list, receipt(large('p'))] };
+    const pending = Array<typeof round>(20).fill(round);
+    const chosen = [...lineageToSend({ since: stamp, chosen: [], pending }).pending, round];
+    const accept: AtomicMessage = {
+      kind: 'keyAccept',
+      key: 'k',
+      ring: 1,
+      record: { version: stamp, deleted: false, value: large('v') },
+      receipts: { since: stamp, list: round.receipts },
+      isIncremental: true,
+      lineage: lineageToSend({ since: stamp, chosen, pending }),
+    };
+    expect(atomicMessages.size(accept)).toBeLessThan(FRAME_BYTES);
+  });
+
+  test('does not grow with the number of writes since the first attempt of a retry', () => {
+    const { sim, first } = start();
+    const command = { ...INCREMENT, stamp: stampFor(sim.active(first)!.store.context, 'k') };
+    for (let i = 0; i < 10; i++)
+      for (const each of [putCommand('k', '1'), INCREMENT]) sim.execute(first, each);
+    const sent = watch(sim, 1, 2, 3);
+    expect(sim.execute(first, { ...command, isRetry: true }).number).toBe('3');
+    const spans = sent().flatMap((each) =>
+      each.kind === 'keyPromise' ? [each.evidence!.spans.length] : [],
+    );
+    expect(Math.max(...spans)).toBe(1);
+  });
+});
+
+test('a put keeps the receipts of release 0.3, without which it would starve other writes', () => {
+  jest.spyOn(PeerTable.prototype, 'isCurrent').mockReturnValue(false);
+  const { sim, first } = start();
+  const sent = watch(sim, first);
+  expect(sim.execute(first, putCommand('k', 'v')).outcome).toBe('ok');
+  expect(sent().map(({ kind }) => kind)).toContain('keyAccept');
 });
 
 test('concurrent puts of large values succeed, and their results stay within the memory budget', () => {
