@@ -118,9 +118,9 @@ class Raft implements StoreNode<Message> {
   }
 
   inspect() {
-    const { term, leader, isLeader, commitIndex, log, host } = this;
+    const { term, leader, isLeader, commitIndex, log, majority, host } = this;
     const matchIndex = isLeader ? Object.fromEntries(this.matchIndex) : {};
-    return { self: host.self, term, leader, isLeader, commitIndex, matchIndex, log };
+    return { self: host.self, term, leader, isLeader, commitIndex, matchIndex, log, majority };
   }
 
   private get isLeader(): boolean {
@@ -303,12 +303,25 @@ function execute(values: Map<string, string>, operation: StoreOperation): Result
 type State = ReturnType<Raft['inspect']>;
 
 /** Builds an invariant that must hold for every ordered pair of nodes. */
-function forAllPairs(holds: (a: State, b: State) => boolean) {
+function forAllPairs(holds: (a: State, b: State, all: readonly State[]) => boolean) {
   return (nodes: ReadonlyMap<string, State>) => {
+    const all = [...nodes.values()];
     for (const [first, a] of nodes)
-      for (const [second, b] of nodes) if (!holds(a, b)) return `${first} and ${second} disagree`;
+      for (const [second, b] of nodes)
+        if (!holds(a, b, all)) return `${first} and ${second} disagree`;
     return true;
   };
+}
+
+function hasCommittedEntries(node: State, { log, commitIndex }: State): boolean {
+  return node.log[commitIndex - 1]?.term === log[commitIndex - 1]?.term;
+}
+
+/** Whether a majority would vote for the node if it started an election now. */
+function isElectable({ log, majority }: State, nodes: readonly State[]): boolean {
+  const lastTerm = (entries: Entry[]) => entries.at(-1)?.term ?? 0;
+  const lead = (other: Entry[]) => lastTerm(log) - lastTerm(other) || log.length - other.length;
+  return nodes.filter((voter) => lead(voter.log) >= 0).length >= majority;
 }
 
 export default keyValueStore({
@@ -339,10 +352,10 @@ export default keyValueStore({
         leader.term !== term || log.length >= (leader.matchIndex[self] ?? 0),
     ),
     leaderHasCommittedEntries: forAllPairs(
-      (leader, { term, log, commitIndex }) =>
-        !leader.isLeader ||
-        leader.term < term ||
-        leader.log[commitIndex - 1]?.term === log[commitIndex - 1]?.term,
+      (a, b) => !a.isLeader || a.term < b.term || hasCommittedEntries(a, b),
+    ),
+    nextLeaderHasCommittedEntries: forAllPairs(
+      (a, b, all) => hasCommittedEntries(a, b) || !isElectable(a, all),
     ),
   },
 });
