@@ -78,7 +78,15 @@ export function expiringHistory(
     const range: TimeRange = [earliest + change.time, latest + change.time];
     const expiry = { keep: undefined, never: NEVER, after: range, at: range }[change.expiry];
     const roundKey = command !== undefined || isAtomicOperation(operation) ? key : undefined;
-    const input = { type: 'change', change, expiry, now: now - lateTicks, roundKey } as const;
+    const mayBePast = change.expiry === 'at' && change.time <= clocks.highest(from, to);
+    const input = {
+      type: 'change',
+      change,
+      expiry,
+      now: now - lateTicks,
+      mayBePast,
+      roundKey,
+    } as const;
     const output = outputOf(source);
     const own = { key, input, output, invokedAt, completedAt, source };
     if (expiry !== range || (output?.status ?? 'applied') !== 'applied') return [own];

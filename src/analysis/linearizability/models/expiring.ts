@@ -25,6 +25,8 @@ export type ExpiringInput =
       readonly expiry: TimeRange | undefined;
       /** The lowest time that the operation can have read. */
       readonly now: number;
+      /** Whether the expiry time that the change sets may already have passed. */
+      readonly mayBePast?: boolean;
       /** Set to the key if the operation can change it only in a round of consensus. */
       readonly roundKey: string | undefined;
     }
@@ -67,7 +69,8 @@ export function expiringModel(
         roundKey === undefined ||
         wasProposed(roundKey, value, entry?.value) ||
         (change.expiry === 'at' && wasProposed(roundKey, value));
-      if (!isPossible) return undefined;
+      // If the key is also missing, the change does nothing and needs no round.
+      if (!isPossible) return state === null && input.mayBePast === true ? null : undefined;
       return entry === undefined ? null : [entry.value, newExpiry];
     },
     isReadOnly: (input, output) =>
