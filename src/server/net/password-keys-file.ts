@@ -20,6 +20,10 @@ import { NO_KEY, PasswordKeys } from './password-keys';
 const FILE = 'peer-keys.json';
 /** While a member is down, every password change adds a key. The oldest are then dropped. */
 const KEYS_MAX = 8;
+const PASSWORD_REMOVED =
+  'this node had a password and now has none, so any local client can read and write every key; if that is a mistake, restart it with --password-file';
+const PASSWORD_REPLACED =
+  'the password differs from the one that this node last used; if that is a mistake, restart it with the previous one';
 const schema = z.object({
   format: z.literal(1),
   keys: z.array(z.string().regex(/^([0-9a-f]{64})?$/)).min(1),
@@ -41,6 +45,10 @@ export function loadPasswordKeys(
   const hasPeers = identity !== undefined && 'cluster' in identity && identity.peers.length > 0;
   const all = [...new Set([current, ...(hasPeers ? stored : [])])].slice(0, KEYS_MAX);
   if (all.join() !== stored.join()) writeKeys(directory, all);
+  // A forgotten flag or a wrong file looks like an intended change, and the peers accept both.
+  if (stored[0] !== NO_KEY && stored[0] !== current) {
+    onNotice?.('passwordDiffers', password === undefined ? PASSWORD_REMOVED : PASSWORD_REPLACED);
+  }
   if (all.join() === NO_KEY) return undefined;
   const keys = new PasswordKeys(all, () => {
     onNotice?.('passwordChanged', 'every member now uses the same password setting as this node');

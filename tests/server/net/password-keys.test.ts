@@ -86,6 +86,9 @@ test.each([
     for (const number of [1, 1]) await start(number, after);
     await untilHealthy();
     expect(notices).not.toContain('1 passwordChanged');
+    expect(notices.filter((notice) => notice.endsWith('passwordDiffers'))).toEqual(
+      before === undefined ? [] : ['1 passwordDiffers'],
+    );
     if (after !== undefined) await expect(start(3, before)).rejects.toThrow('password');
     await start(2, after);
     await until(
