@@ -21,11 +21,19 @@ export function defaultSettings(): ClusterSettings {
   return readSettings('settings', new Uint8Array());
 }
 
-/** Whether a YAML file is a config file: unlike a scenario, it has only `cluster`, without `nodes`. */
+const CLUSTER_SECTIONS = new Set(['membership', 'storage', 'ring', 'replication']);
+
+/**
+ * Whether a YAML file is meant as a config file: unlike a scenario, it has only `cluster`, without
+ * `nodes`. A file that has only the sections of `cluster` is a config file that omits that key.
+ */
 export function isConfigFile(file: string, bytes: Uint8Array): boolean {
   if (bytes.length > YAML_BYTES_MAX) return false;
   const { tree } = new YamlDocument(decodeText(file, bytes));
-  if (!isMap(tree) || Object.keys(tree).join() !== 'cluster') return false;
+  if (!isMap(tree)) return false;
+  const keys = Object.keys(tree);
+  if (keys.length > 0 && keys.every((key) => CLUSTER_SECTIONS.has(key))) return true;
+  if (keys.join() !== 'cluster') return false;
   const { cluster } = tree;
   return isMap(cluster) && !('nodes' in cluster);
 }

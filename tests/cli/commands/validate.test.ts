@@ -22,6 +22,7 @@ test('summarizes a configuration, and warns if it is not durable', async () => {
 
 test.each([
   ['cluster: { storage: { kind: memory } }', 'x.yaml:1:29: cluster.storage.kind: memory storage'],
+  ['storage: { kind: log }', 'the only top-level key is `cluster`'],
   ['cluster: { nodes: 3 }', 'duration'],
 ])('checks %s by the rules for its kind of file', async (text, problem) => {
   const { code, stderr } = await validate(text);
