@@ -22,6 +22,9 @@ export { CONNECTION_REFUSED } from './client-socket';
 const WRONG_PORT_HINT =
   "; check that this is the node's Redis port and that both sides use the same TLS settings";
 
+const PASSWORD_REQUIRED =
+  'NOAUTH the node requires a password; pass --password-file or set RINGSIM_PASSWORD';
+
 export interface ClientCredentials {
   readonly password?: string | undefined;
   /** PEM-encoded CA certificate for verifying the server. TLS is used only if this is set. */
@@ -77,7 +80,10 @@ export class RespClient {
     const greeting = password === undefined ? ['PING'] : ['AUTH', toByteString(password)];
     const { isError, bytes } = await client.send(...greeting);
     client.isGreeted = true;
-    if (isError) client.disconnect(String(bytes));
+    if (isError) {
+      const reply = String(bytes);
+      client.disconnect(reply.startsWith('NOAUTH') ? PASSWORD_REQUIRED : reply);
+    }
     if (client.lost !== undefined) throw client.lost;
     return client;
   }

@@ -103,7 +103,8 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
-    storageDamaged: ({ file }) => `${String(file)} is damaged and was moved aside`,
+    storageDamaged: ({ file }) =>
+      `the data file "${String(file)}" is damaged or missing; moving the data files aside and rebuilding from peers. If this node has no peers, stop it and run salvage`,
     storageNewer: ({ file, version }) =>
       version === TABLE_FORMAT_VERSION
         ? 'the data directory uses lsm storage; set cluster.storage.kind to lsm in --config'

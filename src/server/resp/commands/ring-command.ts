@@ -15,7 +15,8 @@ import { formatInfoFields } from './server-commands';
 function ring(call: CommandCall): void {
   const { args, protocol, server, respond } = call;
   const control = server.ring();
-  if (control === undefined) throw new CommandError('ERR RING is not available on this server');
+  if (control === undefined)
+    throw new CommandError('ERR RING is not available on this server; connect to a node');
   const name = parseKeyword(args[1]);
   if (name === 'status') {
     if (args.length > 2) throw new CommandError(arityError('ring|status'));

@@ -68,7 +68,7 @@ test('kv and load authenticate with a password', async () => {
   writeFileSync(join(a.here.path, 'password'), `${password}\n`);
   const check = async (port: number) => {
     const server = { host, port };
-    await expect(KvSession.connect(server)).rejects.toThrow('NOAUTH');
+    await expect(KvSession.connect(server)).rejects.toThrow(/NOAUTH .* --password-file/);
     const session = await KvSession.connect(server, { password });
     expect(await session.execute('put k v')).toEqual({ text: '  OK', exitCode: 0 });
     session.close();

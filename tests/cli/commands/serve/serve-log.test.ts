@@ -25,3 +25,14 @@ test('disk errors are logged with their code, and a full disk once a minute', ()
     { event: 'diskFailed', text: 'the disk failed: append log (EIO)' },
   ]);
 });
+
+test('the message for a lost data file covers a deleted file and a node without peers', () => {
+  const write = jest.spyOn(process.stdout, 'write').mockImplementation(() => true);
+  const event: StorageEvent = { kind: 'storageDamaged', file: 'log', offset: 0 };
+  new ServeLog('node1', 'json').writeEvent(
+    event,
+    (value) => value as never,
+    () => undefined,
+  );
+  expect(String(write.mock.lastCall?.[0])).toMatch(/damaged or missing.*rebuilding.*salvage/);
+});
