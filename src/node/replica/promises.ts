@@ -10,6 +10,7 @@ import {
   laterVersion,
   covers,
   INTERNAL_KEY_PREFIX,
+  isSameVersion,
   NO_VERSION,
   type Version,
 } from '../data/record';
@@ -98,6 +99,12 @@ export class Promises {
       laterVersion(this.byKey.get(key)?.stored ?? NO_VERSION, this.versionOf(key)),
       ballot,
     );
+  }
+
+  /** Whether a promise of this very ballot is on its way to storage. */
+  isStoring(key: string, ballot: Version): boolean {
+    const promise = this.byKey.get(key);
+    return promise !== undefined && promise.writes > 0 && isSameVersion(promise.ballot, ballot);
   }
 
   /** Raises the key's promise to a ballot. The promise is honored even before it is stored. */

@@ -49,6 +49,8 @@ export class Acceptor {
     const { key, ballot, inquiry } = prepare;
     const { host, replica, store, roundTime } = this.context;
     if (!store.isAtomic || !this.admits(from, prepare, ballot)) return;
+    // Storing a resent prepare again would make the accept wait for an additional fsync.
+    if (this.promises.isStoring(key, ballot)) return;
     const floor = this.promises.floorOf(key);
     const isNew = replica.get(key) === undefined;
     // Ballots with equal times would have equal fencing tokens.
