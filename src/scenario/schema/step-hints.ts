@@ -15,7 +15,6 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['join', 'start'],
   ['restart', 'start'],
   ['kill', 'crash'],
-  ['stop', 'crash or leave'],
 ]);
 
 type Actions = Readonly<Record<string, z.ZodType>>;

@@ -636,7 +636,6 @@ const WRONG: readonly (readonly [string, string])[] = [
   ],
   ['faults: [{ at: 5s, ^join: n1 }]', 'unknown action "join", did you mean start?'],
   ['faults: [{ at: 5s, ^kill: n1 }]', 'unknown action "kill", did you mean crash?'],
-  ['faults: [{ at: 5s, ^stop: n1 }]', 'unknown action "stop", did you mean crash or leave?'],
   ['faults: [{ when: removed, ^tims: 2, crash: n1 }]', 'unknown key "tims", did you mean times?'],
 ];
 
