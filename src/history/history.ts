@@ -2,6 +2,7 @@
 
 import type { NodeName } from '../node/base/address';
 import { InputError } from '../common/input-error';
+import { nearestWord } from '../common/nearest-word';
 import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
 import {
   type EventField,
@@ -241,6 +242,9 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     const store = storeBehind(this.scenario?.cluster.customStore);
     if (store?.events.names.includes(missing) === true)
       throw new InputError('events', `select it with { kind: 'storeEvent', name: '${missing}' }`);
+    const nearest = nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
+    if (nearest !== undefined && nearest !== missing)
+      throw new InputError('events', `unknown kind ${JSON.stringify(missing)}, did you mean ${nearest}?`);
     const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }

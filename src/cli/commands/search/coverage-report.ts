@@ -11,7 +11,7 @@ export function coverageLines({ faults, events }: Coverage): string[] {
   const possible = namesOf(faults);
   const excluded = FAULT_KINDS.filter((name) => !possible.includes(name));
   const lists = {
-    'Faults that the scenario ruled out in every run': excluded,
+    'Faults ruled out by the scenario, `tolerates` or --fault-kinds': excluded,
     'Faults that never took effect': unreached(faults),
     'Events that never occurred': unreached(events),
   };
