@@ -244,7 +244,10 @@ export class History implements EventSink, Iterable<SimulationEvent> {
       throw new InputError('events', `select it with { kind: 'storeEvent', name: '${missing}' }`);
     const nearest = nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
     if (nearest !== undefined && nearest !== missing)
-      throw new InputError('events', `unknown kind ${JSON.stringify(missing)}, did you mean ${nearest}?`);
+      throw new InputError(
+        'events',
+        `unknown kind ${JSON.stringify(missing)}, did you mean ${nearest}?`,
+      );
     const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }

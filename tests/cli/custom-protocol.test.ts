@@ -69,6 +69,20 @@ describe('a custom protocol', () => {
     );
   });
 
+  test.each(['validate', 'run'])('gets one warning from %s for an unknown key', async (name) => {
+    const module = patchedProtocol('lossTolerance:', `${name}Typo: 1, lossTolerance:`);
+    const { code, stderr } = await askWith(module, name, 'x.yaml');
+    expect(code).toBe(0);
+    expect(stderr).toMatch(/^\.\/mine\.js: warning: \w+Typo is an unknown key, .*\n$/);
+  });
+
+  test('is told the line of an invalid field type', async () => {
+    const module = patchedProtocol('fields.address, 1000', 'fields.node, 1000');
+    const { code, stderr } = await askWith(module, 'validate', 'x.yaml');
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/expected a field type .*, not undefined \(mine\.js:\d+:\d+\)/);
+  });
+
   test('is saved by name, and is required to replay or explain the run', async () => {
     await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
     const replayed = await runCli(a.here, 'replay', 'kept', ...MINE);

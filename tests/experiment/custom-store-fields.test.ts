@@ -1,4 +1,12 @@
-import { cluster, type Field, fields, keyValueStore, runScenario } from 'ringsim';
+import {
+  cluster,
+  type Field,
+  fields,
+  keyValueStore,
+  membershipProtocol,
+  runScenario,
+  type StoreHost,
+} from 'ringsim';
 
 /** Sends `x` twice in a message and, if asked, stores it. Returns the values that arrive. */
 function send(type: Field<unknown>, x: unknown, { isStored = false } = {}): unknown[] {
@@ -50,11 +58,19 @@ test.each<[Field<unknown>, unknown, string]>([
   [unsigned(1), 2, 'm.x is 2, but its maximum is 1'],
   [listOf(counter, 1), [1, 2], 'm.x has 2 items, but its maximum is 1'],
   [listOf(text(1), 2), ['a', 'bb'], 'm.x[1] has 2 bytes, but its maximum is 1'],
-])('a value that is too large is sent with a warning, but not stored: %#', (type, x, problem) => {
-  expect(send(type, x)).toEqual([x, x]);
-  expect(warn.mock.calls).toEqual([[new RangeError(problem)]]);
-  expect(() => send(type, x, { isStored: true })).toThrow(problem);
-});
+  [
+    struct({ value: optional(counter) }),
+    { valeu: 1 },
+    'm.x.valeu is not a declared field, did you mean value?',
+  ],
+])(
+  'a value that is too large or undeclared is sent with a warning, but not stored: %#',
+  (type, x, problem) => {
+    expect(send(type, x)).toEqual([x, x]);
+    expect(warn.mock.calls).toEqual([[new RangeError(problem)]]);
+    expect(() => send(type, x, { isStored: true })).toThrow(problem);
+  },
+);
 
 test.each<[Field<unknown>, unknown]>([
   [boolean, false],
@@ -64,4 +80,87 @@ test.each<[Field<unknown>, unknown]>([
 ])('a valid value is sent and stored: %#', (type, x) => {
   expect(send(type, x, { isStored: true })).toEqual([x, x]);
   expect(warn).not.toHaveBeenCalled();
+});
+
+describe('mistakes in a plug-in', () => {
+  const warnings = () => (warn.mock.calls as [Error][]).map(([{ message }]) => message);
+  const messages = { m: { fields: {} } };
+
+  class Idle {
+    onOperation = jest.fn();
+    onMessage = jest.fn();
+  }
+
+  function run(members: object, start?: (host: StoreHost) => unknown) {
+    const create = (host: StoreHost) => {
+      start?.(host);
+      return new Idle();
+    };
+    const store = { name: 'test', messages, create, ...members };
+    return runScenario(cluster({ nodes: 2, store: true, durationTicks: 5 }, { store }));
+  }
+
+  test('unknown keys of a store cause warnings', () => {
+    run({ tolerate: [], invariant: {}, events: { e: { fields: {}, level: 1 } } });
+    expect(warnings()).toEqual([
+      'tolerate is an unknown key, did you mean tolerates?',
+      'invariant is an unknown key, did you mean invariants?',
+      'events.e.level is an unknown key, expected one of fields',
+    ]);
+  });
+
+  test('unknown keys of a protocol cause warnings', () => {
+    const period = { what: 'Interval.', kind: 'time', min: 1, default: '1s', incourse: 1 } as const;
+    const definition = {
+      name: 'test',
+      messages: {},
+      parameters: { periodTicks: period },
+      noticeTicks: () => 1,
+      lossStood: 0.1,
+      mergeTick: () => 1,
+      create: jest.fn().mockReturnValue({ start: jest.fn(), view: { size: 0, members: () => [] } }),
+    };
+    runScenario(
+      cluster({ nodes: 1, durationTicks: 5 }, { protocol: membershipProtocol(definition) }),
+    );
+    expect(warnings()).toEqual([
+      'mergeTick is an unknown key, did you mean mergeTicks?',
+      'parameters.periodTicks.incourse is an unknown key, did you mean inCourse?',
+    ]);
+  });
+
+  test('a misspelled optional handler causes one warning', () => {
+    class Misspelled extends Idle {
+      onMembershipChanged(): never {
+        throw new Error('never called');
+      }
+    }
+    run({ create: () => new Misspelled() });
+    expect(warnings()).toEqual([
+      'onMembershipChanged is never called, did you mean onMembershipChange?',
+    ]);
+  });
+
+  test('a node name in place of an address causes a warning', () => {
+    run({}, (host) => {
+      host.send('n1' as never, { kind: 'm' });
+    });
+    expect(warnings()).toEqual(['m was sent to "n1", but addresses are integers']);
+  });
+
+  test('a missing delay or field type is named', () => {
+    expect(() => run({}, (host) => host.setTimer(undefined as never, jest.fn()))).toThrow(
+      'setTimer needs a number of ticks, not undefined',
+    );
+    expect(() => optional(undefined as never)).toThrow('expected a field type');
+    expect(() => struct({ y: text as never })).toThrow('not a function');
+  });
+
+  test('a filter with a misspelled event kind gets a suggestion', () => {
+    expect(() => run({}).events.where({ kind: 'remove' as never })).toThrow(
+      'did you mean removed?',
+    );
+    for (const kind of ['lost', 'vanished'] as never[])
+      expect(() => run({}).events.where({ kind })).toThrow('are not recorded');
+  });
 });

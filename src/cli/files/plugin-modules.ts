@@ -17,7 +17,7 @@ import {
   type Plugins,
 } from '../../scenario/builder/plugins';
 import { flushSignals, withTimeLimit } from '../workers/time-limit';
-import { formatThrown, UserCodeError } from '../workers/user-code-error';
+import { formatThrown, printWarnings, UserCodeError } from '../workers/user-code-error';
 import { reloadModule } from './reload-module';
 
 const TYPESCRIPT = /\.[cm]?ts$/i;
@@ -42,7 +42,11 @@ export async function reloadPlugins(paths: PluginPaths): Promise<Plugins> {
     // An undefined definition would mean that no plug-in was asked for.
     if (path !== undefined) definitions[kind] = (await loadDefinition(kind, path)) ?? null;
   }
-  return createPlugins(definitions, paths);
+  const plugins = createPlugins(definitions, paths);
+  const { protocols, protocol = '', store } = plugins;
+  printWarnings(paths.protocol ?? '', protocols.get(protocol)?.warnings?.splice(0) ?? []);
+  printWarnings(paths.store ?? '', store?.messages.warnings.splice(0) ?? []);
+  return plugins;
 }
 
 async function loadDefinition(kind: PluginKind, path: string): Promise<unknown> {

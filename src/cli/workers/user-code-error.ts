@@ -57,8 +57,10 @@ export function printWarnings(origin: string, warnings: readonly Error[]): void 
 
 function findSourceLocation(error: Error): string {
   const [first = ''] = (error.stack ?? '').split('\n');
-  // A syntax error has its location on the first line of the stack.
-  if (/^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.test(first)) return ` (${basename(first)})`;
+  // A syntax error has its location on the first line of the stack. So has any error that passes
+  // through a time limit, even if ringsim threw it.
+  if (/^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.test(first) && !first.includes(OWN_CODE))
+    return ` (${basename(first)})`;
   const [, place] = /([^\s(]+:\d+:\d+)\)?$/.exec(userFrames(error)[0] ?? '') ?? [];
   return place === undefined ? '' : ` (${basename(place)})`;
 }

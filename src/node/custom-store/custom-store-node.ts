@@ -236,12 +236,14 @@ export class CustomStoreNode implements Program {
       monotonicNow: () => host.monotonicNow(),
       wallNow: () => host.wallNow(),
       send: (to, message) => {
-        host.send(to, cluster.definition.messages.toWire(message));
+        host.send(to, cluster.definition.messages.toWire(to, message));
       },
       disk: this.storeDisk(recovered),
       record: this.recordEvent.bind(this),
       setTimer: (delay, callback) => {
         if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
+        if (Number.isNaN(Number(delay as unknown)))
+          throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
         const timer = ++this.timersSet;
         timers.set(timer, { id: host.setTimer(delay, STORE_TIMER, timer), callback });
         return timer;

@@ -31,7 +31,9 @@ export class Declarations {
   ) {
     this.catalog = catalogOf(table);
     this.names = Object.keys(table);
-    this.checks = new Map(this.names.map((name) => [name, checkOfFields(table[name]!.fields)]));
+    this.checks = new Map(
+      this.names.map((name) => [name, checkOfFields(table[name]!.fields, 'kind')]),
+    );
   }
 
   /** @throws TypeError if the value's kind is not declared */

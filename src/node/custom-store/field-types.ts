@@ -1,5 +1,6 @@
 /** The public field types, which can also check the values that plug-ins give them. */
 
+import { suggestName } from '../../common/nearest-word';
 import * as base from '../base/fields';
 import type { Field } from '../base/fields';
 import { utf8Length } from '../base/utf8';
@@ -17,8 +18,8 @@ export interface FieldProblem {
   readonly path: string;
   /** Completes a sentence whose subject is the field. */
   readonly text: string;
-  /** Whether the value has the right type, and only exceeds the declared maximum. */
-  readonly isTooLarge: boolean;
+  /** Whether the value only exceeds its maximum, or is not declared at all. */
+  readonly isDeliverable: boolean;
 }
 
 type Check = (value: unknown) => readonly FieldProblem[];
@@ -31,11 +32,13 @@ function checked<T>(field: Field<T>, check: Check): Field<T> {
 }
 
 /** A field type that a plug-in implements itself accepts every value. */
-function checkOf(field: Field<unknown>): Check {
+function checkOf(field: unknown): Check {
+  if (typeof field !== 'object' || field === null)
+    throw new TypeError(`expected a field type such as fields.text(100), not ${describe(field)}`);
   return (field as { readonly check?: Check }).check ?? (() => NONE);
 }
 
-function describe(value: unknown): string {
+export function describe(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 40));
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null) return String(value);
@@ -43,13 +46,15 @@ function describe(value: unknown): string {
 }
 
 function wrongType(value: unknown, expected: string): readonly FieldProblem[] {
-  return [{ path: '', text: `is ${describe(value)}, but must be ${expected}`, isTooLarge: false }];
+  return [
+    { path: '', text: `is ${describe(value)}, but must be ${expected}`, isDeliverable: false },
+  ];
 }
 
 function atMost(size: number, max: number, unit = ''): readonly FieldProblem[] {
   if (size <= max) return NONE;
   const text = `${unit === '' ? 'is' : 'has'} ${size}${unit}, but its maximum is ${max}`;
-  return [{ path: '', text, isTooLarge: true }];
+  return [{ path: '', text, isDeliverable: true }];
 }
 
 function within(step: string, problems: readonly FieldProblem[]): FieldProblem[] {
@@ -63,8 +68,15 @@ function integerUpTo(max: number, expected = `an integer from 0 to ${max}`): Che
       : wrongType(value, expected);
 }
 
-/** Returns a function that checks the declared fields of a message or struct. */
-export function checkOfFields(declared: Readonly<Record<string, Field<unknown>>>): Check {
+/**
+ * Returns a function that checks the fields of a message or struct.
+ * @param tag a property that needs no declaration
+ */
+export function checkOfFields(
+  declared: Readonly<Record<string, Field<unknown>>>,
+  tag?: string,
+): Check {
+  const names = Object.keys(declared);
   const checks = Object.entries(declared).map(([name, field]) => [name, checkOf(field)] as const);
   return (value) => {
     if (typeof value !== 'object' || value === null) return wrongType(value, 'an object');
@@ -72,6 +84,11 @@ export function checkOfFields(declared: Readonly<Record<string, Field<unknown>>>
     for (const [name, check] of checks) {
       const found = check((value as Readonly<Record<string, unknown>>)[name]);
       if (found.length > 0) problems = [...problems, ...within(`.${name}`, found)];
+    }
+    for (const name of Object.keys(value)) {
+      if (name === tag || names.includes(name)) continue;
+      const text = `is not a declared field, ${suggestName(name, names)}`;
+      problems = [...problems, { path: `.${name}`, text, isDeliverable: true }];
     }
     return problems;
   };
@@ -116,7 +133,7 @@ function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]> {
     for (let i = 0; i < items.length; i++) {
       const found = check(items[i]);
       if (found.length === 0) continue;
-      if (found.some(({ isTooLarge }) => !isTooLarge)) return within(`[${i}]`, found);
+      if (found.some(({ isDeliverable }) => !isDeliverable)) return within(`[${i}]`, found);
       if (first.length === 0) first = within(`[${i}]`, found);
     }
     return first.length === 0 ? problems : [...problems, ...first];
@@ -126,7 +143,8 @@ function listOf<T>(item: Field<T>, maxItems: number): Field<readonly T[]> {
 function struct<T extends object>(members: {
   readonly [K in keyof T]: Field<T[K]>;
 }): Field<WithOptional<T>> {
-  return checked(base.struct(members) as Field<WithOptional<T>>, checkOfFields(members));
+  const check = checkOfFields(members);
+  return checked(base.struct(members) as Field<WithOptional<T>>, check);
 }
 
 function optional<T>(field: Field<T>): Field<T | undefined> {
@@ -152,7 +170,7 @@ const operation = checked(
 /**
  * Field types for declaring messages, events and disk records. Each type defines its encoded size
  * and its valid values. A value of the wrong type stops the run. In a message, a value that only
- * exceeds its maximum causes a warning.
+ * exceeds its maximum, or is not declared, causes a warning.
  *
  * ```ts
  * const beat = {

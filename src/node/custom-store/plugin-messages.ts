@@ -1,12 +1,14 @@
 /** Checks a plug-in's messages, and keeps their names apart from those of other components. */
 
+import type { Address } from '../base/address';
 import type { Catalog, Message } from '../base/message';
 import { catalogOf, Declarations, type DeclarationTable, describeProblems } from './declarations';
+import { describe } from './field-types';
 
 export class PluginMessages {
   /** The messages as the network and the history name them. */
   readonly catalog: Catalog;
-  /** Fields that exceeded their maximum, once each. Whoever reports a warning removes it. */
+  /** Mistakes that do not stop the run, once each. Whoever reports a warning removes it. */
   readonly warnings: Error[] = [];
   private readonly own: Declarations;
   private readonly qualified = new Map<string, string>();
@@ -32,18 +34,23 @@ export class PluginMessages {
    * Returns what to send for a plug-in's message.
    * @throws TypeError if its kind is not declared, or a field has the wrong type
    */
-  toWire(message: Message): Message {
+  toWire(to: Address, message: Message): Message {
     const problems = this.own.problemsOf(message);
-    if (problems.some(({ isTooLarge }) => !isTooLarge))
+    if (problems.some(({ isDeliverable }) => !isDeliverable))
       throw new TypeError(describeProblems(message, problems));
-    // The simulated network does not encode messages, so an oversized field arrives intact.
-    for (const problem of problems) {
-      const field = message.kind + problem.path.replace(/\[\d+]/g, '[]');
-      if (this.warned.has(field)) continue;
-      this.warned.add(field);
-      this.warnings.push(new RangeError(describeProblems(message, [problem])));
-    }
+    // The simulated network does not encode messages, so such fields arrive intact.
+    for (const { path, text } of problems) this.warnOnce(message.kind + path, text);
+    if (!Number.isInteger(to))
+      this.warnOnce(message.kind, `was sent to ${describe(to)}, but addresses are integers`);
     return withKind(message, this.qualified.get(message.kind));
+  }
+
+  /** Adds a warning, unless there was one about the same subject or another item of its list. */
+  warnOnce(subject: string, text: string): void {
+    const id = subject.replace(/\[\d+]/g, '[]');
+    if (this.warned.has(id)) return;
+    this.warned.add(id);
+    this.warnings.push(new RangeError(`${subject} ${text}`));
   }
 
   /** Returns a delivered message as the plug-in sent it, or undefined if it is not the plug-in's. */

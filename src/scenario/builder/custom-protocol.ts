@@ -27,6 +27,8 @@ import {
   requireDefinition,
   tableOf,
   toleratedBy,
+  unknownKeys,
+  unknownKeysIn,
 } from './plugin-definition';
 
 /**
@@ -91,6 +93,18 @@ const FORMER_NAMES = {
   lossTolerance: 'lossStood',
   minMessageBytes: 'leastMessageBytes',
 };
+const KEYS = [
+  'name',
+  'messages',
+  'parameters',
+  'create',
+  'problem',
+  'tolerates',
+  'noticeTicks',
+  'mergeTicks',
+  ...Object.entries(FORMER_NAMES).flat(),
+];
+const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
 
 /**
  * Validates a custom protocol and infers its message types from their declarations. Pass the result
@@ -117,6 +131,11 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
   const messages = new PluginMessages('protocol', requireProtocol(given, origin), [nodeMessages]);
   const protocol = given as CustomProtocol<unknown>;
   const { name, parameters } = protocol;
+  messages.warnings.push(
+    ...unknownKeys(given, KEYS),
+    ...unknownKeysIn(given, 'messages', ['number', 'fields']),
+    ...unknownKeysIn(given, 'parameters', PARAMETER_KEYS),
+  );
   /**
    * Calls a function of the custom protocol during setup, and converts any exception to an
    * `InputError`.
@@ -175,7 +194,7 @@ function hostFor(host: Host, messages: PluginMessages): Host {
     monotonicNow: () => host.monotonicNow(),
     wallNow: () => host.wallNow(),
     send: (to: Address, message: Message) => {
-      host.send(to, messages.toWire(message));
+      host.send(to, messages.toWire(to, message));
     },
     setTimer: (delay, kind, data) => host.setTimer(delay, kind, data),
     cancel: (timer) => {

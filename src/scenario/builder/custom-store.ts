@@ -1,6 +1,7 @@
 /** Defines and validates user-supplied key-value stores. */
 
 import type { FaultKindName } from '../../common/fault-kinds';
+import { nearestWord } from '../../common/nearest-word';
 import type { AdaptedStore } from '../../node/custom-store/attached-store';
 import type { Catalog } from '../../node/base/message';
 import { Declarations, type DeclarationTable } from '../../node/custom-store/declarations';
@@ -22,6 +23,8 @@ import {
   requireDefinition,
   tableOf,
   toleratedBy,
+  unknownKeys,
+  unknownKeysIn,
 } from './plugin-definition';
 
 /**
@@ -62,6 +65,16 @@ export interface CustomStore<
 /** The first wire number for a store's messages. Fingerprints depend on it. */
 const FIRST_NUMBER = 96;
 const KINDS_MAX = 32;
+const OPTIONAL_HANDLER = 'onMembershipChange';
+const TABLES = ['messages', 'events', 'records'] as const;
+const KEYS: readonly (keyof CustomStore)[] = [
+  'name',
+  ...TABLES,
+  'atomic',
+  'tolerates',
+  'invariants',
+  'create',
+];
 
 /**
  * Validates a custom store and infers its message types from their declarations. Pass the result to
@@ -105,7 +118,7 @@ export function adaptStore(
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
   const conditions = requireInvariants(invariants, reject);
   const others = [nodeMessages, ...protocols];
-  return {
+  const store: AdaptedStore = {
     name,
     path,
     messages: new PluginMessages('store', numbered('messages', messages, reject), others),
@@ -117,9 +130,20 @@ export function adaptStore(
     isAtomic: atomic,
     tolerates: toleratedBy(given, path ?? 'store'),
     invariants: conditions,
-    create: (host, options) =>
-      requireHandlers((given as CustomStore).create(host, options), conditions !== undefined),
+    create: (host, options) => {
+      const node = (given as CustomStore).create(host, options);
+      requireHandlers(node, conditions !== undefined);
+      const typo = misspelledHandlerOf(node);
+      if (typo !== undefined)
+        store.messages.warnOnce(typo, `is never called, did you mean ${OPTIONAL_HANDLER}?`);
+      return node;
+    },
   };
+  store.messages.warnings.push(
+    ...unknownKeys(given, KEYS),
+    ...TABLES.flatMap((member) => unknownKeysIn(given, member, ['fields'])),
+  );
+  return store;
 }
 
 function numbered(member: string, table: unknown, reject: Reject): DeclarationTable {
@@ -138,11 +162,18 @@ function requireInvariants(given: unknown, reject: Reject): AdaptedStore['invari
   return entries.length === 0 ? undefined : (given as AdaptedStore['invariants']);
 }
 
-function requireHandlers(store: Partial<StoreNode> | undefined, needsState: boolean): StoreNode {
+function requireHandlers(store: Partial<StoreNode> | undefined, needsState: boolean): void {
   requireSynchronous('create', store);
   if (typeof store?.onOperation !== 'function' || typeof store.onMessage !== 'function')
     throw new TypeError('create must return an object with onOperation and onMessage methods');
   if (needsState && typeof store.inspect !== 'function')
     throw new TypeError('a store that declares invariants needs an inspect method');
-  return store as StoreNode;
+}
+
+/** Returns the name of a method that looks like a misspelling of the missing optional handler. */
+function misspelledHandlerOf(node: object): string | undefined {
+  if (OPTIONAL_HANDLER in node) return undefined;
+  return [node, Object.getPrototypeOf(node) ?? {}]
+    .flatMap((each) => Object.getOwnPropertyNames(each))
+    .find((name) => nearestWord(name, [OPTIONAL_HANDLER]) !== undefined);
 }

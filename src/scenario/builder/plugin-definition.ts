@@ -2,6 +2,7 @@
 
 import { type FaultKindName, requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
+import { suggestName } from '../../common/nearest-word';
 import type { Field } from '../../node/base/fields';
 import type { AnyKinded } from '../../node/base/message';
 import type { DeclarationTable } from '../../node/custom-store/declarations';
@@ -75,6 +76,24 @@ export function requireDefinition(
   if (typeof name !== 'string' || !/^[a-z][a-z0-9-]{0,30}$/i.test(name))
     reject('name', 'must start with a letter and have at most 31 letters, digits and dashes');
   return { ...rest, name, messages: tableOf(messages, 'messages', reject) };
+}
+
+/**
+ * Returns a warning for each key that ringsim does not read. Such keys are not errors, because a
+ * plug-in may keep its own helpers in its definition.
+ * @param prefix the position of `given` in the definition, such as `messages.ping.`
+ */
+export function unknownKeys(given: unknown, known: readonly string[], prefix = ''): Error[] {
+  return Object.keys(given as object)
+    .filter((key) => !known.includes(key))
+    .map((key) => new TypeError(`${prefix}${key} is an unknown key, ${suggestName(key, known)}`));
+}
+
+/** Applies `unknownKeys` to each declaration in a member of a valid definition. */
+export function unknownKeysIn(given: unknown, member: string, known: readonly string[]): Error[] {
+  return Object.entries((given as Members)[member] ?? {}).flatMap(([name, declared]) =>
+    unknownKeys(declared, known, `${member}.${name}.`),
+  );
 }
 
 /** Validates the `tolerates` member of a plug-in. Returns undefined if there is none. */

@@ -47,7 +47,9 @@ test('the report names undecided checks, skipped checks and what was never reach
     )!;
   expect((await runCliCommand(a.here, replay)).code).toBe(3);
   expect(stdout).toContain('Not checked under generated faults: noFalseRemovals\n');
-  expect(stdout).toMatch(/^Faults ruled out by the scenario, `tolerates` or --fault-kinds:[^:]*power-failure/m);
+  expect(stdout).toMatch(
+    /^Faults ruled out by the scenario, `tolerates` or --fault-kinds:[^:]*power-failure/m,
+  );
   const few = await runCli(a.here, ...args.slice(0, -1), '1');
   expect(few.stdout).toMatch(/^Faults that never took effect: [^:]*duplicates/m);
   expect(few.stdout).toMatch(/^Events that never occurred: .*suspected/m);
