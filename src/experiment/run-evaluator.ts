@@ -2,8 +2,7 @@
 
 import type { RunRecord } from '../history/run';
 import { Expectations } from '../analysis/checks/expectations';
-import type { ExpectationResult, Verdict } from '../history/verdict';
-import { isExplainable } from '../history/verdict';
+import { type ExpectationResult, isExplainable, type Verdict } from '../history/verdict';
 import { type Grade, Grader } from '../course/grade/grade';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';

@@ -1,8 +1,7 @@
 /** A finished simulation run, as returned by `Simulation.finish` and `runScenario`. */
 
 import type { RunRecord } from '../history/run';
-import type { ExpectationResult } from '../history/verdict';
-import type { Verdict } from '../history/verdict';
+import type { ExpectationResult, Verdict } from '../history/verdict';
 import type { IdleStep } from './faults/idle-steps';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';

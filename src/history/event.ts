@@ -7,13 +7,12 @@ import type { RingRejectionReason } from '../node/ring/consensus/ring-events';
 import type { TokenAssignment } from '../node/ring/consensus/ring-state';
 import type { DiskOperation } from '../node/host/host';
 import type { LogFile } from '../node/storage/file-names';
-import type { Outcome } from '../node/messages/store-events';
+import type { AtomicCommand, Outcome } from '../node/messages/store-events';
 import type { Version } from '../node/data/record';
 import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/base/events';
 import type { ChangeResult } from '../node/data/change';
-import type { AtomicCommand } from '../node/messages/store-events';
 
 /** The fields common to all events. */
 export interface EventBase {

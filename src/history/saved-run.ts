@@ -1,8 +1,7 @@
 /** The saved run format: the inputs, the results, and digests that reveal manual edits. */
 
 import { type RunRecord, RUN_VERSION } from './run';
-import type { ExpectationResult } from './verdict';
-import type { Verdict } from './verdict';
+import type { ExpectationResult, Verdict } from './verdict';
 import { actionOf } from '../scenario/model/fault-plan';
 import type { EventLevel } from './history';
 import type { Protocols } from '../node/membership/protocols';

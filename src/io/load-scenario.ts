@@ -30,6 +30,7 @@ import {
   type PluginOptions,
   type Plugins,
 } from '../scenario/builder/plugins';
+import type { ParsedScenarioFile } from '../scenario/formats/yaml/read';
 
 /** Prevents `open` from blocking on a FIFO. Windows has neither the flag nor FIFOs. */
 const NONBLOCKING = (constants as Partial<typeof constants>).O_NONBLOCK ?? 0;
@@ -46,19 +47,6 @@ export interface LoadOptions extends PluginOptions {
    * `'1'`.
    */
   readonly seed?: string;
-}
-
-/** A parsed scenario file. */
-export interface ParsedScenarioFile {
-  /** Builds the scenario for a seed. */
-  readonly scenarioFor: (seed: string) => Scenario;
-  /**
-   * Returns the values that the given seed picks from the scenario's `low..high` ranges, keyed by
-   * field path.
-   */
-  readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
-  /** Non-fatal problems in the file, one line each. */
-  readonly warnings: readonly string[];
 }
 
 /**

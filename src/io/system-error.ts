@@ -1,5 +1,7 @@
 /** Converts operating system errors into short messages for the user. */
 
+import { InputError } from '../common/input-error';
+
 /** Node.js decodes invalid UTF-8 in a path to this character, so the original name is lost. */
 const REPLACEMENT_CHARACTER = '\ufffd';
 const NOT_UTF8 = 'a file or directory name in the path is not valid UTF-8; rename it';
@@ -31,4 +33,8 @@ export function describeSystemError(error: unknown, named = ''): string {
   if (code === '' && error instanceof Error) return error.message;
   if (code === 'ENOENT' && path.includes(REPLACEMENT_CHARACTER)) return NOT_UTF8;
   return REASONS[code] ?? code;
+}
+
+export function unreadable(path: string, error: unknown): InputError {
+  return new InputError(path, `cannot be read: ${describeSystemError(error)}`);
 }

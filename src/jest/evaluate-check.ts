@@ -3,12 +3,11 @@
 import { Expectations } from '../analysis/checks/expectations';
 import { isExplainable, type Verdict } from '../history/verdict';
 import { type CheckToExplain, replayPasses } from '../experiment/explain-run';
-import type { Address } from '../node/base/address';
+import { type Address, nodeName } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/explain-event';
 import { object } from '../common/validators';
 import { mapDefined, omitUndefined } from '../common/omit-undefined';
-import { nodeName } from '../node/base/address';
 import { type EventSink, RENAMED_EVENTS } from '../node/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';

@@ -5,10 +5,13 @@ import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectat
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
 import { Expectations, createEvaluator } from './expectations';
-import type { ExpectationResult } from '../../history/verdict';
+import {
+  type ExpectationResult,
+  finalizeDefaultVerdict,
+  type Verdict,
+} from '../../history/verdict';
 import { SinkRegistry } from './sink-registry';
 import type { CheckEvaluator } from './store/evaluators';
-import { finalizeDefaultVerdict, type Verdict } from '../../history/verdict';
 
 const MEMBERSHIP_CHECKS: readonly Expectation[] = [
   { check: 'viewsAgree' },

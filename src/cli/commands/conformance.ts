@@ -21,6 +21,7 @@ import { RESULT_LABELS } from '../terminal/verdict-line';
 import { withProtocolFlag } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { Plugins } from '../../scenario/builder/plugins';
+import { pluralize } from '../../common/pluralize';
 
 export const conformance = command({
   name: 'conformance',
@@ -87,8 +88,9 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
   const { protocols, protocol } = await loadPlugins(flags);
   const name = selectProtocol(flags, { protocols, protocol });
   const isShown = !flags.json;
-  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}`;
-  if (isShown) printLine(`Conformance of ${name}: ${count(cases.length)}, ${span} each`);
+  const span = pluralize(seeds.length, 'seed');
+  if (isShown)
+    printLine(`Conformance of ${name}: ${pluralize(cases.length, 'case')}, ${span} each`);
   const summaries: CaseSummary[] = [];
   const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
   const named = flags.name === undefined ? '' : ` ${flags.name}`;
@@ -213,14 +215,10 @@ async function printVerdict(
   const color = await loadColors();
   const wrong = summaries.filter(({ result }) => result !== 'pass');
   if (wrong.length === 0) {
-    const all = summaries.length === 1 ? 'the case' : `all ${count(summaries.length)}`;
+    const all = summaries.length === 1 ? 'the case' : `all ${pluralize(summaries.length, 'case')}`;
     printLine(`${color.green(`${name} passes ${all}.`)} Rerun: ${again}`);
     return;
   }
-  const words = `${name} fails ${wrong.length} of ${count(summaries.length)}.`;
+  const words = `${name} fails ${wrong.length} of ${pluralize(summaries.length, 'case')}.`;
   printLine(`${color.red(words)} Replay the first: ${wrong[0]!.failing[0]!.replay}`);
-}
-
-function count(cases: number): string {
-  return `${cases} case${cases === 1 ? '' : 's'}`;
 }

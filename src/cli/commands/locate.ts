@@ -18,6 +18,7 @@ import { readScenarios } from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';
+import { pluralize } from '../../common/pluralize';
 
 export const locate = command({
   name: 'locate',
@@ -106,7 +107,9 @@ function printPlacements(
   { ring, replicas, description }: Cluster,
 ): void {
   const nodes = ring.owners.length;
-  printLine(`${count(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`);
+  printLine(
+    `${pluralize(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`,
+  );
   const rows = found.map(({ key, position, primary, secondary, tertiary }) => [
     escapeControlCharacters(key),
     position,
@@ -115,14 +118,10 @@ function printPlacements(
     tertiary ?? '-',
   ]);
   printLine(formatTable(COLUMNS, rows));
-  const copies = count(replicas, 'replica');
+  const copies = pluralize(replicas, 'replica');
   const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
   const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';
   printLine(
-    `${count(found.length, 'key')} with ${kept}${shown}. Replica placement is the same for every seed.`,
+    `${pluralize(found.length, 'key')} with ${kept}${shown}. Replica placement is the same for every seed.`,
   );
-}
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? '' : 's'}`;
 }

@@ -3,9 +3,8 @@
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import type { RunRecord } from '../../history/run';
-import type { ExpectationResult } from '../../history/verdict';
+import type { ExpectationResult, Verdict } from '../../history/verdict';
 import { RunChecks } from '../../analysis/checks/run-checks';
-import type { Verdict } from '../../history/verdict';
 import { canonicalJson } from '../../history/canonical-json';
 import { findCheckpointDivergence } from '../../history/checkpoints';
 import { readEventLine, readHeader } from '../../history/event-log';
@@ -41,6 +40,7 @@ import {
 } from './recordings/arguments';
 import { replayRecordings } from './recordings/replay-recordings';
 import { replayUntil } from './recordings/replay-until';
+import { pluralize } from '../../common/pluralize';
 
 const NOT_DETERMINISTIC = 4;
 const EVENT_ID_MAX = 1e12;
@@ -140,7 +140,7 @@ async function printEdits(saved: SavedRun, edits: ReturnType<typeof detectEdits>
   const more = steps.length > NAMED_MAX ? `; and ${steps.length - NAMED_MAX} more` : '';
   printLine(
     escapeControlCharacters(
-      `The fault plan was edited in ${countOf(steps.length, 'step')}: ${named}${more}.`,
+      `The fault plan was edited in ${pluralize(steps.length, 'step')}: ${named}${more}.`,
     ),
   );
 }
@@ -265,8 +265,4 @@ function formatEventLine(line: string | undefined, { plan, scenario }: SavedRun)
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
   const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros };
   return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlan);
-}
-
-function countOf(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
 }

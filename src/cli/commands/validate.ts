@@ -12,6 +12,7 @@ import { loadSettingsIfConfig } from '../flags/config-file';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../scenario/builder/plugins';
+import { pluralize } from '../../common/pluralize';
 
 const BAD_INPUT = 2;
 
@@ -41,7 +42,7 @@ async function validateFiles(
   paths: PluginPaths,
   plugins: Plugins,
 ): Promise<number> {
-  printLine(`Validating ${count(files.length, 'file')}`);
+  printLine(`Validating ${pluralize(files.length, 'file')}`);
   let wrong = 0;
   const scenarios: string[] = [];
   for (const file of files) {
@@ -73,7 +74,9 @@ async function validateFiles(
     return 0;
   }
   printLine(
-    color.red(`${wrong} of ${count(files.length, 'file')} ${wrong === 1 ? 'has' : 'have'} errors.`),
+    color.red(
+      `${wrong} of ${pluralize(files.length, 'file')} ${wrong === 1 ? 'has' : 'have'} errors.`,
+    ),
   );
   return BAD_INPUT;
 }
@@ -83,9 +86,5 @@ function summarizeScenario(file: string, plugins: Plugins): string {
   const scenario = read!.scenarioFor(DEFAULT_SEED);
   const { faults, expect, expectFailure } = scenario;
   const checks = expect.length + expectFailure.length;
-  return `${formatTitle(scenario)}; ${count(faults.length, 'fault')}, ${count(checks, 'check')}`;
-}
-
-function count(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? '' : 's'}`;
+  return `${formatTitle(scenario)}; ${pluralize(faults.length, 'fault')}, ${pluralize(checks, 'check')}`;
 }

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
 import { InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
-import { describeSystemError } from '../../io/system-error';
+import { unreadable } from '../../io/system-error';
 import { NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 
 export const RUN_FILE = 'run.json';
@@ -160,10 +160,6 @@ function openRegularFile(file: string): number {
   } catch (error) {
     throw error instanceof InputError ? error : unreadable(file, error);
   }
-}
-
-function unreadable(file: string, error: unknown): InputError {
-  return new InputError(file, `cannot be read: ${describeSystemError(error)}`);
 }
 
 /** Whether the path is a readable directory without a run.json. */

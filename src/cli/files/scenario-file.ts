@@ -7,7 +7,7 @@ import type { Part } from '../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { CourseScenario, Scenario } from '../../scenario/model/scenario';
 import { requireMemory } from '../process/memory-check';
-import { readCourseFile, type ParsedScenarioFile, readScenarioFile } from '../../io/load-scenario';
+import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
 import { whyNotShown } from '../../io/viewer-html';
 import { PROGRAM } from '../process/program-name';
 import { RUN_FILE } from './saved-run-file';
@@ -20,6 +20,7 @@ import {
   pluginPathsOf,
   type Plugins,
 } from '../../scenario/builder/plugins';
+import type { ParsedScenarioFile } from '../../scenario/formats/yaml/read';
 
 /** A course scenario and the file it was read from. */
 export interface NamedScenario {

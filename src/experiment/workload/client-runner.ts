@@ -6,7 +6,7 @@
 
 import { type Address, clientAddress, clientNumber } from '../../node/base/address';
 import { firstRequestOf } from '../../node/messages/request-numbers';
-import { operationOptions, withContext, withExpected } from '../../node/messages/operation-options';
+import { operationOptions } from '../../node/messages/operation-options';
 import type { StoredRecord } from '../../node/data/record';
 import type { StoreAnsweredEvent } from '../../node/messages/store-events';
 import {
@@ -131,10 +131,7 @@ export class ClientRunner {
       operation,
       key,
       value: isWrite ? this.valueOf(client, request) : operation === 'increment' ? '1' : '',
-      options: withExpected(
-        withContext(operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined }), context),
-        expected,
-      ),
+      options: operationOptions({ ttlTicks: isWrite ? ttlTicks : undefined, context, expected }),
     };
   }
 

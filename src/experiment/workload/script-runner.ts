@@ -1,7 +1,7 @@
 /** Runs scripted operations: those that a scenario lists explicitly, with their times. */
 
 import type { Address } from '../../node/base/address';
-import { operationOptions, withContext, withExpected } from '../../node/messages/operation-options';
+import { operationOptions } from '../../node/messages/operation-options';
 import {
   compareTimes,
   NO_VERSION,
@@ -80,10 +80,7 @@ export class ScriptRunner {
     // A write that is based on an unfinished read has an empty context.
     const context =
       basedOn === undefined ? undefined : (this.contexts.get(basedOn) ?? tombstone(NO_VERSION));
-    const options = withExpected(
-      withContext(operationOptions({ ...step, seen: this.seen }), context),
-      step.expected,
-    );
+    const options = operationOptions({ ...step, seen: this.seen, context });
     const command: Operation = {
       kind: 'operation',
       client: CLIENT,

@@ -5,7 +5,7 @@
  */
 
 import { Fingerprint } from './fingerprint';
-import type { Catalog } from './message';
+import type { Catalog, KindId } from './message';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
@@ -111,11 +111,6 @@ export interface EventSink {
   on(event: EventView): void;
 }
 
-interface NumberedKind {
-  readonly name: string;
-  readonly number: number;
-}
-
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class EventLog {
@@ -135,7 +130,7 @@ export class EventLog {
    * @param hasFingerprint false to skip fingerprinting, if the run will not be compared with another
    */
   constructor(
-    recorded: readonly NumberedKind[],
+    recorded: readonly KindId[],
     messages?: Catalog,
     readonly hasFingerprint = true,
   ) {

@@ -3,8 +3,14 @@
  * encoded size, digest, wire format and validation are all derived from that declaration.
  */
 
-import type { Allocate, Field } from './fields';
-import { ByteReader, ByteWriter, type Digest, plainValue } from './fields';
+import {
+  type Allocate,
+  ByteReader,
+  ByteWriter,
+  type Digest,
+  type Field,
+  plainValue,
+} from './fields';
 import { type StructCodec, compileCodec } from './struct-codec';
 
 /** A message or event: an immutable plain object with a `kind` discriminator. */

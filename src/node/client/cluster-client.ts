@@ -116,6 +116,7 @@ const ROUNDS_PER_REFRESH = 5;
  */
 const SPREAD_CALLS_MIN = 128;
 
+/** Reasons for rejecting a write that a retry would meet again. */
 const PERMANENT_REASONS: readonly Reason[] = [
   'out of memory',
   'full',
@@ -371,7 +372,7 @@ export class ClusterClient {
       call.staleVersions = [...(call.staleVersions ?? []), version];
       call.commits = [];
       this.beginFirstStep(call);
-    } else if (!isPermanent(reason)) this.retries.onRejected(request, from, reason);
+    } else if (!PERMANENT_REASONS.includes(reason)) this.retries.onRejected(request, from, reason);
     else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits.length > 1));
   }
 
@@ -452,9 +453,4 @@ function resultOf({ operation }: ClientCall, end: StepEnd): CallResult {
   const changed = end.changed ?? { ...(isMet ? APPLIED : NOT_FOUND), existed, previous: value };
   const page = operation === 'scan' ? { page: { keys: end.keys, next: end.number } } : undefined;
   return Object.assign(success(changed, version, expiresAt, siblings), { isAbandoned }, page);
-}
-
-/** Whether the replicas rejected a write for a reason that a retry would meet again. */
-function isPermanent(reason: Reason): boolean {
-  return PERMANENT_REASONS.includes(reason);
 }

@@ -7,12 +7,7 @@
 import type { Address } from '../base/address';
 import type { Host, Program, TimerKind } from '../host/host';
 import type { Message } from '../base/message';
-import {
-  asRetry,
-  operationOptions,
-  withContext,
-  withExpected,
-} from '../messages/operation-options';
+import { asRetry, operationOptions } from '../messages/operation-options';
 import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
 import { isFinal, type Operation } from '../messages/store-messages';
 import { timeAfter } from '../clock/hybrid-clock';
@@ -193,10 +188,6 @@ export class StoreClient implements Program {
     const version = stamps && operation !== 'read' ? this.stamp(of) : NO_VERSION;
     const seen = sendsSeenTime ? this.seen : NO_VERSION;
     const { quorum, ttlTicks, context, expected } = options ?? {};
-    const clientOptions = withContext(
-      operationOptions({ quorum, ttlTicks, seen, version }),
-      context,
-    );
     return {
       kind,
       client,
@@ -204,7 +195,7 @@ export class StoreClient implements Program {
       operation,
       key,
       value,
-      options: withExpected(clientOptions, expected),
+      options: operationOptions({ quorum, ttlTicks, seen, version, context, expected }),
       ...(command && { command }),
     };
   }

@@ -8,14 +8,17 @@ interface OptionsInput {
   readonly ttlTicks?: number | undefined;
   readonly seen?: HybridTime | undefined;
   readonly version?: Version | undefined;
+  readonly context?: StoredRecord | undefined;
+  readonly expected?: string | undefined;
 }
 
 /** Builds an operation's options. Returns undefined if all of them have their default values. */
 export function operationOptions(input: OptionsInput): OperationOptions | undefined {
   const { quorum = 0, ttlTicks = 0, seen: { timestamp: seen, logical } = NO_VERSION } = input;
-  const { version = NO_VERSION } = input;
-  if (quorum === 0 && ttlTicks === 0 && seen === 0 && version === NO_VERSION) return undefined;
-  return { quorum, ttlTicks, seen, seenLogical: logical, version };
+  const { version = NO_VERSION, context, expected } = input;
+  const isDefault = quorum === 0 && ttlTicks === 0 && seen === 0 && version === NO_VERSION;
+  const options = isDefault ? undefined : { quorum, ttlTicks, seen, seenLogical: logical, version };
+  return withExpected(withContext(options, context), expected);
 }
 
 /** Adds the context of the read that a write is based on, if there is one. */

@@ -18,13 +18,13 @@ import {
   type SiblingOptions,
 } from '../conflicts/dotted-write';
 import { counterOf, type Dot } from '../data/version-vector';
-import { isTransient } from '../messages/store-messages';
-import type {
-  DotRequest,
-  PreparationReply,
-  Reason,
-  RequestId,
-  SiblingsRequest,
+import {
+  type DotRequest,
+  isTransient,
+  type PreparationReply,
+  type Reason,
+  type RequestId,
+  type SiblingsRequest,
 } from '../messages/store-messages';
 import { type StoredRecord, tombstone, versionAt } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';

@@ -21,21 +21,27 @@ import { recordBytes } from '../data/record-size';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import { LastArrivalWins } from '../conflicts/last-write-wins';
-import { covers, isAlive, NO_VERSION, tombstone } from '../data/record';
-import type { StoredRecord, Version } from '../data/record';
+import {
+  covers,
+  isAlive,
+  NO_VERSION,
+  type StoredRecord,
+  tombstone,
+  type Version,
+} from '../data/record';
 import { type ClockOptions, isTooFarAhead } from '../clock/hybrid-clock';
 import { PurgedVersions } from './purged-versions';
 import { ReplyCache } from './reply-cache';
 import { type StoreClock, unguardedClock } from '../clock/wall-clock';
 import type { StoreEvent } from '../messages/store-events';
-import { isTransient } from '../messages/store-messages';
-import type {
-  ReplicaIdentity,
-  OperationName,
-  Reason,
-  ReplicaReply,
-  ReplicaRequest,
-  RequestId,
+import {
+  isTransient,
+  type OperationName,
+  type Reason,
+  type ReplicaIdentity,
+  type ReplicaReply,
+  type ReplicaRequest,
+  type RequestId,
 } from '../messages/store-messages';
 import { RetryMemory } from './retry-memory';
 

@@ -2,8 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
-import type { HybridTime, StoredRecord } from '../../node/data/record';
-import { VALUE_BYTES_MAX } from '../../node/data/record';
+import { type HybridTime, type StoredRecord, VALUE_BYTES_MAX } from '../../node/data/record';
 import { CommandError, parseKey } from '../resp/commands/command';
 import { invalidArgument } from './status';
 

@@ -5,8 +5,14 @@ import type { TokenRange } from '../../node/ring/placement/token-range';
 import type { ChangesPage } from '../../node/requests/local-changes';
 import { withNodeIds } from '../admin/node-ids';
 import { CURSOR_MAX } from '../key-value-store';
-import type { ValueFields } from './messages';
-import { fromNanoseconds, keyOf, recordFields, toNanoseconds, valueOf } from './messages';
+import {
+  fromNanoseconds,
+  keyOf,
+  recordFields,
+  toNanoseconds,
+  type ValueFields,
+  valueOf,
+} from './messages';
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, readError, writeError } from './status';
 import { collectChanges } from './sync-pages';

@@ -8,8 +8,12 @@
  */
 
 import type { Delay } from './delay';
-import type { EventLog } from '../../node/base/events';
-import { DROP_REASONS, type DropReason, KERNEL_EVENTS } from '../../node/base/events';
+import {
+  DROP_REASONS,
+  type DropReason,
+  type EventLog,
+  KERNEL_EVENTS,
+} from '../../node/base/events';
 import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';
 import type { LinkRule, LinkSettings } from './links';

@@ -6,6 +6,7 @@ import type { OutcomeDiff, Side } from './outcome-diff';
 import { type TimedPlan, timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import { truncateLine, wrapLine } from '../format/wrap-line';
+import type { Section } from '../types';
 
 /**
  * Maximum height of the report: a 24-line terminal, minus one line for the replay command that is
@@ -22,12 +23,6 @@ export interface DivergencePoint {
   /** The formatted causal chain, latest first. */
   readonly chain: readonly string[];
   readonly plan: TimedPlan;
-}
-
-/** A titled list that is truncated to fit the screen. */
-interface List {
-  readonly title: string;
-  readonly lines: readonly string[];
 }
 
 /**
@@ -79,7 +74,7 @@ export function formatRunDiff(
   ];
 }
 
-function verdictsOf(checks: readonly string[]): List[] {
+function verdictsOf(checks: readonly string[]): Section[] {
   if (checks.length === 0) return [];
   const lines = checks.map((line) => truncateLine(escapeControlCharacters(`  ${line}`), ''));
   return [{ title: 'Checks with different results:', lines }];
@@ -100,8 +95,8 @@ function isEquivalent(a: DivergencePoint, b: DivergencePoint): boolean {
   return describeSide('', a) === describeSide('', b);
 }
 
-function causesOf(a: DivergencePoint, b: DivergencePoint): List[] {
-  const list = (title: string, { chain }: DivergencePoint): List => {
+function causesOf(a: DivergencePoint, b: DivergencePoint): Section[] {
+  const list = (title: string, { chain }: DivergencePoint): Section => {
     const lines = chain.length === 0 ? ['none: scheduled by the scenario'] : chain;
     return {
       title,
@@ -138,7 +133,7 @@ function wrapAndTruncate(line: string): string[] {
  * Truncates the lists to a total of `room` lines, shared evenly. A truncated list ends with the
  * number of omitted lines.
  */
-function fitLists(lists: readonly List[], room: number): string[][] {
+function fitLists(lists: readonly Section[], room: number): string[][] {
   const shares = lists.map(() => 0);
   for (let left = room; left > 0;) {
     const unfilled = lists.flatMap(({ lines }, i) => (shares[i]! < lines.length ? i : []));

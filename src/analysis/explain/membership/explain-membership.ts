@@ -1,7 +1,11 @@
 /** Explains the verdicts of the membership checks. */
 
-import type { LifecycleEvent, MemberEvent, SimulationEvent } from '../../../history/event';
-import { toSimulationEvent } from '../../../history/event';
+import {
+  type LifecycleEvent,
+  type MemberEvent,
+  type SimulationEvent,
+  toSimulationEvent,
+} from '../../../history/event';
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';

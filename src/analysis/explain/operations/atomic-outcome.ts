@@ -3,8 +3,12 @@
  * explanation covers everything that happened to the key while the operation was in progress.
  */
 
-import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
-import { toSimulationEvent } from '../../../history/event';
+import {
+  type AnsweredEvent,
+  type OutcomeEvent,
+  type SimulationEvent,
+  toSimulationEvent,
+} from '../../../history/event';
 import { isClient, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { isBallot } from '../../../node/requests/linearizable/ballot';

@@ -1,7 +1,11 @@
 /** Follows the writes of one key, to explain why an operation found no value. */
 
-import { toSimulationEvent } from '../../../history/event';
-import type { AnsweredEvent, InvokedEvent, OutcomeEvent } from '../../../history/event';
+import {
+  type AnsweredEvent,
+  type InvokedEvent,
+  type OutcomeEvent,
+  toSimulationEvent,
+} from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
 import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { describeOperation, quoteValue } from '../format/describe-event';

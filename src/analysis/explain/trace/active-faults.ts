@@ -9,12 +9,7 @@ import {
   matchesFilter,
 } from '../../../simulation/network/message-filter';
 import { nodesIn } from './fault-steps';
-
-/** Identifies the event at which an injected fault took effect. */
-export interface FaultStart {
-  readonly id: number;
-  readonly time: number;
-}
+import type { Moment } from '../format/times';
 
 /**
  * An active injected fault and the link rules that it adds. Only network faults have link rules.
@@ -26,8 +21,8 @@ interface ActiveStep {
 
 interface StepSpan {
   readonly step: ResolvedFault;
-  readonly start: FaultStart;
-  readonly end: FaultStart | undefined;
+  readonly start: Moment;
+  readonly end: Moment | undefined;
 }
 
 type Link = { readonly from: number; readonly to: number } & Partial<FilteredMessage>;
@@ -39,7 +34,7 @@ export class ActiveFaults {
   /** @param changes when each step took effect, by step id */
   constructor(
     private readonly plan: Pick<RunRecord['plan'], 'faults'>,
-    private readonly changes: ReadonlyMap<string, FaultStart>,
+    private readonly changes: ReadonlyMap<string, Moment>,
   ) {}
 
   /** Returns the faults of a finished run, for callers that know no event IDs. */
@@ -49,7 +44,7 @@ export class ActiveFaults {
   }
 
   /** Returns when a fault step took effect, or undefined if it had not by the end of the replay. */
-  changeOf(step: ResolvedFault): FaultStart | undefined {
+  changeOf(step: ResolvedFault): Moment | undefined {
     return this.changes.get(step.id);
   }
 
@@ -123,7 +118,7 @@ export class ActiveFaults {
   }
 
   /** Returns when a network fault was healed, or undefined if it never was. */
-  healOf(step: ResolvedFault): FaultStart | undefined {
+  healOf(step: ResolvedFault): Moment | undefined {
     const heal = this.plan.faults.find((later) => 'heal' in later && isEndedBy(step, later));
     return heal && this.changeOf(heal);
   }

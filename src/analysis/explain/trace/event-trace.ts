@@ -12,7 +12,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
 import { DisruptionLog } from '../disruptions/disruption-log';
-import type { FaultStart } from './active-faults';
+import type { Moment } from '../format/times';
 
 /** Receives every event of the final replay of the run. */
 export interface TraceObserver {
@@ -43,7 +43,7 @@ export class EventTrace implements EventSink {
   /** Events of the causal chain by id, omitting the middle of a long chain. */
   readonly causes = new Map<number, SimulationEvent>();
   /** When each link, clock or disk fault took effect, by step id. */
-  readonly changes = new Map<string, FaultStart>();
+  readonly changes = new Map<string, Moment>();
   readonly nodes: NodeConditions;
   readonly ring: RingProgress;
   readonly disruptions = new DisruptionLog();

@@ -1,8 +1,7 @@
 /** Tracks selected messages from sending to delivery, loss or drop. */
 
 import { messageTypeOf } from '../../../history/event';
-import type { NodeName } from '../../../node/base/address';
-import { nodeName } from '../../../node/base/address';
+import { nodeName, type NodeName } from '../../../node/base/address';
 import { DROP_REASONS, type DropReason, type EventView } from '../../../node/base/events';
 
 /** A tracked message and its state at the current point of the replay. */

@@ -4,7 +4,7 @@ import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { parsePath } from '../../../scenario/formats/yaml/parse-path';
-import type { ScenarioFile } from '../../../scenario/formats/yaml/read';
+import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { ComparedRun } from './compared-run';
 import { type ComparedRuns, compareRows } from './compare-rows';
@@ -247,12 +247,12 @@ function parseWorkers(text: string | undefined): number | undefined {
  * @throws InputErrors if the file itself or any combination of settings is invalid
  */
 function readAll(
-  read: (settings?: Combination) => ScenarioFile,
+  read: (settings?: Combination) => ParsedScenarioFile,
   names: readonly string[],
   combinations: readonly Combination[],
-): ScenarioFile[] {
+): ParsedScenarioFile[] {
   read();
-  const readings: ScenarioFile[] = [];
+  const readings: ParsedScenarioFile[] = [];
   const problems = new Set<string>();
   for (const settings of combinations) {
     try {

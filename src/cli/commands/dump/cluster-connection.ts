@@ -8,9 +8,9 @@ import { type ClientCredentials, RespClient } from '../../../server/client/resp-
 import { encodeContext } from '../../../server/context-token';
 import { toByteString } from '../../../server/resp/reply';
 import { withConnectionHint } from '../../flags/connection-flags';
-import type { HostPort } from '../../flags/host-port';
 import { PROGRAM } from '../../process/program-name';
 import { type DumpEntry, type DumpValue, entryOf } from './dump-format';
+import type { Contact } from '../../../node/base/contact';
 
 const PAGE_KEYS = '1000';
 const RETRIES_MAX = 7;
@@ -30,7 +30,7 @@ export class ClusterConnection {
     readonly address: string,
   ) {}
 
-  static async open(node: HostPort, credentials: ClientCredentials): Promise<ClusterConnection> {
+  static async open(node: Contact, credentials: ClientCredentials): Promise<ClusterConnection> {
     const client = await withConnectionHint(RespClient.connect(node, credentials));
     return new ClusterConnection(client, `${node.host}:${node.port}`);
   }

@@ -22,7 +22,8 @@ import { command, requireNoPositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
 import { readTable } from '../../files/read-table';
-import { formatKeyCount, reportFailure } from './report';
+import { reportFailure } from './report';
+import { pluralize } from '../../../common/pluralize';
 
 export const dump = command({
   name: 'dump',
@@ -141,6 +142,6 @@ async function writeDump(
     return reportFailure(error, `The dump failed, so ${file.path} was not written.`);
   }
   file.commitDurably();
-  printLine(`Dumped ${formatKeyCount(keys)} to ${file.path}`);
+  printLine(`Dumped ${pluralize(keys, 'key')} to ${file.path}`);
   return 0;
 }

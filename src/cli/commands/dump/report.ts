@@ -5,10 +5,6 @@ import { ConnectionError } from '../../../server/client/resp-client';
 import { warn } from '../../terminal/terminal';
 import { ClusterError } from './cluster-connection';
 
-export function formatKeyCount(keys: number): string {
-  return `${keys} ${keys === 1 ? 'key' : 'keys'}`;
-}
-
 /**
  * Prints an error that interrupted a transfer, followed by its consequence. Returns the exit code:
  * 1 if the cluster failed, and 2 for a problem with a file.

@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { InputError } from '../../../common/input-error';
-import { describeSystemError } from '../../../io/system-error';
+import { unreadable } from '../../../io/system-error';
 import {
   readClientCredentials,
   withCredentialFlags,
@@ -14,9 +14,10 @@ import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf } from './dump-format';
-import { formatKeyCount, reportFailure } from './report';
+import { reportFailure } from './report';
 import { readEntries } from './read-entries';
 import type { ReadAt } from './text-scanner';
+import { pluralize } from '../../../common/pluralize';
 
 const NO_SIBLINGS =
   'the dump contains siblings, but the cluster does not use vector clocks; restore it to a cluster with replication.clock: vector, or remove the "siblings" fields to keep only the newest values';
@@ -88,7 +89,7 @@ function reading<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    throw new InputError(path, `cannot be read: ${describeSystemError(error)}`);
+    throw unreadable(path, error);
   }
 }
 
@@ -121,7 +122,7 @@ async function load(
   entries: Iterable<DumpEntry>,
   total: number,
 ): Promise<number> {
-  printLine(`Restoring ${formatKeyCount(total)} to the cluster at ${cluster.address}`);
+  printLine(`Restoring ${pluralize(total, 'key')} to the cluster at ${cluster.address}`);
   const progress = new Progress(total, 'keys', true);
   let restored = 0;
   let expired = 0;
@@ -141,13 +142,13 @@ async function load(
       await progress.update(restored + expired);
     }
   } catch (error) {
-    const done = `${restored + expired} of ${formatKeyCount(total)}`;
+    const done = `${restored + expired} of ${pluralize(total, 'key')}`;
     return reportFailure(error, `The restore stopped after ${done}; it is safe to run it again.`);
   } finally {
     progress.stop();
   }
-  const skipped = expired === 0 ? '' : `; skipped ${formatKeyCount(expired)} whose TTL has ended`;
-  printProse(`Restored ${formatKeyCount(restored)}${skipped}`);
+  const skipped = expired === 0 ? '' : `; skipped ${pluralize(expired, 'key')} whose TTL has ended`;
+  printProse(`Restored ${pluralize(restored, 'key')}${skipped}`);
   return 0;
 }
 

@@ -10,6 +10,7 @@ import { findStudents, type FoundLog, type Student } from './student-directory';
 import { type LogReport, buildStudentReport, type StudentReport } from './student-report';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
+import { pluralize } from '../../../common/pluralize';
 
 /**
  * Grades the logs of all students. Returns exit code 0 if every log earned full points, otherwise 1.
@@ -24,7 +25,7 @@ export async function gradeClass(
 ): Promise<number> {
   const found = findStudents(directory);
   const count = found.reduce((sum, { logs }) => sum + logs.length, 0);
-  const what = `${counted(count, 'log')} from ${counted(found.length, 'student')}`;
+  const what = `${pluralize(count, 'log')} from ${pluralize(found.length, 'student')}`;
   if (format === 'text') printLine(escapeControlCharacters(`Grading ${directory}: ${what}`));
   const students = await gradeStudents(found, count, given);
   const bad = students.flatMap(({ logs }) => logs).filter((log) => !hasFullPoints(log));
@@ -135,8 +136,4 @@ function hasFullPoints(report: LogReport): boolean {
 
 function printable(cell: Cell): Cell {
   return typeof cell === 'number' ? cell : escapeControlCharacters(cell);
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
 }

@@ -13,7 +13,7 @@ import {
 import type { LogEntry } from '../../../course/dbg-log';
 import { DbgLogReader, type LineCount } from '../../../course/dbg-log-reader';
 import { InputError } from '../../../common/input-error';
-import { describeSystemError } from '../../../io/system-error';
+import { unreadable } from '../../../io/system-error';
 import type { NamedScenario } from '../../files/scenario-file';
 
 const LOG_BYTES_MAX = 2 ** 32;
@@ -131,8 +131,4 @@ async function readLog(
   }
   reader.finish();
   return reader;
-}
-
-function unreadable(log: string, error: unknown): InputError {
-  return new InputError(log, `cannot be read: ${describeSystemError(error)}`);
 }

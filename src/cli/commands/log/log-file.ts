@@ -3,7 +3,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
-import { describeSystemError } from '../../../io/system-error';
+import { unreadable } from '../../../io/system-error';
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -37,8 +37,4 @@ export async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
   } catch (error) {
     throw unreadable(path, error);
   }
-}
-
-function unreadable(path: string, error: unknown): InputError {
-  return new InputError(path, `cannot be read: ${describeSystemError(error)}`);
 }

@@ -6,7 +6,7 @@ import { mapDefined } from '../../../common/omit-undefined';
 import { seedsOf } from '../../../node/cluster/seeds';
 import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readPem, readProxyCredentials } from '../../flags/credentials';
-import { type HostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
+import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { VERSION } from '../../process/program-name';
 import { command, requireNoPositionals } from '../command';
@@ -14,6 +14,7 @@ import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
 import type { Server } from 'node:http';
+import type { Contact } from '../../../node/base/contact';
 
 const NO_CACHE =
   'the cluster uses replication.clock: vector, and a cache cannot hold siblings; remove --cache';
@@ -72,7 +73,7 @@ export const proxy = command({
   },
 });
 
-async function startMetricsServer(address: HostPort, proxy: ProxyServer) {
+async function startMetricsServer(address: Contact, proxy: ProxyServer) {
   const { startHttpServer } = await import('../../../server/metrics/http-server.js');
   const { renderProxyMetrics } = await import('../../../server/metrics/metrics.js');
   return startHttpServer(address, {

@@ -11,6 +11,7 @@ import {
 import type { TokenRing } from '../../../node/ring/placement/token-ring';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { formatTable } from '../../terminal/table';
+import { pluralize } from '../../../common/pluralize';
 
 /** Maximum number of rows in a printed table. */
 const SHOWN_MAX = 16;
@@ -59,7 +60,7 @@ export function ringLines(
 
 export function describeRing({ ring: of, hash, tokens }: ScenarioRing): string {
   const placed = tokens === 1 ? '' : ` with ${tokens} tokens each`;
-  return `${count(of.owners.length, 'node')}${placed}, ring size ${of.space.size}, ${hash} hash`;
+  return `${pluralize(of.owners.length, 'node')}${placed}, ring size ${of.space.size}, ${hash} hash`;
 }
 
 function tokenRangeLines(found: ScenarioRing): string[] {
@@ -131,12 +132,12 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
   const expected = theory.meanOfLargest === null ? '' : `expected ${times(theory.meanOfLargest)}, `;
   const held = Math.min(found.replicas, nodes);
   return [
-    `${within.length} of ${count(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within the expected 90% range (${band(theory.ofNode)} times the mean).`,
+    `${within.length} of ${pluralize(nodes, 'node')} ${within.length === 1 ? 'is' : 'are'} within the expected 90% range (${band(theory.ofNode)} times the mean).`,
     '',
     'Load balance compared with random token placement:',
     `  largest share       ${times(peakToMean)} x mean; ${expected}90% within ${band(theory.ofLargest)}`,
     `  standard deviation  ${times(deviation)} x mean; expected ${times(theory.deviation)}`,
-    `  largest load        ${times(copiesPeakToMean)} x mean, over ${count(held, 'replica')}`,
+    `  largest load        ${times(copiesPeakToMean)} x mean, over ${pluralize(held, 'replica')}`,
   ];
 }
 
@@ -159,7 +160,7 @@ export function moveLines({
   const others = movedElsewhere === 0 ? '' : `, ${movedElsewhere} of them not ${to}`;
   const partOf = (share: number, mean: number, moving: number) =>
     `${percent(share)} of the ring (${percent(mean)} expected), ${moving} of ${keys.all} keys`;
-  const none = `no data needs to be copied, because each key now has only ${count(copies, 'replica')}`;
+  const none = `no data needs to be copied, because each key now has only ${pluralize(copies, 'replica')}`;
   return [
     `  new primary  ${partOf(moved, expected.moved, keys.moved)}${others}`,
     `  new replica  ${copied === 0 ? none : partOf(copied, expected.copied, keys.copied)}`,
@@ -184,8 +185,4 @@ function times(ratio: number): string {
 
 function band([low, high]: readonly [number, number]): string {
   return `${times(low)} to ${times(high)}`;
-}
-
-function count(number: number, one: string, many = `${one}s`): string {
-  return `${number} ${number === 1 ? one : many}`;
 }

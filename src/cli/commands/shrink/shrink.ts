@@ -26,6 +26,7 @@ import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { pluralize } from '../../../common/pluralize';
 
 const DEFAULT_OUT = 'shrunk';
 /** A shrunk scenario with more lines than this is not printed. */
@@ -226,6 +227,5 @@ function describeSize(scenario: Scenario): string {
   const { workload } = scenario;
   const hasClients = !('course' in workload) && workload.clients !== undefined;
   const about = hasClients ? 'about ' : '';
-  const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`;
-  return `${counted(steps, 'step')}, ${about}${counted(operations, 'operation')} and ${counted(nodes, 'node')}`;
+  return `${pluralize(steps, 'step')}, ${about}${pluralize(operations, 'operation')} and ${pluralize(nodes, 'node')}`;
 }

@@ -1,7 +1,19 @@
 /** Parses YAML into a tree of lists, maps and leaves, recording the offset of each value. */
 
-import { Composer, CST, isAlias, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml';
-import type { Document, ParsedNode, Scalar, YAMLMap } from 'yaml';
+import {
+  Composer,
+  CST,
+  type Document,
+  isAlias,
+  isScalar,
+  isSeq,
+  Lexer,
+  LineCounter,
+  type ParsedNode,
+  Parser,
+  type Scalar,
+  type YAMLMap,
+} from 'yaml';
 import { BracketTracker, pasteProblem, syntaxProblem } from './syntax';
 import type { Leaf, Path, Problem, Tree } from '../../schema/core/tree';
 

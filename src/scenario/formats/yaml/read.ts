@@ -12,7 +12,7 @@ import { NO_PLUGINS, type Plugins } from '../../builder/plugins';
 
 export const YAML_BYTES_MAX = 1_048_576;
 
-export interface ScenarioFile {
+export interface ParsedScenarioFile {
   /**
    * Builds the scenario, using the seed to sample a value from each `low..high` range.
    * @throws InputErrors if the sampled values conflict
@@ -39,7 +39,7 @@ export function readYaml(
   bytes: Uint8Array,
   settings: readonly Override[] = [],
   plugins: Plugins = NO_PLUGINS,
-): ScenarioFile {
+): ParsedScenarioFile {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([
       `${file}:1:1: too large: a scenario file is limited to ${YAML_BYTES_MAX} bytes`,
