@@ -73,12 +73,7 @@ function predictHeartbeat(options: HeartbeatOptions, scenario: Scenario): Predic
 function predictSwim(options: SwimOptions, scenario: Scenario): Predictions {
   const { nodes } = scenario.cluster;
   const { probeIntervalTicks: probeInterval, suspicionMult: mult } = options;
-  const settings = {
-    members: nodes,
-    probeInterval,
-    mult,
-    maxMult: options.suspicionMaxTimeoutMult,
-  };
+  const settings = { members: nodes, probeInterval, mult };
   const suspected = (firstPingQuantile(MEDIAN, nodes) + 1) * probeInterval;
   const dead = firstDeadQuantile(MEDIAN, settings);
   const isProbingAll = options.gossipIntervalTicks === 0 && options.pushPullIntervalTicks === 0;

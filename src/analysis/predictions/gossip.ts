@@ -1,7 +1,6 @@
-/** Analytical model of gossip: rounds to converge, miss probability and message load. */
+/** Analytical model of gossip: rounds to converge, message load and detection time. */
 
 import { ln } from '../../node/membership/heartbeat/fan-out';
-import { exp } from './portable-math';
 
 /**
  * Rounds until an update reaches all N nodes if each informed node pushes it to b others per round:
@@ -9,15 +8,6 @@ import { exp } from './portable-math';
  */
 export function gossipRounds(nodes: number, fanOut: number): number {
   return ln(nodes) / ln(fanOut + 1) + ln(nodes) / fanOut;
-}
-
-/**
- * The probability that some node misses an update that every node sends `copies` times, if a
- * fraction `loss` of messages is lost. The number of copies that reach a node is approximately
- * Poisson distributed, which gives N e^(-copies (1 - loss)), capped at 1.
- */
-export function missProbability(nodes: number, copies: number, loss: number): number {
-  return Math.min(1, nodes * exp(-copies * (1 - loss)));
 }
 
 /** Messages per period in the whole cluster if every node sends a heartbeat to every other node. */

@@ -1,7 +1,4 @@
-/**
- * Powers and exponentials built from basic arithmetic, so that results are identical on every
- * JavaScript engine.
- */
+/** Powers built from basic arithmetic, so that results are identical on every JavaScript engine. */
 
 /**
  * Raises `base` to a power by repeated squaring.
@@ -15,17 +12,4 @@ export function power(base: number, exponent: number): number {
     square *= square;
   }
   return result;
-}
-
-const HALVINGS = 10;
-const TERMS = 12;
-
-/** Computes e^x. `x` must be small enough that the result does not overflow. */
-export function exp(x: number): number {
-  const steps = Math.ceil(Math.abs(x)) + 1;
-  const small = x / (steps * (1 << HALVINGS));
-  let sum = 1;
-  let term = 1;
-  for (let n = 1; n <= TERMS; n++) sum += term *= small / n;
-  return power(sum, steps * (1 << HALVINGS));
 }

@@ -6,27 +6,9 @@
 import { power } from './portable-math';
 
 /**
- * The mean number of rounds until a crashed node is first pinged, if all nodes pick random targets
- * in lockstep: 1 / (1 - (1 - 1/(N-1))^(N-1)), which tends to e / (e - 1). SWIM, section 3.1.
- */
-export function firstPingRounds(members: number): number {
-  const others = members - 1;
-  return 1 / (1 - power(1 - 1 / others, others));
-}
-
-/**
- * The mean time until a crashed node is first pinged, if nodes probe round-robin with independent
- * phases and reshuffle the order for each pass. SWIM, section 4.3.
- */
-export function meanTimeToFirstPing(members: number): number {
-  const others = members - 1;
-  // Integrate up to two passes through the member list, which is the longest possible wait. In
-  // large clusters, stop at PERIODS_MAX, because longer waits are negligibly rare.
-  return integral((t) => unpinged(t, others), Math.min(2 * others, PERIODS_MAX));
-}
-
-/**
- * The time by which a crashed node has been pinged with the given probability (0.5 for the median).
+ * The time by which a crashed node has been pinged with the given probability (0.5 for the median),
+ * if nodes probe round-robin with independent phases and reshuffle the order for each pass. SWIM,
+ * section 4.3.
  */
 export function firstPingQuantile(probability: number, members: number): number {
   const others = members - 1;
@@ -38,17 +20,6 @@ export function firstPingQuantile(probability: number, members: number): number 
     else high = middle;
   }
   return high;
-}
-
-const PERIODS_MAX = 40;
-const STEPS = 4000;
-
-/** Integrates `f` from 0 to `to` with Simpson's rule. */
-function integral(f: (t: number) => number, to: number): number {
-  const step = to / STEPS;
-  let sum = f(0) + f(to);
-  for (let i = 1; i < STEPS; i++) sum += f(i * step) * (i % 2 === 1 ? 4 : 2);
-  return (sum * step) / 3;
 }
 
 /** The probability that none of `others` nodes pings a given node within `t` periods. */
@@ -65,16 +36,6 @@ function unpingedByOne(t: number): number {
   if (t >= 1) return power(2 - t, 3) / 6;
   const left = 1 - t;
   return left * left + ((2 - t) * (1 - left * left)) / 2 - (1 - power(left, 3)) / 3;
-}
-
-/**
- * The probability that probing a live member ends in a suspicion, if each message is lost with
- * probability `loss`. The direct probe (two messages) and all k indirect probes (four messages
- * each) must fail: (1 - q^2)(1 - q^4)^k, where q = 1 - loss. SWIM, section 3.2.
- */
-export function falseSuspicion(loss: number, indirect: number): number {
-  const q = 1 - loss;
-  return (1 - power(q, 2)) * power(1 - power(q, 4), indirect);
 }
 
 /**

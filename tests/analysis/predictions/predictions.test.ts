@@ -6,55 +6,34 @@ import {
   gossipLoad,
   gossipRounds,
   heartbeatDetection,
-  missProbability,
 } from '../../../src/analysis/predictions/gossip';
-import { exp, power } from '../../../src/analysis/predictions/portable-math';
+import { power } from '../../../src/analysis/predictions/portable-math';
 import {
-  falseSuspicion,
-  meanTimeToFirstPing,
   firstPingQuantile,
-  firstPingRounds,
   messagesPerProbe,
 } from '../../../src/analysis/predictions/swim-probing';
 import {
-  meanTimeToFirstDead,
   firstDeadQuantile,
   minSuspicionTimeout,
-  suspicionTimeout,
 } from '../../../src/analysis/predictions/suspicion-timeout';
 
 /** memberlist's default LAN settings. */
-const lan = (members: number) => ({ members, probeInterval: 1, mult: 4, maxMult: 6 });
-
-test.each([
-  [0, 1],
-  [1, Math.E],
-  [-7.25, Math.exp(-7.25)],
-  [-30, Math.exp(-30)],
-  [12.5, Math.exp(12.5)],
-])('exp(%d) matches Math.exp', (x, expected) => {
-  expect(exp(x) / expected).toBeCloseTo(1, 10);
-});
+const lan = (members: number) => ({ members, probeInterval: 1, mult: 4 });
 
 test('power computes integer powers', () => {
   expect([power(2, 10), power(0.5, 3), power(7, 0), power(3, 5)]).toEqual([1024, 0.125, 1, 243]);
 });
 
-test('expected rounds until the first ping, with synchronized probes', () => {
-  expect(firstPingRounds(10)).toBeCloseTo(1.53, 2);
-  expect(firstPingRounds(1_000_000)).toBeCloseTo(Math.E / (Math.E - 1), 5);
-});
-
 test('with unsynchronized probes, the time to the first ping is nearly exponential with mean 1', () => {
-  expect(meanTimeToFirstPing(10_000)).toBeCloseTo(1, 3);
   expect(firstPingQuantile(0.5, 10_000)).toBeCloseTo(Math.LN2, 3);
   expect(firstPingQuantile(0.99, 128)).toBeGreaterThan(4.3);
   expect(firstPingQuantile(0.99, 128)).toBeLessThan(4.61);
 });
 
 test('with two members, the first ping comes within two passes', () => {
-  // It comes in this pass with probability 1/2 (mean wait 1/3), or else in the next (mean 5/6).
-  expect(meanTimeToFirstPing(2)).toBeCloseTo(7 / 12, 6);
+  // The wait exceeds t >= 1 passes with probability (2 - t)^3 / 6.
+  expect(firstPingQuantile(5 / 6, 2)).toBeCloseTo(1, 6);
+  expect(firstPingQuantile(1, 2)).toBeCloseTo(2, 3);
 });
 
 /** Simulates shuffled round-robin probing and returns the time until a given member is pinged. */
@@ -69,15 +48,16 @@ function simulatedFirstPing(members: number, random: () => number): number {
 }
 
 test.each([3, 5, 32])(
-  'the mean time to the first ping among %d members matches a simulation',
+  'the median time to the first ping among %d members matches a simulation',
   (members) => {
     let state = 1;
     const random = () => (state = (state * 48_271) % 0x7fff_ffff) / 0x7fff_ffff;
     const trials = 40_000;
-    let sum = 0;
-    for (let i = 0; i < trials; i++) sum += simulatedFirstPing(members, random);
-    // The standard deviation is below 1, so 0.02 is at least four standard errors.
-    expect(Math.abs(sum / trials - meanTimeToFirstPing(members))).toBeLessThan(0.02);
+    const median = firstPingQuantile(0.5, members);
+    let earlier = 0;
+    for (let i = 0; i < trials; i++) if (simulatedFirstPing(members, random) < median) earlier++;
+    // The standard deviation is 0.5, so 0.01 is four standard errors.
+    expect(Math.abs(earlier / trials - 0.5)).toBeLessThan(0.01);
   },
 );
 
@@ -91,32 +71,6 @@ test.each([
 ])('the minimum suspicion timeout among %d members matches memberlist', (members, seconds) => {
   expect(minSuspicionTimeout(lan(members))).toBeCloseTo(seconds, 6);
 });
-
-test('confirmations shorten the suspicion timeout', () => {
-  const times = [0, 1, 2, 3].map((confirmed) => suspicionTimeout(confirmed, lan(128)));
-  expect(times.map((time) => time.toFixed(2))).toEqual(['50.57', '23.98', '8.43', '8.43']);
-  expect(suspicionTimeout(0, lan(32))).toBeCloseTo(36.1, 1);
-});
-
-test('the timeout is the minimum if there are too few members to confirm', () => {
-  expect(suspicionTimeout(0, lan(3))).toBe(4);
-  expect(suspicionTimeout(0, lan(4))).toBe(24);
-  expect(suspicionTimeout(0, { ...lan(32), mult: 2 })).toBeCloseTo(3.01, 6);
-});
-
-// The reference means come from a few hundred simulated runs each, hence the 2% tolerance.
-test.each([
-  [5, 5.86],
-  [10, 5.95],
-  [32, 7.98],
-  [100, 10.05],
-  [128, 10.5],
-])(
-  'the mean time to the first removal among %d members matches the reference',
-  (members, seconds) => {
-    expect(Math.abs(meanTimeToFirstDead(lan(members)) / seconds - 1)).toBeLessThan(0.02);
-  },
-);
 
 test('the median and 99th percentile of the first removal among 128 members match the reference', () => {
   expect(firstDeadQuantile(0.5, lan(128))).toBeCloseTo(10.12, 2);
@@ -152,21 +106,6 @@ test.each([
     expect(more).toBeLessThan(1.1);
   },
 );
-
-test('probability that gossip misses a node', () => {
-  expect(missProbability(64, 8, 0.25)).toBeCloseTo(0.16, 2);
-  expect(missProbability(100, 12, 0.25)).toBeCloseTo(0.012, 3);
-  expect(missProbability(1000, 1, 0)).toBe(1);
-});
-
-test.each([
-  [0.01, '1.2e-6'],
-  [0.05, '6.2e-4'],
-  [0.1, '7.7e-3'],
-  [0.2, '7.4e-2'],
-])('false suspicion probability at a loss rate of %d', (loss, expected) => {
-  expect(falseSuspicion(loss, 3).toExponential(1)).toBe(expected);
-});
 
 test.each([
   [0, '2.00'],
