@@ -166,8 +166,9 @@ describe('wiped owners', () => {
 
 test('a named owner may finish leaving while the command is in progress', () => {
   const cluster = new RecoveryCluster(5).crash(5).run(SETTLE).drop([1], ['ringAccepted']);
-  cluster.command(2, { kind: 'removeOwner', member: 5 }).run(SETTLE).crash(1).run(0.1);
-  cluster.drop([2], ['ringStreamed']).run(SETTLE);
+  // Any owner that hears of the finished streams would complete the removal.
+  cluster.drop([2, 3, 4], ['ringStreamed']);
+  cluster.command(2, { kind: 'removeOwner', member: 5 }).run(SETTLE).crash(1).run(SETTLE);
   expect(cluster.rings()).toEqual(['n1 n2 n3 n4 n5, moving']);
   expect(cluster.force(3, 1, 5).run(10).heal().run(SETTLE).rings()).toEqual(['n2 n3 n4']);
 });
