@@ -139,6 +139,7 @@ export class Simulation implements Observation {
       throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
     }
     this.application.advanceTo(tick);
+    // eslint-disable-next-line no-restricted-globals -- The run is paused, so output cannot affect it.
     for (const warning of this.application.takeWarnings()) console.warn(warning);
     if (tick > this.tick) this.nextStates.clear();
     this.tick = tick;

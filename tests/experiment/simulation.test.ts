@@ -134,7 +134,7 @@ describe('runUntil', () => {
 
   test.each([-1, 19, 61, 20.5, NaN, Infinity, undefined])('rejects tick %j', (tick) => {
     const sim = simulation(MEMBERSHIP).runUntil(20);
-    const back = () => sim.runUntil(tick as number);
+    const back = () => sim.runUntil(tick!);
     expect(back).toThrow(InputError);
     expect(back).toThrow(
       `runUntil: the tick must be an integer from 20 (now) to 60 (the end), not ${tick}`,

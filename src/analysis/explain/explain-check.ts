@@ -85,7 +85,9 @@ export function* explainVerdict(
 ): Passes<RenderedExplanation> {
   const { check } = verdict;
   if (verdict.verdict === 'pass')
-    return (ACCEPTS_SIBLINGS.includes(check) && (yield* explainSiblings(scenario))) || NOTHING;
+    return ACCEPTS_SIBLINGS.includes(check)
+      ? ((yield* explainSiblings(scenario)) ?? NOTHING)
+      : NOTHING;
   if (notApplicable(check as Expectation['check'], scenario)) return NOTHING;
   const [first, ...others] = new Set(verdict.evidence);
   const last = FAILS_AFTER_EVIDENCE.includes(check) ? events : undefined;

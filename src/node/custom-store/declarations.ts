@@ -13,7 +13,7 @@ export type DeclarationTable = Readonly<
 >;
 
 export function catalogOf(table: DeclarationTable): Catalog {
-  return Catalog.of(table as Parameters<typeof Catalog.of>[0]);
+  return Catalog.of(table);
 }
 
 export function describeProblems({ kind }: Kinded, problems: readonly FieldProblem[]): string {

@@ -41,7 +41,7 @@ export function showFailure(
     element(
       'p',
       'symptom',
-      /^verifies /.test(text) ? `This test ${text}.` : sentence(keepUnits(text)),
+      text.startsWith('verifies ') ? `This test ${text}.` : sentence(keepUnits(text)),
     ),
     ...(source === undefined ? [] : [element('pre', 'source', source)]),
     ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),

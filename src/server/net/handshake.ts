@@ -33,7 +33,7 @@ export function rejectionReason(socket: Socket, error: Error): string | undefine
   const isCertificateError =
     String(socket.authorizationError) === (error as NodeJS.ErrnoException).code;
   return isCertificateError
-    ? `the peer's certificate was rejected: ${describeCertificateError(error as NodeJS.ErrnoException, 'serverAuth')}`
+    ? `the peer's certificate was rejected: ${describeCertificateError(error, 'serverAuth')}`
     : undefined;
 }
 

@@ -103,6 +103,7 @@ test('--seeds reports each test that lost points once, with a replay command', a
     [`T3 part 2 ${first} 10`, `T4 ${first} 6`, `T5 ${first} 3`].flatMap((line) => [
       expect.stringMatching(`^${line} points: .*; found [01]$`) as string,
       '  Replay: ./Application run short.conf --seed 1 --no-logs',
+      expect.stringMatching(/^ {2}Explain: .* explain short.conf --seed 1 --check '?T/) as string,
     ]),
   );
   expect(lastLine).toMatch(/^2 of 4 runs failed\. Replay the first: /);

@@ -13,7 +13,9 @@ class Fixture {
   submit(count: number, key?: string, queue = this.queue): this {
     const run = (ended: (result: string) => void, waited: number) => {
       this.running.push({ waited, end: ended.bind(undefined, 'ok') });
-      return () => void this.cancellations++;
+      return () => {
+        this.cancellations++;
+      };
     };
     for (let i = 0; i < count; i++)
       queue.submit<string>({ key, bytes: 0, run, rejected: String }, (result) =>

@@ -60,7 +60,7 @@ export class HealthyQuorumServes implements EventSink {
     { cluster, workload }: Scenario,
     private readonly health: ClusterHealth,
   ) {
-    this.libraryCount = ('clients' in workload ? workload.clients?.libraryCount : 0) ?? 0;
+    this.libraryCount = ('clients' in workload ? workload.clients.libraryCount : 0) ?? 0;
     this.deadlineTicks = 2 * Math.max(CALL_TIMEOUT_TICKS, cluster.store!.operationTimeoutTicks);
   }
 

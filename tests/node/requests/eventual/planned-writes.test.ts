@@ -57,7 +57,9 @@ describe.each([false, true])('with atomic: %s, a retry', (atomic) => {
     const sim = withOldValue(atomic);
     attempt(sim, 1, put('1', 'first'));
     expect(attempt(sim.wait(59.9), 2, put('1', 'first'))).toEqual(okAfter('old'));
-    expect(attempt(sim.wait(60.5), 2, put('1', 'first'))).toEqual(okAfter('first'));
+    // Replicas forget old receipts when they store a write.
+    sim.wait(60.5).request(1, 'put', 'other', 'v');
+    expect(attempt(sim, 2, put('1', 'first'))).toEqual(okAfter('first'));
   });
 
   test('is applied once under faults', () => {
