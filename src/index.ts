@@ -155,6 +155,7 @@ export type { DiskOptions } from './simulation/disk';
 export type { DropReason } from './node/base/events';
 export type {
   AnsweredEvent,
+  RetriedEvent,
   AskedEvent,
   ChangedEvent,
   CommandEvent,

@@ -50,7 +50,7 @@ cluster:
 network: { latency: 5ms }
 faults:
   - { at: 9s, start: [n3, n4] }
-  - { at: 20s, link: { from: n4, to: n1, hold: true, for: 3s } }
+  - { at: 20s, link: { from: n4, messages: [ringStreamed], loss: 100%, for: 3s } }
   - { at: 20s, addOwner: { node: n4, by: n7 } }
   - { at: 22s, partition: { groups: [[n1, n3, n4, n7, n12, n15, n17, n18], [n2, n5, n6, n8]], for: 23s } }
   - { at: 31s, addOwner: { node: n3, by: n7 } }

@@ -5,8 +5,8 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
 import type { TrackedMessage } from './trace/message-tracker';
-import type { Disruptions } from './disruptions/disruptions';
-import type { TickLength, TimedPlan } from './format/times';
+import type { Outage } from './disruptions/disruption-log';
+import type { Moment, TickLength, TimedPlan } from './format/times';
 
 /** One entry in a space-time diagram. */
 export interface DiagramMark {
@@ -102,4 +102,20 @@ export interface ExplainContext extends TimedPlan {
 /** Observes a replay of the run, then reports why one particular event happened. */
 export interface Explainer extends TraceObserver {
   analyze(context: ExplainContext): EventAnalysis;
+}
+
+/** A period in which a network, clock or disk fault was active. */
+export interface FaultSpan {
+  readonly text: string;
+  readonly start: Moment;
+  /** Undefined if the fault was still active at the end of the interval. */
+  readonly end: Moment | undefined;
+}
+
+export interface Disruptions {
+  readonly outages: readonly Outage[];
+  readonly ringChanges: readonly SimulationEvent[];
+  readonly faults: readonly FaultSpan[];
+  /** The report. It omits the faults that are still active, which have their own section. */
+  readonly lines: readonly string[];
 }

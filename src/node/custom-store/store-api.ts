@@ -143,5 +143,6 @@ export interface StoreNode<M extends Message = Message, State = unknown> {
  */
 export type Invariant<State = unknown> = {
   // A method's parameter is bivariant, so every store remains assignable to `CustomStore`.
+  /** Evaluates the condition. */
   holds(nodes: ReadonlyMap<NodeName, State>): boolean | string;
 }['holds'];

@@ -44,7 +44,11 @@ test('does not count "key not found" and "already exists" as failures', () => {
 });
 
 test('counts failed comparisons apart from existing keys', () => {
-  const scenario = cluster({ nodes: 3, store: { atomic: true }, ring: 'operator' });
+  const scenario = cluster({
+    nodes: 3,
+    store: { atomic: true, clock: 'hybrid' },
+    ring: { policy: 'operator', pending: 'slot', streamFrom: 'replaced', epochCheck: true },
+  });
   const simulation = new Simulation(scenario, { events: 'messages' }).runUntil(100);
   simulation.node('n1').put('key', 'first');
   simulation.runUntil(150).node('n1').compareAndSet('key', 'other', 'second');

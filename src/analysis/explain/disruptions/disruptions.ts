@@ -3,34 +3,16 @@
  * faults and held messages. These are facts from the history, so none is presented as the cause.
  */
 
-import type { SimulationEvent } from '../../../history/event';
 import { type Address, parseAddress } from '../../../node/base/address';
 import type { Passes } from '../explain-event';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
-import { type Moment, timeOf } from '../format/times';
+import { timeOf } from '../format/times';
 import { formatStepName, stepOf } from '../trace/fault-steps';
-import type { ExplainContext } from '../types';
-import type { Outage } from './disruption-log';
+import type { Disruptions, ExplainContext } from '../types';
 import { HeldMessages } from './held-messages';
-
-/** A period in which a network, clock or disk fault was active. */
-export interface FaultSpan {
-  readonly text: string;
-  readonly start: Moment;
-  /** Undefined if the fault was still active at the end of the interval. */
-  readonly end: Moment | undefined;
-}
-
-export interface Disruptions {
-  readonly outages: readonly Outage[];
-  readonly ringChanges: readonly SimulationEvent[];
-  readonly faults: readonly FaultSpan[];
-  /** The report. It omits the faults that are still active, which have their own section. */
-  readonly lines: readonly string[];
-}
 
 /** What an explanation is about. The interval ends with the last event of the replay. */
 export interface Subject {
