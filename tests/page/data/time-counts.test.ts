@@ -47,7 +47,7 @@ test('counts failed comparisons apart from existing keys', () => {
   const scenario = cluster({
     nodes: 3,
     store: { atomic: true, clock: 'hybrid' },
-    ring: { policy: 'operator', pending: 'slot', streamFrom: 'replaced', epochCheck: true },
+    ring: { policy: 'operator', pending: 'slot', streamFrom: 'replaced', epochCheck: 'on' },
   });
   const simulation = new Simulation(scenario, { events: 'messages' }).runUntil(100);
   simulation.node('n1').put('key', 'first');

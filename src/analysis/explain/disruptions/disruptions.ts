@@ -3,6 +3,7 @@
  * faults and held messages. These are facts from the history, so none is presented as the cause.
  */
 
+import type { SimulationEvent } from '../../../history/event';
 import { type Address, parseAddress } from '../../../node/base/address';
 import type { Passes } from '../explain-event';
 import { abridge } from '../format/abridge';
@@ -12,6 +13,7 @@ import { formatNodes } from '../format/describe-ring-change';
 import { timeOf } from '../format/times';
 import { formatStepName, stepOf } from '../trace/fault-steps';
 import type { Disruptions, ExplainContext } from '../types';
+import type { Outage } from './disruption-log';
 import { HeldMessages } from './held-messages';
 
 /** What an explanation is about. The interval ends with the last event of the replay. */
