@@ -51,6 +51,8 @@ const BATCH_MAX = 1_024;
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 const BACKOFF_DOUBLINGS_MAX = 4;
+/** How often per round time a coordinator checks whether another one's round has got through. */
+const POLLS_PER_ROUND = 16;
 
 export class KeyQueue {
   private waiting: Queued[] = [];
@@ -115,12 +117,12 @@ export class KeyQueue {
     const { waiting, context, key } = this;
     if (this.step !== undefined) return;
     const first = waiting[0]?.command;
-    if (this.needsRound) this.beginRound();
+    if (this.needsRound) this.beginRoundInTurn();
     else if (first === undefined) context.onIdle(key);
     else if (waiting.every(({ command }) => command.type === 'read'))
       context.fastPath.read(key, this.beginFastStep());
     else if (waiting.length === 1 && this.isPlainPut(first)) this.putWithoutRound(first);
-    else this.beginRound();
+    else this.beginRoundInTurn();
   }
 
   /**
@@ -198,6 +200,28 @@ export class KeyQueue {
     if (unanswered.length > 0) this.waiting = [...unanswered, ...this.waiting];
     this.step = undefined;
     this.advance();
+  }
+
+  /**
+   * If this replica has just promised another coordinator, lets that round send its accept first.
+   * With slow disks, two coordinators would otherwise keep interrupting each other.
+   */
+  private beginRoundInTurn(): void {
+    const { context, key } = this;
+    const other = context.store.promises!.openOf(key);
+    const ticks = context.roundTime.boundedTicks;
+    const endsAt = this.now + ticks;
+    const poll = () => {
+      const isOpen =
+        other !== undefined && !covers(context.replica.stateOf(key)?.version ?? NO_VERSION, other);
+      if (!isOpen || other.storageId === context.host.storageId || this.now >= endsAt)
+        this.beginRound();
+      else {
+        this.step = 'backoff';
+        context.after(Math.ceil(ticks / POLLS_PER_ROUND), poll);
+      }
+    };
+    poll();
   }
 
   private beginRound(): void {
@@ -329,8 +353,9 @@ export class KeyQueue {
     this.step = 'backoff';
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
-    // The other coordinator needs time for a whole round.
-    const limit = Math.max(growing, doublings === 0 ? 0 : context.roundTime.boundedTicks);
+    // Only a replica can see when the other coordinator's round ends.
+    const isBlind = doublings > 0 && !this.replicas.includes(context.host.self);
+    const limit = Math.max(growing, isBlind ? context.roundTime.boundedTicks : 0);
     context.after(context.host.random.below(limit + 1), () => {
       this.endStep([]);
     });

@@ -346,6 +346,40 @@ test('with 600 ms fsyncs, an increment takes one round', () => {
   );
 });
 
+test('with slow disks, three competing coordinators take turns', () => {
+  const { sim, first, second, third } = start();
+  sim.inject({ disk: { nodes: [1, 2, 3] }, slowSyncTicks: 300 });
+  const results = [first, second, third].map((node) => {
+    const { coordinator } = sim.active(node)!.store.linearizable!;
+    const { context } = sim.active(node)!.store;
+    context.roundTime.observe(600);
+    const send = jest.spyOn(context.host, 'send');
+    sim.wait(0.1).await<undefined>((done) => {
+      const { key, change } = INCREMENT;
+      const stamp = stampFor(context, key);
+      coordinator.onCommand(node, {
+        kind: 'keyCommand',
+        stamp,
+        key,
+        type: 'change',
+        change,
+        id: '',
+        isRetry: false,
+      });
+      done(undefined);
+    });
+    return send;
+  });
+  sim.wait(3);
+  const responses = results.flatMap(({ mock }) =>
+    mock.calls.map(([, each]) => each as AtomicMessage),
+  );
+  expect(responses.filter(({ kind }) => kind === 'keyResponse')).toMatchObject(
+    Array(3).fill({ outcome: 'ok' }),
+  );
+  expect(responses.filter(({ kind }) => kind === 'keyAccept')).toHaveLength(9);
+});
+
 describe('after all clocks were an hour fast', () => {
   const step = (stepTicks: number): Action => ({ clock: { nodes: [1, 2, 3] }, stepTicks });
 
