@@ -63,6 +63,8 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',
+    'examples/raft-store.ts',
+    'examples/raft.yaml',
     'package.json',
     'proto/ringsim.proto',
     'scenario.schema.json',

@@ -14,10 +14,7 @@ import { ExpiryScheduler } from '../../../src/node/replica/expiry';
 import * as quorum from '../../../src/node/requests/quorum';
 import type { Host } from '../../../src/node/host/host';
 import type { LastWriteWins } from '../../../src/node/conflicts/last-write-wins';
-import { conflictResolutionOf } from '../../../src/node/conflicts/make-resolution';
-import { mergeFound } from '../../../src/node/requests/quorum-replies';
-import type { ReceivedReply } from '../../../src/node/requests/quorum-call';
-import type { StoredRecord, Version } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/data/record';
 import { ReplyCache } from '../../../src/node/replica/reply-cache';
 import { Replica } from '../../../src/node/replica/replica';
 import type { StoreOptions } from '../../../src/node/store/store-options';
@@ -27,6 +24,7 @@ import { cluster, type ClusterOptions } from '../../../src/scenario/builder/clus
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 import { patchMethod } from '../../support/patch-method';
+import { BlockingRepairs } from '../../../src/node/requests/eventual/blocking-repair';
 
 const INVARIANTS = [
   'readsWereWritten',
@@ -229,12 +227,13 @@ const BENDS: readonly Bend[] = [
       workload: clients({ count: 8, keys: ONE_KEY, mix: { ...MOSTLY_READ, put: 0.2 } }),
     },
     bend: () => {
-      patchMethod(Coordinator, 'startBlockingRepair', () => {
-        return function (progress: { replies: readonly ReceivedReply[] }) {
-          // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
-          this.endRead(progress, mergeFound(conflictResolutionOf({}), progress.replies));
-        };
-      });
+      patchMethod(
+        BlockingRepairs,
+        'begin',
+        () => (_call, _record, done: (isRepaired: boolean) => void) => {
+          done(true);
+        },
+      );
     },
   },
   {
@@ -317,10 +316,9 @@ const BENDS: readonly Bend[] = [
       workload: clients({ count: 1, loop: 'closed', stamp: 'client', timeoutTicks: 15 }),
     },
     bend: () => {
-      patchMethod(Coordinator, 'versionFor', () => {
-        return function () {
-          // eslint-disable-next-line @typescript-eslint/no-unsafe-call, @typescript-eslint/no-unsafe-member-access -- private
-          return this.clock.stamp() as Version;
+      patchMethod(Coordinator, 'contentsOf', (original) => {
+        return function (operation: object) {
+          return original.call(this, { ...operation, options: undefined }) as unknown;
         };
       });
       patchMethod(ReplyCache, 'get', () => () => undefined);

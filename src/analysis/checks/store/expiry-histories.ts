@@ -43,15 +43,16 @@ export function plainHistory(
   const expiries: RecordedOperation[] = [];
   for (const write of operations) {
     const { key, input, ttlTicks = Infinity } = write;
-    if (!keys.has(key) || !('value' in input)) continue;
+    const value = input.type === 'change' ? input.written : 'value' in input ? input.value : null;
+    if (!keys.has(key) || typeof value !== 'string') continue;
     const [from, to] = ticksOf(write, lastTick);
     // The TTL counts from the write's timestamp, which can stem from any earlier clock reading.
     const deadline = clocks.highest(0, to) + ttlTicks + lateTicks;
-    const name = nameOf(key, input.value);
+    const name = nameOf(key, value);
     deadlines.set(name, Math.max(deadline, deadlines.get(name) ?? 0));
     if (ttlTicks === Infinity) continue;
     const invokedAt = clocks.firstTickAt(clocks.lowest(from, to) + ttlTicks - earlyTicks, from);
-    if (invokedAt <= lastTick) expiries.push(expiryOf(write, input.value, invokedAt));
+    if (invokedAt <= lastTick) expiries.push(expiryOf(write, value, invokedAt));
   }
   const marked = operations.map((read): RecordedOperation => {
     const { key, input, output } = read;

@@ -47,7 +47,7 @@ export class Acceptor {
 
   onPrepare(from: Address, prepare: Prepare): void {
     const { key, ballot, inquiry } = prepare;
-    const { host, replica, store, roundTime } = this.context;
+    const { replica, store, roundTime } = this.context;
     if (!store.isAtomic || !this.admits(from, prepare, ballot)) return;
     // Storing a resent prepare again would make the accept wait for an additional fsync.
     if (this.promises.isStoring(key, ballot)) return;
@@ -65,10 +65,9 @@ export class Acceptor {
     else if (prepare.growth > 0 && !this.promises.hasRoomFor(key))
       this.refuse(from, prepare, ballot, 'no quorum');
     else {
-      const startedAt = host.monotonicNow();
+      const onWritten = roundTime.beginWrite();
       this.promises.add(key, ballot, (isStored) => {
-        // A round waits for two such writes.
-        roundTime.observe(2 * (host.monotonicNow() - startedAt));
+        onWritten();
         if (!isStored) this.refuse(from, prepare, ballot, 'full');
         // The ring or the key may have changed while the promise was being stored.
         else if (this.admits(from, prepare, ballot)) this.promise(from, prepare);

@@ -346,6 +346,17 @@ test('with 600 ms fsyncs, an increment takes one round', () => {
   );
 });
 
+test('a disk that has just become slow delays failover before its first write ends', () => {
+  const { sim, third } = start();
+  const sends = jest.spyOn(sim.active(third)!.host, 'send');
+  sim.inject({ disk: { nodes: [1, 2, 3] }, slowSyncTicks: 1_400 });
+  expect(sim.execute(third, INCREMENT).number).toBe('1');
+  expect(sends).not.toHaveBeenCalledWith(
+    expect.anything(),
+    expect.objectContaining({ isRetry: true }),
+  );
+});
+
 test('with slow disks, three competing coordinators take turns', () => {
   const { sim, first, second, third } = start();
   sim.inject({ disk: { nodes: [1, 2, 3] }, slowSyncTicks: 300 });
