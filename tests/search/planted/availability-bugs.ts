@@ -10,7 +10,7 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     effect: 'Failover and backoff ignore how long a round takes, so slow disks cause duels.',
     scenario,
     file: 'requests/round-time.ts',
-    right: 'return Math.max(this.current, this.previous);',
+    right: 'return Math.max(this.current, this.previous, WRITES_PER_ROUND * waited);',
     wrong: 'return 0;',
   },
   {
