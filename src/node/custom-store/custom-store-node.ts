@@ -242,8 +242,7 @@ export class CustomStoreNode implements Program {
       record: this.recordEvent.bind(this),
       setTimer: (delay, callback) => {
         if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
-        if (Number.isNaN(Number(delay as unknown)))
-          throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
+        if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
         const timer = ++this.timersSet;
         timers.set(timer, { id: host.setTimer(delay, STORE_TIMER, timer), callback });
         return timer;
