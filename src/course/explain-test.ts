@@ -2,7 +2,8 @@
 
 import { RunChecks } from '../analysis/checks/run-checks';
 import { explainVerdict } from '../analysis/explain/explain-check';
-import { explainEvent, type Passes } from '../analysis/explain/explain-event';
+import { explainEvent } from '../analysis/explain/explain-event';
+import type { Passes } from '../analysis/explain/passes';
 import { explainWholeRun } from '../analysis/explain/explanation';
 import type { RenderedExplanation } from '../analysis/explain/types';
 import type { RunRecord } from '../history/run';

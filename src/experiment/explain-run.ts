@@ -5,7 +5,8 @@ import type { RunRecord } from '../history/run';
 import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import { explainCheck } from '../analysis/explain/explain-check';
-import { explainEvent, type Passes } from '../analysis/explain/explain-event';
+import { explainEvent } from '../analysis/explain/explain-event';
+import type { Passes } from '../analysis/explain/passes';
 import { replayScenario } from '../history/replay-scenario';
 
 export interface CheckToExplain {

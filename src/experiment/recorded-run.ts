@@ -1,6 +1,6 @@
 /** The merged history of a real cluster, as `loadRecording` returns it. */
 
-import type { Passes } from '../analysis/explain/explain-event';
+import type { Passes } from '../analysis/explain/passes';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import type { RunRecord } from '../history/run';

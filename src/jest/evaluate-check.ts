@@ -5,7 +5,7 @@ import { isExplainable, type Verdict } from '../history/verdict';
 import { type CheckToExplain, replayPasses } from '../experiment/explain-run';
 import { type Address, nodeName } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
-import type { Passes } from '../analysis/explain/explain-event';
+import type { Passes } from '../analysis/explain/passes';
 import { object } from '../common/validators';
 import { mapDefined, omitUndefined } from '../common/omit-undefined';
 import { type EventSink, RENAMED_EVENTS } from '../node/base/events';

@@ -1,5 +1,6 @@
 import { explainCheck, type ExplainedVerdict } from '../../src/analysis/explain/explain-check';
-import { explainEvent, type Passes } from '../../src/analysis/explain/explain-event';
+import { explainEvent } from '../../src/analysis/explain/explain-event';
+import type { Passes } from '../../src/analysis/explain/passes';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 import { scenarioOf } from './yaml-files';

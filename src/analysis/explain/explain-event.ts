@@ -3,7 +3,6 @@
  * replay, and the caller runs the scenario.
  */
 
-import type { RunRecord } from '../../history/run';
 import { earlyExpiryTicks } from '../checks/store/early-expiry';
 import { SinkRegistry } from '../checks/sink-registry';
 import { type ReadResult, ReadsAreMonotone } from '../checks/store/reads-are-monotone';
@@ -19,6 +18,7 @@ import { KeyHolders } from './consistency/key-holders';
 import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
+import type { Passes } from './passes';
 import type { Explainer, RenderedExplanation } from './types';
 import { Explanation, keyOf, type Scope } from './explanation';
 import { CombinedExplainer } from './combined-explainer';
@@ -30,21 +30,6 @@ import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 import { AtomicOutcomeExplainer } from './operations/atomic-outcome';
 import { CustomStoreExplainer, LatestWriteFinder } from './operations/custom-store';
-
-/**
- * A request to replay the scenario with the given event listeners attached. The replay stops when
- * `isEnough` returns true.
- */
-export interface Pass {
-  readonly sinks: readonly EventSink[];
-  readonly isEnough: () => boolean;
-}
-
-/**
- * A computation that needs several replays. It yields a request for each replay, is resumed with
- * that replay's `RunRecord`, and finally returns a `T`.
- */
-export type Passes<T> = Generator<Pass, T, RunRecord>;
 
 /** What a failed check adds to the explanation of its first event. */
 export interface Evidence {

@@ -30,7 +30,7 @@ import { formatStepName } from './trace/fault-steps';
 import { timeOf } from './format/times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
-import type { Passes } from './explain-event';
+import type { Passes } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import { wrapLine } from './format/wrap-line';
 

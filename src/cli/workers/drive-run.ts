@@ -3,7 +3,7 @@
  * signals, flush output and update the progress bar.
  */
 
-import type { Passes } from '../../analysis/explain/explain-event';
+import type { Passes } from '../../analysis/explain/passes';
 import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -1,7 +1,8 @@
 /** Lists the checks of a finished run, and explains the failed ones from its stored history. */
 
 import { explainVerdict } from '../../analysis/explain/explain-check';
-import { explainEvent, type Passes } from '../../analysis/explain/explain-event';
+import { explainEvent } from '../../analysis/explain/explain-event';
+import type { Passes } from '../../analysis/explain/passes';
 import type { RenderedExplanation, Section } from '../../analysis/explain/types';
 import { explainTest } from '../../course/explain-test';
 import type { RunEvaluation } from '../../experiment/run-evaluator';

@@ -1,6 +1,6 @@
 /** Cuts a time window out of a cluster's history, in a form that can be embedded in the viewer. */
 
-import type { Passes } from '../../analysis/explain/explain-event';
+import type { Passes } from '../../analysis/explain/passes';
 import { EVENT_LEVELS } from '../../history/history';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
 import type { EventSink, EventView } from '../../node/base/events';

@@ -4,7 +4,7 @@ import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { LinearizableCheck } from '../../checks/store/linearizable';
 import { formatTimeline } from '../../linearizability/format-conflict';
-import type { Passes } from '../explain-event';
+import type { Passes } from '../passes';
 
 /** Returns the timeline of the conflicting operations and a blank line, or nothing if none conflict. */
 export function* conflictLines(

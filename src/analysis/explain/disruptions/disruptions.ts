@@ -5,7 +5,7 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { type Address, parseAddress } from '../../../node/base/address';
-import type { Passes } from '../explain-event';
+import type { Passes } from '../passes';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';

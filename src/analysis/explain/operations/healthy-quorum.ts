@@ -5,7 +5,7 @@ import { allNodes, type Scenario } from '../../../scenario/model/scenario';
 import { HealthyQuorumServes } from '../../checks/store/healthy-quorum-serves';
 import { ClusterHealth } from '../../state/cluster-health';
 import type { Impairment } from '../../state/impairments';
-import type { Passes } from '../explain-event';
+import type { Passes } from '../passes';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { timeOf } from '../format/times';

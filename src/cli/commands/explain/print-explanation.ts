@@ -1,7 +1,8 @@
 /** Prints the explanation of an event or of a check's result, for a simulated or a recorded run. */
 
 import { explainCheck, explainSiblings } from '../../../analysis/explain/explain-check';
-import { explainEvent, type Passes } from '../../../analysis/explain/explain-event';
+import { explainEvent } from '../../../analysis/explain/explain-event';
+import type { Passes } from '../../../analysis/explain/passes';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
 import type { RenderedExplanation } from '../../../analysis/explain/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';

@@ -1,6 +1,6 @@
 /** Reads a cluster's recordings for a command, with a progress bar. */
 
-import type { Passes } from '../../../analysis/explain/explain-event';
+import type { Passes } from '../../../analysis/explain/passes';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { OpenedRecordings } from '../../../io/recording-files';
 import { ClusterHistory } from '../../../recording/merge/cluster-history';

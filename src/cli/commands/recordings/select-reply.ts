@@ -1,6 +1,6 @@
 /** Selects the reply that `explain` follows through the recordings. */
 
-import type { Passes } from '../../../analysis/explain/explain-event';
+import type { Passes } from '../../../analysis/explain/passes';
 import { quoteInput } from '../../../common/input-error';
 import { isClient } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';

@@ -1,0 +1,19 @@
+/** How an explanation asks for replays of the run. */
+
+import type { RunRecord } from '../../history/run';
+import type { EventSink } from '../../node/base/events';
+
+/**
+ * A request to replay the scenario with the given event listeners attached. The replay stops when
+ * `isEnough` returns true.
+ */
+export interface Pass {
+  readonly sinks: readonly EventSink[];
+  readonly isEnough: () => boolean;
+}
+
+/**
+ * A computation that needs several replays. It yields a request for each replay, is resumed with
+ * that replay's `RunRecord`, and finally returns a `T`.
+ */
+export type Passes<T> = Generator<Pass, T, RunRecord>;
