@@ -131,7 +131,7 @@ export class SimulatedProcess {
       toSession,
       dialed,
     };
-    // A spread of so many different message types is several times slower.
+    // Object.assign is several times faster than spread syntax here, as messages have many shapes.
     const packet: Packet = Object.assign({}, message, { route });
     this.machine.send(to, packet);
   }

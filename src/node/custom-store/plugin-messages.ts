@@ -8,7 +8,7 @@ import { describe } from './field-types';
 export class PluginMessages {
   /** The messages as the network and the history name them. */
   readonly catalog: Catalog;
-  /** Mistakes that do not stop the run, once each. Whoever reports a warning removes it. */
+  /** Non-fatal plug-in errors. Each is added once, and the caller removes it after reporting it. */
   readonly warnings: Error[] = [];
   private readonly own: Declarations;
   private readonly qualified = new Map<string, string>();
