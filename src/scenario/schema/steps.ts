@@ -2,7 +2,7 @@
 
 import type { EventPattern, FaultStep, Trigger } from '../model/fault-plan';
 import { healableIds } from '../model/step-ids';
-import { nearestWord } from '../../common/nearest-word';
+import { suggestName } from '../../common/nearest-word';
 import { eventKindsOf } from '../model/event-pattern';
 import { buildAction, FAULT_NAMES } from './actions';
 import type { Path } from './core/tree';
@@ -142,12 +142,7 @@ function buildEventPattern(
   const kind = event.value;
   const known = eventKindsOf(setting.storeEvents);
   if (!known.includes(kind)) {
-    const suggestion = nearestWord(kind, known);
-    const hint =
-      suggestion === undefined
-        ? `expected one of ${known.join(', ')}`
-        : `did you mean ${suggestion}?`;
-    values.report(event.path, `unknown event ${quoteInput(kind)}, ${hint}`);
+    values.report(event.path, `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`);
   }
   return {
     kind,

@@ -25,7 +25,7 @@ import { clusterNodeMessages } from '../../node/cluster/catalogs';
 import { nodeMessages } from '../../node/node';
 import { eventKindsOf } from '../model/event-pattern';
 import { type ErrorLocation, itemAt, withDetail } from '../../common/field-location';
-import { InputError, truncateInput } from '../../common/input-error';
+import { InputError, quoteInput, truncateInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import {
   requireBetween,
@@ -77,7 +77,7 @@ function requireRange(place: ErrorLocation, range: FieldRange, step: FaultStep):
   if (!isPerOccurrence(range) || numberIn(step, field) === undefined) {
     throw new InputError(
       withDetail(place, 'ranges'),
-      `${JSON.stringify(name)} is not a number that can be sampled per occurrence`,
+      `${quoteInput(name)} is not a number that can be sampled per occurrence`,
     );
   }
   if (isFraction(range)) requireBetween(withDetail(place, name), low, -Infinity, high);
@@ -112,7 +112,7 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
     if (healableIds(step.heal).some((name) => ids.has(name))) continue;
-    const problem = `no partition or link has the id ${JSON.stringify(step.heal)}`;
+    const problem = `no partition or link has the id ${quoteInput(step.heal)}`;
     throw new InputError(itemAt('faults', step.id), problem);
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
@@ -121,7 +121,7 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
       .map((name) => byId.get(name))
       .find((step) => step !== undefined && isDerivedId(step, id));
     if (maker === undefined) continue;
-    const problem = `the id ${JSON.stringify(id)} is reserved for a step derived from this one`;
+    const problem = `the id ${quoteInput(id)} is reserved for a step derived from this one`;
     throw new InputError(itemAt('faults', maker.id), problem);
   }
 }
@@ -166,8 +166,7 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
 function requireEvent(place: ErrorLocation, kind: string, { customStore }: Limits): void {
   const known = eventKindsOf(storeBehind(customStore)?.events.names);
   if (known.includes(kind)) return;
-  const problem = `unknown event ${JSON.stringify(kind)}, expected one of ${known.join(', ')}`;
-  throw new InputError(place, problem);
+  throw new InputError(place, `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`);
 }
 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {

@@ -49,7 +49,11 @@ test.each<[FaultStep, string]>([
   [{ ...EVERY, last: 100 }, 'faults, f: last: cannot be 100: expected an integer from 10 to 99'],
   [
     { ...WHEN, when: { kind: 'crash' } },
-    'faults, f: when: unknown event "crash", expected one of started, crashed, sent, delivered, lost, dropped',
+    'faults, f: when: unknown event "crash", did you mean crashed?',
+  ],
+  [
+    { ...WHEN, when: { kind: '?' } },
+    'unknown event "?", expected one of started, crashed, sent, delivered, lost, dropped, timer, stored, command, note and ',
   ],
   [
     { ...WHEN, when: { kind: 'removed', node: 4 } },
