@@ -6,6 +6,7 @@ module.exports = {
   // By default, jest would leave one of two cores idle.
   maxWorkers: '100%',
   roots: ['<rootDir>/tests'],
+  setupFiles: ['<rootDir>/tests/support/fixed-seed.ts'],
   // Long enough for any test on a busy machine.
   testTimeout: 60_000,
   testMatch: ['**/*.test.ts'],
