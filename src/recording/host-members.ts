@@ -15,6 +15,7 @@ const MEMBERS: Members<Omit<ClusterHost, keyof Clocks>> = {
   maxMessageBytes: true,
   disk: { submit: true, table: { get: true, scan: true, setAside: true } },
   random: { below: true },
+  runProgram: true,
   setTimer: true,
   cancel: true,
   record: true,

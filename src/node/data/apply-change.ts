@@ -98,6 +98,10 @@ function updateOf({ action, operand, offset }: Change, value: string | undefined
       return withLength((value ?? '') + operand);
     case 'setRange':
       return overwrite(value, offset, operand);
+    case 'run':
+    case 'query':
+    case 'watch':
+      throw new Error('a program must be evaluated by its host');
   }
 }
 

@@ -23,6 +23,8 @@ export const ACTIONS = [
   'append',
   'setRange',
 ] as const;
+/** See `program.ts`. */
+const PROGRAM_ACTIONS = ['run', 'query', 'watch'] as const;
 export const EXPIRIES = ['keep', 'never', 'after', 'at'] as const;
 export const RETURNS = ['nothing', 'previous', 'token'] as const;
 const STATUSES = [
@@ -48,7 +50,7 @@ export interface Change {
   readonly condition: (typeof CONDITIONS)[number];
   readonly expected: string;
   /** What happens to the value. The increments treat a missing key as 0. */
-  readonly action: (typeof ACTIONS)[number];
+  readonly action: (typeof ACTIONS | typeof PROGRAM_ACTIONS)[number];
   /** The value to set, the decimal number to add, or the bytes to append or to write at `offset`. */
   readonly operand: string;
   readonly offset: number;
@@ -99,7 +101,7 @@ export function changeOf(fields: Partial<Change>): Change {
 export const changeField: Field<Change> = struct<Change>({
   condition: oneOf(...CONDITIONS),
   expected: valueField,
-  action: oneOf(...ACTIONS),
+  action: oneOf(...ACTIONS, ...PROGRAM_ACTIONS),
   operand: valueField,
   offset: counter,
   expiry: oneOf(...EXPIRIES),

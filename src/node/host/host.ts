@@ -2,6 +2,7 @@
 
 import type { Address } from '../base/address';
 import type { AnyKinded, Message } from '../base/message';
+import type { ProgramInput, TimedProgramOutput } from '../data/program';
 import type { StoredRecord } from '../data/record';
 import type { Table, TableOperation } from './table';
 
@@ -150,6 +151,8 @@ export interface Host<M extends Message = AnyKinded> {
   cancel(timer: TimerId): void;
   readonly disk: Disk;
   readonly random: Random;
+  /** Evaluates a script or a transaction. A host may omit it if its node never receives one. */
+  runProgram?(input: ProgramInput): TimedProgramOutput;
   /** Crashes the node immediately. Use it when continuing would be unsafe. */
   abort(): never;
   /** Like `abort`, but starts the node again. Omitted if only a supervisor can do that. */
