@@ -3,6 +3,7 @@ const LAYERS = [
   'common',
   'node',
   'simulation',
+  'apps',
   'scenario',
   'history',
   'analysis',
