@@ -17,7 +17,7 @@ import {
   type StoredRecord,
   VALUE_BYTES_MAX,
 } from '../node/data/record';
-import { decodeContext, INVALID_CONTEXT } from '../server/context-token';
+import { decodeContext, INVALID_CONTEXT } from '../node/redis/commands/context-token';
 import { ClientError } from './client-error';
 import { checkOptions } from './options';
 import type { ClientCacheOptions } from './types';

@@ -5,8 +5,8 @@ import type { CallResult, ClientCall } from '../node/client/cluster-client';
 import { type Change, type ChangeResult, changeOf } from '../node/data/change';
 import { compareAndSetChange, incrementProblem } from '../node/data/atomic-changes';
 import type { SocketHost } from '../server/client/socket-host';
-import { encodeContext } from '../server/context-token';
-import { lacksAtomic, withAdvice } from '../server/resp/commands/error-replies';
+import { encodeContext } from '../node/redis/commands/context-token';
+import { lacksAtomic, withAdvice } from '../node/redis/commands/error-replies';
 import {
   checkKey,
   checkTimeout,

@@ -1,6 +1,6 @@
 /** Implements `KeyValueStore` with the commands of a node. */
 
-import type { KeyValueStore } from './key-value-store';
+import type { KeyValueStore } from '../node/redis/key-value-store';
 import type { ServingNode } from './serving-node';
 
 export function nodeStore(node: ServingNode): KeyValueStore {

@@ -1,7 +1,7 @@
 import { applyChange, type Entry } from '../../src/node/data/apply-change';
 import { NO_VERSION } from '../../src/node/data/record';
 import { type Command, type Done, readCommand, success } from '../../src/node/requests/command';
-import type { KeyPage, KeyValueStore } from '../../src/server/key-value-store';
+import type { KeyPage, KeyValueStore } from '../../src/node/redis/key-value-store';
 
 /** An in-memory store that responds in a microtask and never fails. */
 export class InMemoryStore implements KeyValueStore {

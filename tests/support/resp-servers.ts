@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { KeyValueStore } from '../../src/server/key-value-store';
+import type { KeyValueStore } from '../../src/node/redis/key-value-store';
 import { type RespOptions, RespServer } from '../../src/server/resp/resp-server';
 
 const HOST = '127.0.0.1';

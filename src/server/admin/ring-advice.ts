@@ -20,7 +20,7 @@ import {
   stateAfterMovement,
   votersOf,
 } from '../../node/ring/consensus/ring-state';
-import type { Info } from '../info';
+import type { Info } from '../../node/redis/commands/info';
 
 /** Formats nodes as their IDs, separated by spaces. */
 export type ListIds = (nodes: readonly Address[]) => string;

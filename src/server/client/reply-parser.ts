@@ -1,7 +1,7 @@
 /** An incremental parser for RESP2 replies. */
 
-import { InputBuffer } from '../resp/input-buffer';
-import { ProtocolError, VALUE_BYTES_MAX } from '../resp/request-parser';
+import { InputBuffer } from '../../node/redis/protocol/input-buffer';
+import { ProtocolError, VALUE_BYTES_MAX } from '../../node/redis/protocol/request-parser';
 
 export interface RespReply {
   readonly isError: boolean;

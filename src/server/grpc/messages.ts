@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
 import { type HybridTime, type StoredRecord, VALUE_BYTES_MAX } from '../../node/data/record';
-import { CommandError, parseKey } from '../resp/commands/command';
+import { CommandError, parseKey } from '../../node/redis/commands/command';
 import { invalidArgument } from './status';
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000n;

@@ -5,7 +5,7 @@
 
 import { status } from '@grpc/grpc-js';
 import type { Outcome } from '../../node/messages/store-messages';
-import { isPreconditionFailure, withAdvice } from '../resp/commands/error-replies';
+import { isPreconditionFailure, withAdvice } from '../../node/redis/commands/error-replies';
 
 export class CallError extends Error {
   constructor(

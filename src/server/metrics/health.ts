@@ -3,7 +3,7 @@
 import type { ClockStatus } from '../../node/clock/clock-guard';
 import type { NodeStatus } from '../../node/node';
 import type { RingChange } from '../../node/ring/ring-status';
-import type { Info } from '../info';
+import type { Info } from '../../node/redis/commands/info';
 import type { WithIds } from '../admin/node-ids';
 
 /**

@@ -1,8 +1,8 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
 import type { Cancel, Command, Done, Result } from '../../node/requests/command';
-import { type Info, mergeInfo } from '../info';
-import type { KeyPage, KeyValueStore } from '../key-value-store';
+import { type Info, mergeInfo } from '../../node/redis/commands/info';
+import type { KeyPage, KeyValueStore } from '../../node/redis/key-value-store';
 
 export const OPERATIONS = ['read', 'put', 'delete'] as const;
 export type OperationName = (typeof OPERATIONS)[number];

@@ -4,8 +4,8 @@ import type { CacheStats } from '../../node/client/cache/read-cache';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 import type { Cancel, Command, Done } from '../../node/requests/command';
 import type { SocketHost } from '../client/socket-host';
-import type { Info } from '../info';
-import type { KeyPage, KeyValueStore } from '../key-value-store';
+import type { Info } from '../../node/redis/commands/info';
+import type { KeyPage, KeyValueStore } from '../../node/redis/key-value-store';
 
 export class ProxyStore implements KeyValueStore {
   constructor(private readonly host: SocketHost) {}

@@ -1,24 +1,24 @@
 import { type AddressInfo, createServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
-import { type Info, mergeInfo } from '../info';
-import type { KeyValueStore } from '../key-value-store';
+import { type Info, mergeInfo } from '../../node/redis/commands/info';
+import type { KeyValueStore } from '../../node/redis/key-value-store';
 import type { LibraryHandler } from '../library-handler';
-import type { RingControl } from '../admin/ring-control';
+import type { RingControl } from '../../node/redis/commands/ring-control';
 import { TrafficCounter } from '../net/traffic-counter';
-import { VALUE_BYTES_MAX } from './request-parser';
+import { VALUE_BYTES_MAX } from '../../node/redis/protocol/request-parser';
 import {
   AdmissionControl,
   type AdmissionOptions,
 } from '../../node/cluster/client-service/admission-control';
-import { ClientMemory } from './client-memory';
-import { Connection } from './connection';
-import { OrderedStore } from './ordered-store';
+import { ClientMemory } from '../../node/redis/client-memory';
+import { Connection } from '../../node/redis/connection';
+import { OrderedStore } from '../../node/redis/ordered-store';
 import { Password } from './password';
-import { RateCounter } from './rate-counter';
-import { error } from './reply';
-import { REDIS_VERSION, type ServerContext } from './server-context';
-import { ClientSession } from './client-session';
+import { RateCounter } from '../../node/redis/rate-counter';
+import { error } from '../../node/redis/protocol/reply';
+import { REDIS_VERSION, type ServerContext } from '../../node/redis/commands/server-context';
+import { ClientSession } from '../../node/redis/commands/client-session';
 import { DRAIN_TICKS } from '../../node/cluster/drain';
 
 export interface RespOptions {

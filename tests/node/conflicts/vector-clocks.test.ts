@@ -4,7 +4,7 @@ import { mergeRecords } from '../../../src/node/conflicts/make-resolution';
 import { VectorClocks } from '../../../src/node/conflicts/vector-clocks';
 import { ACTORS_KEPT } from '../../../src/node/data/version-vector';
 import { type StoredRecord, versionAt } from '../../../src/node/data/record';
-import { decodeContext, encodeContext } from '../../../src/server/context-token';
+import { decodeContext, encodeContext } from '../../../src/node/redis/commands/context-token';
 
 type State = StoredRecord | undefined;
 

@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../../src/node/base/message';
 import type { ForceCommand, RingCommand } from '../../../src/node/ring/consensus/ring-messages';
 import type { RingStatus } from '../../../src/node/ring/ring-status';
 import { Departures } from '../../../src/node/cluster/departures';
-import type { OwnerChange, RingOutcome } from '../../../src/server/admin/ring-control';
+import type { OwnerChange, RingOutcome } from '../../../src/node/redis/commands/ring-control';
 import { RingOperator } from '../../../src/server/admin/ring-operator';
 import { withProgress } from '../../../src/node/cluster/ring-progress';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { array, bulk, error, integer, nullReply, simple } from '../../../src/server/resp/reply';
+import { array, bulk, error, integer, nullReply, simple } from '../../../src/node/redis/protocol/reply';
 import { ReplyParser, type RespReply } from '../../../src/server/client/reply-parser';
-import { ProtocolError } from '../../../src/server/resp/request-parser';
+import { ProtocolError } from '../../../src/node/redis/protocol/request-parser';
 import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { scaledTrials } from '../../support/trials';
 

@@ -3,8 +3,8 @@
  * process, so an uncaught exception in any of them fails the test.
  */
 
-import type { RespCommand } from '../../../src/server/resp/commands/command';
-import { COMMANDS } from '../../../src/server/resp/commands/command-table';
+import type { RespCommand } from '../../../src/node/redis/commands/command';
+import { COMMANDS } from '../../../src/node/redis/commands/command-table';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
 import { exchange, request } from '../../support/resp-servers';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { InputError } from '../../../common/input-error';
-import { InputBuffer } from '../../../server/resp/input-buffer';
+import { InputBuffer } from '../../../node/redis/protocol/input-buffer';
 
 /** Maximum length of an input line. It fits any command with a maximum-size key and value. */
 const LINE_BYTES_MAX = 2_097_152;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { KeyPage } from '../../../../src/server/key-value-store';
+import type { KeyPage } from '../../../../src/node/redis/key-value-store';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { forbidConnections } from '../../../support/forbid-connections';
 import { InMemoryStore } from '../../../support/in-memory-store';

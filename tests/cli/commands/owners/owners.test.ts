@@ -2,7 +2,7 @@ import type {
   OwnerChange,
   RingControl,
   RingOutcome,
-} from '../../../../src/server/admin/ring-control';
+} from '../../../../src/node/redis/commands/ring-control';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { forbidConnections } from '../../../support/forbid-connections';

@@ -1,4 +1,4 @@
-import type { KeyPage } from '../../../../src/server/key-value-store';
+import type { KeyPage } from '../../../../src/node/redis/key-value-store';
 import { InMemoryStore } from '../../../support/in-memory-store';
 import { exchange, withServer } from '../../../support/resp-servers';
 import { FailingStore } from '../../../support/stub-stores';

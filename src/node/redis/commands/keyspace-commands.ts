@@ -1,6 +1,6 @@
 /** KEYS and FLUSHDB, which scan the whole cluster page by page and are therefore not atomic. */
 
-import { array, bulk, error, OK, toByteString } from '../reply';
+import { array, bulk, error, OK, toByteString } from '../protocol/reply';
 import {
   type CommandCall,
   CommandError,

@@ -3,7 +3,7 @@ import {
   readError,
   writeError,
   multiWriteError,
-} from '../../../../src/server/resp/commands/error-replies';
+} from '../../../src/node/redis/commands/error-replies';
 
 const FULL = { outcome: 'fail', reason: 'out of memory' } as const;
 const UNCERTAIN: Ending = { ...FULL, outcome: 'unknown' };

@@ -1,8 +1,8 @@
 /** The string commands that read and modify a key in one atomic step. */
 
-import type { Change } from '../../../node/data/change';
-import { VALUE_BYTES_MAX } from '../../../node/data/record';
-import { bulk, error, integer, nullReply } from '../reply';
+import type { Change } from '../../data/change';
+import { VALUE_BYTES_MAX } from '../../data/record';
+import { bulk, error, integer, nullReply } from '../protocol/reply';
 import {
   type CommandCall,
   CommandError,

@@ -1,4 +1,4 @@
-import { matchesGlob } from '../../../../src/server/resp/commands/glob';
+import { matchesGlob } from '../../../src/node/redis/commands/glob';
 
 test.each([
   ['hello', 'h?llo', true],

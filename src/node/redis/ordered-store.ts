@@ -1,13 +1,13 @@
-import type { AdmissionControl } from '../../node/cluster/client-service/admission-control';
+import type { AdmissionControl } from '../cluster/client-service/admission-control';
 import {
   commandOperation,
   stepOperation,
-} from '../../node/cluster/client-service/client-operations';
-import { ConnectionQueue } from '../../node/cluster/client-service/connection-queue';
-import type { ClientStep, NodeReplyMessage } from '../../node/messages/client-messages';
-import { type Command, deleteCommand, readCommand, type Result } from '../../node/requests/command';
-import type { KeyPage, KeyValueStore } from '../key-value-store';
-import type { LibraryHandler } from '../library-handler';
+} from '../cluster/client-service/client-operations';
+import { ConnectionQueue } from '../cluster/client-service/connection-queue';
+import type { ClientStep, NodeReplyMessage } from '../messages/client-messages';
+import { type Command, deleteCommand, readCommand, type Result } from '../requests/command';
+import type { KeyPage, KeyValueStore } from './key-value-store';
+import type { LibraryHandler } from '../../server/library-handler';
 
 type Done<T> = (result: T) => void;
 /** `failed` means that too few nodes responded. */

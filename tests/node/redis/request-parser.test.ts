@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { ProtocolError, RequestParser } from '../../../src/server/resp/request-parser';
+import { ProtocolError, RequestParser } from '../../../src/node/redis/protocol/request-parser';
 import { splitBytes, splitPoints } from '../../support/split-bytes';
 import { liveBytes } from '../../support/heap';
 import { request } from '../../support/resp-servers';

@@ -20,9 +20,9 @@ import {
   verbatim,
   type RespVersion,
   simple,
-} from '../reply';
-import { REDIS_VERSION } from '../server-context';
-import type { ClientSession } from '../client-session';
+} from '../protocol/reply';
+import { REDIS_VERSION } from './server-context';
+import type { ClientSession } from './client-session';
 
 const USER = 'default';
 const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disabled.';

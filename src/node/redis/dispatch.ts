@@ -3,7 +3,7 @@
 import { type CommandCall, CommandError, arityError, SHOWN_MAX } from './commands/command';
 import { COMMANDS } from './commands/command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
-import { error } from './reply';
+import { error } from './protocol/reply';
 import { transactionReply } from './commands/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];

@@ -9,10 +9,10 @@ import {
   clientRequestMessages,
   type NodeReplyMessage,
   nodeReplyMessages,
-} from '../../../node/messages/client-messages';
-import { INTERNAL_KEY_PREFIX } from '../../../node/data/record';
-import { encodeToByteString } from '../encode-message';
-import { bulk } from '../reply';
+} from '../../messages/client-messages';
+import { INTERNAL_KEY_PREFIX } from '../../data/record';
+import { encodeToByteString } from '../../../server/resp/encode-message';
+import { bulk } from '../protocol/reply';
 import { type CommandCall, CommandError, type RespCommand } from './command';
 
 function ringsim({ args, store, server, respond }: CommandCall): void {

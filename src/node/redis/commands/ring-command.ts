@@ -1,6 +1,6 @@
 /** The RING command, which shows and changes ring ownership. */
 
-import type { OwnerChange, RingControl, RingOutcome } from '../../admin/ring-control';
+import type { OwnerChange, RingControl, RingOutcome } from './ring-control';
 import {
   type CommandCall,
   type RespCommand,
@@ -9,7 +9,7 @@ import {
   parseKeyword,
   arityError,
 } from './command';
-import { error, verbatim, simple } from '../reply';
+import { error, verbatim, simple } from '../protocol/reply';
 import { formatInfoFields } from './server-commands';
 
 function ring(call: CommandCall): void {

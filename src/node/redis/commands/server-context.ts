@@ -1,7 +1,7 @@
-import type { Info } from '../info';
-import type { RingControl } from '../admin/ring-control';
-import type { LibraryHandler } from '../library-handler';
-import type { RateCounter } from './rate-counter';
+import type { Info } from './info';
+import type { RingControl } from './ring-control';
+import type { LibraryHandler } from '../../../server/library-handler';
+import type { RateCounter } from '../rate-counter';
 
 /** The server state that commands can access. */
 export interface ServerContext {

@@ -4,11 +4,11 @@ import type { ClientMemory } from './client-memory';
 import { type CommandCall, parseKeyword } from './commands/command';
 import { COMMANDS } from './commands/command-table';
 import type { OrderedStore } from './ordered-store';
-import { error } from './reply';
-import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './request-parser';
+import { error } from './protocol/reply';
+import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './protocol/request-parser';
 import { dispatchRequest } from './dispatch';
-import type { ServerContext } from './server-context';
-import type { ClientSession } from './client-session';
+import type { ServerContext } from './commands/server-context';
+import type { ClientSession } from './commands/client-session';
 
 /** Maximum request size, which leaves room for an MSET with several maximum-size values. */
 const REQUEST_BYTES_MAX = 16_777_216;

@@ -1,8 +1,8 @@
 /** String commands: GET, SET and their variants. */
 
-import type { StoredRecord } from '../../../node/data/record';
-import { decodeContext, encodeContext, INVALID_CONTEXT } from '../../context-token';
-import { deleteCommand, putCommand, type Result } from '../../../node/requests/command';
+import type { StoredRecord } from '../../data/record';
+import { decodeContext, encodeContext, INVALID_CONTEXT } from './context-token';
+import { deleteCommand, putCommand, type Result } from '../../requests/command';
 import {
   type CommandCall,
   type RespCommand,
@@ -16,7 +16,7 @@ import { type ExpiryOption, expiryTimeOf, parseExpiry } from './expiry-options';
 import { readError, writeError, multiWriteError, withAdvice } from './error-replies';
 import { type ChangeReply, previousValue, runChange } from './run-change';
 import { conditionOf, expiryOf, parseOptions, SET_GRAMMAR } from './set-options';
-import { array, bulk, error, integer, nullReply, OK, type RespVersion } from '../reply';
+import { array, bulk, error, integer, nullReply, OK, type RespVersion } from '../protocol/reply';
 
 /** Limit on the total size of the values in one MGET reply. */
 const REPLY_BYTES_MAX = 67_108_864;

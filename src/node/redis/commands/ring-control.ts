@@ -1,6 +1,6 @@
 /** The ring administration interface behind the RING command. */
 
-import type { Info } from '../info';
+import type { Info } from './info';
 
 /**
  * An operator's request to add, remove or replace a ring owner. Nodes are identified by their IDs.

@@ -1,6 +1,6 @@
 /** The commands that set or remove the expiry time of a key. */
 
-import type { Change } from '../../../node/data/change';
+import type { Change } from '../../data/change';
 import { CommandError, INT64_MIN, parseKeyword, type RespCommand, SHOWN_MAX } from './command';
 import { type ExpiryOption, parseExpiry } from './expiry-options';
 import { changeCommand, oneIfApplied } from './run-change';

@@ -1,5 +1,5 @@
-import type { Password } from './password';
-import type { RespVersion } from './reply';
+import type { Password } from '../../../server/resp/password';
+import type { RespVersion } from '../protocol/reply';
 
 /** The per-connection state that commands read and change. */
 export class ClientSession {

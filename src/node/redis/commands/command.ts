@@ -1,12 +1,12 @@
 /** The command interface, and helpers for parsing arguments. */
 
 import { isUtf8 } from 'node:buffer';
-import { parseInteger as parseDecimal } from '../../../node/data/numbers';
+import { parseInteger as parseDecimal } from '../../data/numbers';
 import type { OrderedStore } from '../ordered-store';
 import { unsupportedCommandError } from './unsupported-commands';
-import type { RespVersion } from '../reply';
-import type { ServerContext } from '../server-context';
-import type { ClientSession } from '../client-session';
+import type { RespVersion } from '../protocol/reply';
+import type { ServerContext } from './server-context';
+import type { ClientSession } from './client-session';
 
 /** One invocation of a command. */
 export interface CommandCall {

@@ -1,6 +1,6 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
-import { CURSOR_MAX } from '../../key-value-store';
+import { CURSOR_MAX } from '../key-value-store';
 import {
   type CommandCall,
   type RespCommand,
@@ -13,8 +13,8 @@ import {
 } from './command';
 import { affordableKeys, matchesGlob } from './glob';
 import { KEYS_UNKNOWN, readError, multiWriteError } from './error-replies';
-import { array, bulk, integer, simple, toByteString } from '../reply';
-import type { Result } from '../../../node/requests/command';
+import { array, bulk, integer, simple, toByteString } from '../protocol/reply';
+import type { Result } from '../../requests/command';
 
 const COUNT_DEFAULT = 10;
 /** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */

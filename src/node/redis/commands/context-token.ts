@@ -3,9 +3,9 @@
  * also covers the key, because the context of another key could replace values that no client has read.
  */
 
-import { ByteReader, ByteWriter } from '../node/base/fields';
-import { crc32 } from '../node/storage/crc32';
-import { recordField, type StoredRecord } from '../node/data/record';
+import { ByteReader, ByteWriter } from '../../base/fields';
+import { crc32 } from '../../storage/crc32';
+import { recordField, type StoredRecord } from '../../data/record';
 
 export const INVALID_CONTEXT = 'must be the unchanged context of a read of the same key';
 

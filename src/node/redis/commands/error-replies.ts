@@ -2,8 +2,8 @@
  * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
  */
 
-import type { Outcome } from '../../../node/messages/store-messages';
-import { error } from '../reply';
+import type { Outcome } from '../../messages/store-messages';
+import { error } from '../protocol/reply';
 
 /** The part of a `Result` that errors report. The Redis layer has further reasons of its own. */
 export interface Ending {

@@ -1,4 +1,4 @@
-import { Queue } from '../../node/base/queue';
+import { Queue } from '../base/queue';
 
 interface ReplySlot {
   reply: string | undefined;

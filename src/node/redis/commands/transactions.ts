@@ -3,8 +3,8 @@
  * if only MULTI were rejected, the remaining commands would run non-atomically.
  */
 
-import { error, OK } from '../reply';
-import type { ClientSession } from '../client-session';
+import { error, OK } from '../protocol/reply';
+import type { ClientSession } from './client-session';
 
 const MULTI_UNSUPPORTED =
   'ERR MULTI is not supported: keys are stored on different replicas, so transactions cannot be atomic. ' +

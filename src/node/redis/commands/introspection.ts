@@ -7,7 +7,7 @@ import {
   unknownSubcommandError,
   parseKeyword,
 } from './command';
-import { array, bulk, integer, map, nullReply, type RespVersion, set, simple } from '../reply';
+import { array, bulk, integer, map, nullReply, type RespVersion, set, simple } from '../protocol/reply';
 
 type Commands = ReadonlyMap<string, RespCommand>;
 

@@ -1,7 +1,7 @@
 /** Runs an atomic change of a command's key, and encodes its result. */
 
-import { type Change, changeOf, type ChangeResult } from '../../../node/data/change';
-import { bulk, error, integer, nullReply, type RespVersion } from '../reply';
+import { type Change, changeOf, type ChangeResult } from '../../data/change';
+import { bulk, error, integer, nullReply, type RespVersion } from '../protocol/reply';
 import { type CommandCall, NOT_AN_INTEGER, parseKey, type RespCommand } from './command';
 import { writeError } from './error-replies';
 

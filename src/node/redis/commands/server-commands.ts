@@ -9,9 +9,9 @@ import {
   parseKeyword,
   arityError,
 } from './command';
-import type { Info } from '../../info';
+import type { Info } from './info';
 import { matchesGlob } from './glob';
-import { array, bulk, map, verbatim, toByteString } from '../reply';
+import { array, bulk, map, verbatim, toByteString } from '../protocol/reply';
 
 const EVERY_SECTION = ['all', 'everything', 'default'];
 
