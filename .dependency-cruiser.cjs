@@ -53,6 +53,8 @@ const NODE_LAYERS = [
   'streaming/',
   'store/',
   'requests/',
+  'redis/protocol/',
+  'redis/commands/',
   'requests/linearizable/',
   'requests/eventual/',
   '',
@@ -60,6 +62,7 @@ const NODE_LAYERS = [
   'client/cache/',
   'client/',
   'cluster/client-service/',
+  'redis/',
   'cluster/',
 ];
 /** The only parts of src/node that the simulation kernel may use. */

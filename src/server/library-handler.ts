@@ -1,19 +1,9 @@
 /** Passes the requests of the client library to the node, and counts them in its metrics. */
 
-import {
-  type ClientRequestMessage,
-  isCancellation,
-  type NodeReplyMessage,
-} from '../node/messages/client-messages';
+import { type ClientRequestMessage, isCancellation } from '../node/messages/client-messages';
 import type { InstrumentedStore, OperationName } from './metrics/instrumented-store';
 import type { ServingNode } from './serving-node';
-import type { Cancel } from '../node/requests/command';
-
-/** Executes a request. Calls `done` once, asynchronously. */
-export type LibraryHandler = (
-  request: ClientRequestMessage,
-  done: (reply: NodeReplyMessage) => void,
-) => Cancel | undefined;
+import type { LibraryHandler } from '../node/redis/commands/command-store';
 
 export function libraryHandler(
   node: ServingNode,

@@ -1,11 +1,17 @@
-import type { Duplex } from 'node:stream';
+import type { ByteStream, RedisClock, StreamListener } from './environment';
+import type { RateCounter } from './rate-counter';
 import { ReplyQueue } from './reply-queue';
 import type { ClientMemory } from './client-memory';
 import { type CommandCall, parseKeyword } from './commands/command';
 import { COMMANDS } from './commands/command-table';
 import type { OrderedStore } from './ordered-store';
 import { error } from './protocol/reply';
-import { requestBytes, ProtocolError, type RespRequest, RequestParser } from './protocol/request-parser';
+import {
+  requestBytes,
+  ProtocolError,
+  type RespRequest,
+  RequestParser,
+} from './protocol/request-parser';
 import { dispatchRequest } from './dispatch';
 import type { ServerContext } from './commands/server-context';
 import type { ClientSession } from './commands/client-session';
@@ -20,8 +26,19 @@ const UNAUTHENTICATED_BYTES_MAX = 16_384;
 /** Detects HTTP requests. As in Redis, this blocks cross-protocol attacks from web pages. */
 const HTTP_REQUEST = /^(?:post$|host:)/;
 
+/** What the connections of one server share. */
+export interface ConnectionContext {
+  readonly server: ServerContext;
+  readonly clock: RedisClock;
+  readonly memory: ClientMemory;
+  readonly requests: RateCounter;
+  /** How long a client may stall while authenticating, sending a request or reading replies. */
+  readonly timeoutMs: number;
+  readonly onClosed: (connection: Connection) => void;
+}
+
 /** Serves the requests of one client, as many at once as its limits allow. */
-export class Connection {
+export class Connection implements StreamListener {
   private parser = new RequestParser();
   private readonly replies = new ReplyQueue();
   /** Bytes held by requests that have no reply yet. */
@@ -35,41 +52,37 @@ export class Connection {
    * sent.
    */
   private isEnding = false;
-  private timer: NodeJS.Timeout | undefined;
+  private cancelTimeout: (() => void) | undefined;
 
-  /**
-   * @param timeoutMs how long the client may stall while authenticating, sending a request or
-   * reading replies
-   */
   constructor(
-    private readonly socket: Duplex,
+    private readonly socket: ByteStream,
     private readonly session: ClientSession,
     private readonly store: OrderedStore,
-    private readonly memory: ClientMemory,
-    private readonly server: ServerContext,
-    private readonly timeoutMs: number,
-  ) {
-    socket.on('data', (chunk: Buffer) => {
-      if (this.isEnding) return;
-      this.parser.push(chunk);
-      this.readRequests();
-    });
-    socket.on('end', () => {
-      this.hasEnded = true;
-      store.queue.onEndOfInput();
-      this.pump();
-    });
-    socket.on('drain', () => {
-      this.stopTimeout();
-      this.pump();
-    });
-    socket.on('close', () => {
-      this.discardBuffers();
-      store.queue.cancel();
-      this.reportMemory();
-    });
-    // A 'close' event always follows, and its handler cleans up.
-    socket.on('error', () => undefined);
+    private readonly context: ConnectionContext,
+  ) {}
+
+  onData(chunk: Uint8Array): void {
+    if (this.isEnding) return;
+    this.parser.push(chunk);
+    this.readRequests();
+  }
+
+  onEnd(): void {
+    this.hasEnded = true;
+    this.store.queue.onEndOfInput();
+    this.pump();
+  }
+
+  onDrain(): void {
+    this.stopTimeout();
+    this.pump();
+  }
+
+  onClose(): void {
+    this.discardBuffers();
+    this.store.queue.cancel();
+    this.reportMemory();
+    this.context.onClosed(this);
   }
 
   /** Stops reading requests, and closes the connection after replying to those in flight. */
@@ -95,15 +108,15 @@ export class Connection {
   private reportMemory(): void {
     if (this.isEvicted) return;
     const { socket, parser, replies, session } = this;
-    const buffered = parser.heldBytes + replies.bytes + socket.writableLength + session.heldBytes;
-    this.memory.report(this, this.requestBytes + (socket.destroyed ? 0 : buffered));
+    const buffered = parser.heldBytes + replies.bytes + socket.unsentBytes + session.heldBytes;
+    this.context.memory.report(this, this.requestBytes + (socket.isDestroyed ? 0 : buffered));
   }
 
   /** Batches the replies from one turn of the event loop into a single write. */
   private scheduleSend(): void {
     if (this.isSendScheduled) return;
     this.isSendScheduled = true;
-    setImmediate(() => {
+    this.context.clock.defer(() => {
       this.isSendScheduled = false;
       this.pump();
     });
@@ -116,10 +129,10 @@ export class Connection {
 
   /** Writes the replies that are ready, until the socket applies backpressure. */
   private send(): void {
-    while (this.socket.writable && !this.socket.writableNeedDrain) {
+    while (this.socket.isWritable && !this.socket.needsDrain) {
       const text = this.replies.take();
       if (text === '') return;
-      this.socket.write(text, 'latin1');
+      this.socket.write(text);
     }
   }
 
@@ -140,7 +153,7 @@ export class Connection {
     }
     if (this.isEnding) this.closeIfDrained();
     else if (this.isFull) this.socket.pause();
-    else if (this.socket.isPaused()) this.socket.resume();
+    else this.socket.resume();
     if (this.isWaitingForClient) this.startTimeout();
     this.reportMemory();
   }
@@ -163,20 +176,25 @@ export class Connection {
 
   private serve(request: RespRequest): void {
     const { args, rejection } = request;
-    const { session, store, server } = this;
+    const { session, store } = this;
+    const { server, requests, clock } = this.context;
     const name = parseKeyword(args[0]);
     if (HTTP_REQUEST.test(name)) {
       this.isEnding = true;
       this.socket.destroy();
       return;
     }
-    server.requests.add();
+    requests.add();
     const { protocol } = session;
     const { hold, respond } = this.reserveReply(
       requestBytes(request),
       COMMANDS.get(name)?.isUnordered,
     );
-    dispatchRequest({ name, args, protocol, session, store, server, hold, respond }, rejection);
+    const now = clock.wallMs;
+    dispatchRequest(
+      { name, args, protocol, session, store, server, now, hold, respond },
+      rejection,
+    );
     if (session.hasQuit) this.isEnding = true;
   }
 
@@ -196,7 +214,7 @@ export class Connection {
       },
       respond: (reply) => {
         this.requestBytes -= held;
-        if (!this.socket.destroyed) enqueue(reply);
+        if (!this.socket.isDestroyed) enqueue(reply);
         this.reportMemory();
         this.scheduleSend();
       },
@@ -204,10 +222,7 @@ export class Connection {
   }
 
   private closeIfDrained(): void {
-    if (!this.replies.isEmpty || !this.socket.writable) return;
-    this.socket.end(() => {
-      this.socket.destroy();
-    });
+    if (this.replies.isEmpty && this.socket.isWritable) this.socket.end();
   }
 
   /**
@@ -215,19 +230,19 @@ export class Connection {
    * replies.
    */
   private get isWaitingForClient(): boolean {
-    if (!this.session.isAuthenticated || this.socket.writableNeedDrain) return true;
+    if (!this.session.isAuthenticated || this.socket.needsDrain) return true;
     return this.isEnding ? this.replies.isEmpty : !this.isFull && this.parser.hasPartialRequest;
   }
 
   private startTimeout(): void {
-    if (this.socket.destroyed) return;
-    this.timer ??= setTimeout(() => {
+    if (this.socket.isDestroyed) return;
+    this.cancelTimeout ??= this.context.clock.after(this.context.timeoutMs, () => {
       this.socket.destroy();
-    }, this.timeoutMs);
+    });
   }
 
   private stopTimeout(): void {
-    clearTimeout(this.timer);
-    this.timer = undefined;
+    this.cancelTimeout?.();
+    this.cancelTimeout = undefined;
   }
 }

@@ -1,6 +1,14 @@
 /** Checks a request's authentication, transaction state and arity, then runs its command. */
 
-import { type CommandCall, CommandError, arityError, SHOWN_MAX } from './commands/command';
+import {
+  type CommandCall,
+  CommandError,
+  arityError,
+  errorReplyOf,
+  excerptOf,
+  hasArity,
+  SHOWN_MAX,
+} from './commands/command';
 import { COMMANDS } from './commands/command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
@@ -29,8 +37,7 @@ export function dispatchRequest(call: CommandCall, rejection: string | undefined
     if (rejection !== undefined) throw new CommandError(`ERR ${rejection}`);
     run(call);
   } catch (problem) {
-    if (!(problem instanceof CommandError)) throw problem;
-    respond(error(problem.message));
+    respond(errorReplyOf(problem));
   }
 }
 
@@ -39,8 +46,8 @@ function run(call: CommandCall): void {
   const command = COMMANDS.get(name);
   if (command === undefined)
     throw new CommandError(unsupportedCommandError(name) ?? unknownCommandError(args));
-  const { arity, group } = command;
-  if (arity < 0 ? args.length < -arity : args.length !== arity) {
+  const { group } = command;
+  if (!hasArity(command, args)) {
     throw new CommandError(arityError(name));
   }
   if (session.hasFailedSelect && group !== 'connection' && group !== 'server') {
@@ -49,12 +56,12 @@ function run(call: CommandCall): void {
   command.run(call);
 }
 
-function unknownCommandError([name, ...rest]: readonly Buffer[]): string {
+function unknownCommandError([name, ...rest]: readonly string[]): string {
   let shown = '';
   for (const word of rest) {
     if (shown.length >= SHOWN_MAX) break;
-    shown += `'${word.toString('utf8', 0, SHOWN_MAX - shown.length)}' `;
+    shown += `'${excerptOf(word, SHOWN_MAX - shown.length)}' `;
   }
-  const command = name?.toString('utf8', 0, SHOWN_MAX) ?? '';
+  const command = excerptOf(name ?? '');
   return `ERR unknown command '${command}', with args beginning with: ${shown}`;
 }

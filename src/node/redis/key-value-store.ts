@@ -7,9 +7,6 @@ import type { KeyPage } from '../requests/cluster-scan';
 import type { Cancel, Command, Done } from '../requests/command';
 import type { Info } from './commands/info';
 
-/** The largest scan cursor. A cursor is a 32-bit ring token. */
-export const CURSOR_MAX = 0xffff_ffff;
-
 export type { KeyPage };
 
 /**

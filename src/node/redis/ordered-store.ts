@@ -1,17 +1,16 @@
 import type { AdmissionControl } from '../cluster/client-service/admission-control';
-import {
-  commandOperation,
-  stepOperation,
-} from '../cluster/client-service/client-operations';
+import { commandOperation, stepOperation } from '../cluster/client-service/client-operations';
 import { ConnectionQueue } from '../cluster/client-service/connection-queue';
 import type { ClientStep, NodeReplyMessage } from '../messages/client-messages';
-import { type Command, deleteCommand, readCommand, type Result } from '../requests/command';
+import type { Command, Result } from '../requests/command';
+import {
+  type CommandStore,
+  type Done,
+  KeyAccess,
+  type LibraryHandler,
+  type ScanEnd,
+} from './commands/command-store';
 import type { KeyPage, KeyValueStore } from './key-value-store';
-import type { LibraryHandler } from '../../server/library-handler';
-
-type Done<T> = (result: T) => void;
-/** `failed` means that too few nodes responded. */
-type ScanEnd = 'complete' | 'stopped' | 'failed';
 
 /** Approximate size of a full SCAN page of maximum-length keys. */
 const PAGE_BYTES = 1_048_576;
@@ -21,7 +20,7 @@ const PAGE_BYTES = 1_048_576;
  * different keys run concurrently. `scan` and `count` wait for all earlier operations and block
  * later ones. To preserve this order, callers must not start a command while `isFull` is true.
  */
-export class OrderedStore {
+export class OrderedStore extends KeyAccess implements CommandStore {
   readonly queue: ConnectionQueue;
   /**
    * While a scan, count or multi-key command is waiting for earlier operations, the callback that
@@ -35,6 +34,7 @@ export class OrderedStore {
     private readonly store: KeyValueStore,
     private readonly admission: AdmissionControl,
   ) {
+    super();
     this.queue = new ConnectionQueue(admission, () => this.resume?.());
   }
 
@@ -49,27 +49,6 @@ export class OrderedStore {
     );
   }
 
-  read(key: string, done: Done<Result>): void {
-    this.submit(readCommand(key), done);
-  }
-
-  /** Deletes keys concurrently. `done` receives the results in the order of the keys. */
-  removeEach(keys: readonly string[], done: Done<readonly Result[]>): void {
-    if (keys.length === 0) done([]);
-    else
-      this.forEach<Result>(
-        keys,
-        (key, ended) => {
-          this.submit(deleteCommand(key), ended);
-        },
-        done,
-      );
-  }
-
-  /**
-   * Scans all keys in pages of about `count` keys.
-   * @param visit handles a page, and then calls `proceed` with whether to continue
-   */
   scanAll(
     count: number,
     visit: (keys: readonly string[], proceed: Done<boolean>) => void,
@@ -110,12 +89,7 @@ export class OrderedStore {
     this.queue.submit(stepOperation(step, this.admission, execute), done);
   }
 
-  /**
-   * Calls `operate` for each key, waiting whenever the connection has too many unfinished
-   * operations.
-   * @param keys must not be empty
-   * @param ended receives the results in the order of the keys
-   */
+  /** Waits whenever the connection has too many unfinished operations. */
   forEach<T>(
     keys: readonly string[],
     operate: (key: string, done: Done<T>, index: number) => void,

@@ -5,14 +5,16 @@ export class RateCounter {
   private currentCount = 0;
   private previousCount = 0;
 
+  constructor(private readonly nowMs: () => number) {}
+
   add(): void {
-    this.advanceTo(Math.floor(Date.now() / 1000));
+    this.advanceTo(Math.floor(this.nowMs() / 1000));
     this.total++;
     this.currentCount++;
   }
 
   get perSecond(): number {
-    this.advanceTo(Math.floor(Date.now() / 1000));
+    this.advanceTo(Math.floor(this.nowMs() / 1000));
     return this.previousCount;
   }
 

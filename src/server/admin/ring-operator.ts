@@ -12,7 +12,12 @@ import { participantsOf } from '../../node/ring/consensus/ring-state';
 import type { RingStatus } from '../../node/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
 import { describeRingRejection, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
-import type { ForcePlan, OwnerChange, RingControl, RingOutcome } from '../../node/redis/commands/ring-control';
+import type {
+  ForcePlan,
+  OwnerChange,
+  RingControl,
+  RingOutcome,
+} from '../../node/redis/commands/ring-control';
 
 export interface OperatorAccess {
   status(): NodeStatus;

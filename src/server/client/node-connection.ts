@@ -8,8 +8,8 @@ import {
   nodeReplyMessages,
 } from '../../node/messages/client-messages';
 import type { Contact } from '../../node/base/contact';
-import { encodeToByteString } from '../resp/encode-message';
-import { array, bulk, toByteString } from '../../node/redis/protocol/reply';
+import { encodeToByteString, toByteString } from '../../node/redis/protocol/byte-string';
+import { array, bulk } from '../../node/redis/protocol/reply';
 import { ProtocolError, VALUE_BYTES_MAX } from '../../node/redis/protocol/request-parser';
 import { describeSocketError, openSocket, type TlsOptions } from './client-socket';
 import { ReplyParser } from './reply-parser';

@@ -19,6 +19,11 @@ interface OpenArray {
 const LINE_BYTES_MAX = 65_536;
 const ARRAY_DEPTH_MAX = 8;
 
+function asBuffer(bytes: Uint8Array | undefined): Buffer | undefined {
+  if (bytes === undefined || Buffer.isBuffer(bytes)) return bytes;
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
 export class ReplyParser {
   private readonly incoming = new InputBuffer();
   /** Length of the bulk string being read, once its header has been parsed. */
@@ -53,7 +58,7 @@ export class ReplyParser {
   /** Reads one value or the header of an array. Returns undefined if it is incomplete. */
   private nextElement(): RespReply | 'array' | undefined {
     if (this.valueBytes !== undefined) return this.takeValue(this.valueBytes);
-    const line = this.incoming.takeLine();
+    const line = asBuffer(this.incoming.takeLine());
     if ((line?.length ?? this.incoming.length) > LINE_BYTES_MAX)
       throw new ProtocolError('line too long');
     if (line === undefined) return undefined;
@@ -95,7 +100,7 @@ export class ReplyParser {
 
   private takeValue(length: number): RespReply | undefined {
     // Include the trailing CRLF.
-    const bytes = this.incoming.take(length + 2);
+    const bytes = asBuffer(this.incoming.take(length + 2));
     if (bytes === undefined) return undefined;
     this.valueBytes = undefined;
     return { isError: false, bytes: bytes.subarray(0, length) };

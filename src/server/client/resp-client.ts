@@ -7,7 +7,8 @@ import type { Socket } from 'node:net';
 import { InputError } from '../../common/input-error';
 import type { Contact } from '../net/tls';
 import { Queue } from '../../node/base/queue';
-import { array, bulk, toByteString } from '../../node/redis/protocol/reply';
+import { toByteString } from '../../node/redis/protocol/byte-string';
+import { array, bulk } from '../../node/redis/protocol/reply';
 import { CONNECTION_LOST, describeSocketError, openSocket } from './client-socket';
 import { type RespReply, ReplyParser } from './reply-parser';
 

@@ -2,7 +2,11 @@
 
 import { changeOf } from '../../node/data/change';
 import { type Command, putCommand, readCommand, type Result } from '../../node/requests/command';
-import { decodeContext, encodeContext, INVALID_CONTEXT } from '../../node/redis/commands/context-token';
+import {
+  decodeContext,
+  encodeContext,
+  INVALID_CONTEXT,
+} from '../../node/redis/commands/context-token';
 import { atomicMethods } from './atomic-methods';
 import {
   type KeyRequest,

@@ -5,6 +5,7 @@ import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
 import { type HybridTime, type StoredRecord, VALUE_BYTES_MAX } from '../../node/data/record';
 import { CommandError, parseKey } from '../../node/redis/commands/command';
 import { invalidArgument } from './status';
+import { toByteString } from '../../node/redis/protocol/byte-string';
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000n;
 const UINT64_MAX = 2n ** 64n - 1n;
@@ -30,7 +31,7 @@ export interface ValueFields {
 /** Validates a key by the same rules as for Redis clients. */
 export function keyOf({ key }: { readonly key: string }): string {
   try {
-    return parseKey(Buffer.from(key));
+    return parseKey(toByteString(key));
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     throw invalidArgument(error.message.replace(/^ERR /, ''));

@@ -4,7 +4,7 @@ import { parseAddress } from '../../node/base/address';
 import type { TokenRange } from '../../node/ring/placement/token-range';
 import type { ChangesPage } from '../../node/requests/local-changes';
 import { withNodeIds } from '../admin/node-ids';
-import { CURSOR_MAX } from '../../node/redis/key-value-store';
+import { CURSOR_MAX } from '../../node/redis/commands/command-store';
 import {
   fromNanoseconds,
   keyOf,

@@ -15,7 +15,7 @@ function parsed(chunks: readonly Buffer[], bytesMax = BYTES_MAX): unknown[] {
     for (const chunk of chunks) {
       parser.push(chunk);
       for (let next; (next = parser.next(bytesMax)) !== undefined;) {
-        const words = next.args.map((word) => word.toString('latin1'));
+        const words = next.args;
         found.push(next.rejection === undefined ? words : { refusal: next.rejection });
       }
     }

@@ -1,5 +1,12 @@
 import fc from 'fast-check';
-import { array, bulk, error, integer, nullReply, simple } from '../../../src/node/redis/protocol/reply';
+import {
+  array,
+  bulk,
+  error,
+  integer,
+  nullReply,
+  simple,
+} from '../../../src/node/redis/protocol/reply';
 import { ReplyParser, type RespReply } from '../../../src/server/client/reply-parser';
 import { ProtocolError } from '../../../src/node/redis/protocol/request-parser';
 import { splitBytes, splitPoints } from '../../support/split-bytes';

@@ -6,7 +6,7 @@ import { NO_VERSION, siblingRecord } from '../../../node/data/record';
 import type { RespReply } from '../../../server/client/reply-parser';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
 import { encodeContext } from '../../../node/redis/commands/context-token';
-import { toByteString } from '../../../node/redis/protocol/reply';
+import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { withConnectionHint } from '../../flags/connection-flags';
 import { PROGRAM } from '../../process/program-name';
 import { type DumpEntry, type DumpValue, entryOf } from './dump-format';

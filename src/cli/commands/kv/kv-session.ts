@@ -1,7 +1,7 @@
 /** Parses and executes the commands of `kv`. */
 
 import { escapeControlCharacters, quoteInput } from '../../../common/input-error';
-import { toByteString } from '../../../node/redis/protocol/reply';
+import { toByteString } from '../../../node/redis/protocol/byte-string';
 import {
   type ClientCredentials,
   ConnectionError,

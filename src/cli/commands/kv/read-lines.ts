@@ -1,5 +1,5 @@
-import { isUtf8 } from 'node:buffer';
 import { InputError } from '../../../common/input-error';
+import { utf8Text } from '../../../node/base/utf8';
 import { InputBuffer } from '../../../node/redis/protocol/input-buffer';
 
 /** Maximum length of an input line. It fits any command with a maximum-size key and value. */
@@ -12,9 +12,10 @@ const LINE_BYTES_MAX = 2_097_152;
 export async function* readLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const incoming = new InputBuffer();
   let line = 0;
-  const textOf = (bytes: Buffer) => {
+  const textOf = (bytes: Uint8Array) => {
     line++;
-    if (isUtf8(bytes)) return bytes.toString();
+    const text = utf8Text(bytes);
+    if (text !== undefined) return text;
     throw new InputError(`line ${line}`, 'is not valid UTF-8');
   };
   for await (const chunk of chunks) {

@@ -1,7 +1,7 @@
 /** A client for the RING command. */
 
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { toByteString } from '../../../node/redis/protocol/reply';
+import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
 import type { Contact } from '../../../node/base/contact';
 import { type OwnersStatus, parseOwnersStatus } from './owners-status';

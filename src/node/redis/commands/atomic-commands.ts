@@ -4,13 +4,13 @@ import type { Change } from '../../data/change';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { bulk, error, integer, nullReply } from '../protocol/reply';
 import {
-  type CommandCall,
+  type DataCall,
   CommandError,
   INT64_MIN,
   parseInt64,
   parseInteger,
   parseKey,
-  type RespCommand,
+  type DataCommand,
 } from './command';
 import { readError } from './error-replies';
 import {
@@ -24,31 +24,30 @@ import {
 import { expiryOf, GETEX_GRAMMAR, parseOptions } from './set-options';
 import { get } from './string-commands';
 
-const bytesOf = (arg: Buffer | undefined) => arg!.toString('latin1');
 const integerReply: ChangeReply = ({ number }) => integer(BigInt(number));
 
-function overwrite(value: Buffer | undefined): Partial<Change> {
-  return { action: 'set', operand: bytesOf(value), expiry: 'never' };
+function overwrite(value: string | undefined): Partial<Change> {
+  return { action: 'set', operand: value!, expiry: 'never' };
 }
 
 function increment(amount: bigint): Partial<Change> {
   return { action: 'increment', operand: String(amount) };
 }
 
-function decrementBy([arg]: readonly Buffer[]): Partial<Change> {
+function decrementBy([arg]: readonly string[]): Partial<Change> {
   const amount = parseInt64(arg!);
   if (amount === INT64_MIN) throw new CommandError('ERR decrement would overflow');
   return increment(-amount);
 }
 
-function setRange([start, bytes]: readonly Buffer[]): Partial<Change> {
+function setRange([start, bytes]: readonly string[]): Partial<Change> {
   // All offsets beyond the largest value have the same result.
   const offset = Math.min(parseInteger(start!), VALUE_BYTES_MAX + 1);
   if (offset < 0) throw new CommandError('ERR offset is out of range');
-  return { action: 'setRange', offset, operand: bytesOf(bytes) };
+  return { action: 'setRange', offset, operand: bytes! };
 }
 
-function getex(call: CommandCall): void {
+function getex(call: DataCall): void {
   const { args, protocol, store, respond } = call;
   const key = parseKey(args[1]!);
   const options = parseOptions(args.slice(2), GETEX_GRAMMAR);
@@ -57,7 +56,7 @@ function getex(call: CommandCall): void {
     return;
   }
   try {
-    const expiry = expiryOf(options, 'getex');
+    const expiry = expiryOf(options, 'getex', call.now());
     runChange(call, { condition: 'present', ...expiry, returns: 'previous' }, previousValue);
   } catch (problem) {
     if (!(problem instanceof CommandError)) throw problem;
@@ -95,7 +94,7 @@ const CHANGES: readonly ChangeCommand[] = [
     name: 'delifeq',
     arity: 3,
     summary: 'Deletes a key only if it has the given value.',
-    change: ([value]) => ({ action: 'delete', condition: 'equal', expected: bytesOf(value) }),
+    change: ([value]) => ({ action: 'delete', condition: 'equal', expected: value! }),
     reply: oneIfApplied,
   },
   {
@@ -130,14 +129,14 @@ const CHANGES: readonly ChangeCommand[] = [
     name: 'incrbyfloat',
     arity: 3,
     summary: 'Adds a floating-point number to the value of a key.',
-    change: ([amount]) => ({ action: 'incrementFloat', operand: bytesOf(amount) }),
+    change: ([amount]) => ({ action: 'incrementFloat', operand: amount! }),
     reply: ({ number }) => bulk(number),
   },
   {
     name: 'append',
     arity: 3,
     summary: 'Appends bytes to the value of a key and returns the new length.',
-    change: ([bytes]) => ({ action: 'append', operand: bytesOf(bytes) }),
+    change: ([bytes]) => ({ action: 'append', operand: bytes! }),
     reply: integerReply,
   },
   {
@@ -149,7 +148,7 @@ const CHANGES: readonly ChangeCommand[] = [
   },
 ];
 
-export const ATOMIC_COMMANDS: readonly RespCommand[] = [
+export const ATOMIC_COMMANDS: readonly DataCommand[] = [
   ...CHANGES.map((command) => changeCommand('string', command)),
   {
     name: 'getex',

@@ -1,5 +1,7 @@
-import type { Password } from '../../../server/resp/password';
 import type { RespVersion } from '../protocol/reply';
+
+/** Whether a byte string is the server's password. */
+export type PasswordCheck = (given: string) => boolean;
 
 /** The per-connection state that commands read and change. */
 export class ClientSession {
@@ -23,16 +25,16 @@ export class ClientSession {
   /**
    * @param address the client's host:port
    * @param localAddress the server's host:port
-   * @param password undefined if authentication is disabled
+   * @param checkPassword undefined if authentication is disabled
    */
   constructor(
     readonly id: number,
     readonly address: string,
     readonly localAddress: string,
     readonly connectedAtMs: number,
-    readonly password: Password | undefined,
+    readonly checkPassword: PasswordCheck | undefined,
   ) {
-    this.isAuthenticated = password === undefined;
+    this.isAuthenticated = checkPassword === undefined;
   }
 
   /** The memory used by the client's name, library name and library version. */
@@ -46,6 +48,6 @@ export class ClientSession {
     this.name = '';
     this.isWithinTransaction = false;
     this.hasFailedSelect = false;
-    this.isAuthenticated = this.password === undefined;
+    this.isAuthenticated = this.checkPassword === undefined;
   }
 }

@@ -2,6 +2,8 @@
 
 import {
   type CommandCall,
+  type DataCall,
+  type DataCommand,
   type RespCommand,
   CommandError,
   parseInteger,
@@ -35,28 +37,28 @@ const HELLO_FIRST =
  */
 const NAME = /^[!-~]*$/;
 
-function ping({ args, respond }: CommandCall): void {
+function ping({ args, respond }: DataCall): void {
   if (args.length > 2) throw new CommandError(arityError('ping'));
-  respond(args[1] === undefined ? simple('PONG') : bulk(args[1].toString('latin1')));
+  respond(args[1] === undefined ? simple('PONG') : bulk(args[1]));
 }
 
-function echo({ args, respond }: CommandCall): void {
-  respond(bulk(args[1]!.toString('latin1')));
+function echo({ args, respond }: DataCall): void {
+  respond(bulk(args[1]!));
 }
 
 function checkCredentials(
-  user: Buffer | undefined,
-  password: Buffer,
+  user: string | undefined,
+  password: string,
   session: ClientSession,
 ): boolean {
-  if (user !== undefined && user.toString('latin1') !== USER) return false;
-  return session.password === undefined || session.password.matches(password);
+  if (user !== undefined && user !== USER) return false;
+  return session.checkPassword?.(password) ?? true;
 }
 
 function auth({ args, session, respond }: CommandCall): void {
   if (args.length > 3) throw new CommandError(SYNTAX_ERROR);
   const user = args.length === 3 ? args[1] : undefined;
-  if (session.password === undefined && user === undefined) {
+  if (session.checkPassword === undefined && user === undefined) {
     throw new CommandError(
       'ERR AUTH <password> called without any password configured for the default user. Are you sure your ' +
         'configuration is correct?',
@@ -67,15 +69,13 @@ function auth({ args, session, respond }: CommandCall): void {
   respond(OK);
 }
 
-function parseRespVersion(word: Buffer): RespVersion {
-  const version = word.toString('latin1');
+function parseRespVersion(version: string): RespVersion {
   if (version === '2') return 2;
   if (version === '3') return 3;
   throw new CommandError('NOPROTO unsupported protocol version');
 }
 
-function parseClientName(word: Buffer | undefined): string {
-  const name = word?.toString('latin1') ?? '';
+function parseClientName(name = ''): string {
   if (NAME.test(name)) return name;
   throw new CommandError('ERR Client names cannot contain spaces, newlines or special characters.');
 }
@@ -134,13 +134,13 @@ function quit({ session, respond }: CommandCall): void {
 }
 
 /** Formats a client for CLIENT INFO and CLIENT LIST. */
-function formatClientInfo(session: ClientSession): string {
+function formatClientInfo({ session, now }: CommandCall): string {
   const facts = {
     id: session.id,
     addr: session.address,
     laddr: session.localAddress,
     name: session.name,
-    age: Math.floor((Date.now() - session.connectedAtMs) / 1000),
+    age: Math.floor((now() - session.connectedAtMs) / 1000),
     db: 0,
     user: USER,
     resp: session.protocol,
@@ -151,14 +151,14 @@ function formatClientInfo(session: ClientSession): string {
   return `${words.join(' ')}\n`;
 }
 
-function setInfo([, , attribute, value]: readonly Buffer[], session: ClientSession): void {
+function setInfo([, , attribute, value]: readonly string[], session: ClientSession): void {
   const name = parseKeyword(attribute);
   if (name === 'lib-name') session.libraryName = parseClientName(value);
   else if (name === 'lib-ver') session.libraryVersion = parseClientName(value);
   else throw new CommandError(`ERR Unrecognized option '${name}'`);
 }
 
-function isOnOrOff(word: Buffer | undefined): boolean {
+function isOnOrOff(word: string | undefined): boolean {
   return ['on', 'off'].includes(parseKeyword(word));
 }
 
@@ -167,8 +167,8 @@ const CLIENT_SUBCOMMANDS: Readonly<
   Record<string, readonly [words: number, reply: (call: CommandCall) => string]>
 > = {
   id: [2, ({ session }) => integer(session.id)],
-  info: [2, ({ session, protocol }) => verbatim(formatClientInfo(session), protocol)],
-  list: [2, ({ session, protocol }) => verbatim(formatClientInfo(session), protocol)],
+  info: [2, (call) => verbatim(formatClientInfo(call), call.protocol)],
+  list: [2, (call) => verbatim(formatClientInfo(call), call.protocol)],
   getname: [
     2,
     ({ session, protocol }) => (session.name === '' ? nullReply(protocol) : bulk(session.name)),
@@ -206,9 +206,12 @@ function client(call: CommandCall): void {
   call.respond(reply(call));
 }
 
-export const CONNECTION_COMMANDS: readonly RespCommand[] = [
+export const ECHO_COMMANDS: readonly DataCommand[] = [
   { name: 'ping', arity: -1, summary: 'Returns PONG.', group: 'connection', run: ping },
   { name: 'echo', arity: 2, summary: 'Returns the given string.', group: 'connection', run: echo },
+];
+
+export const CONNECTION_COMMANDS: readonly RespCommand[] = [
   {
     name: 'auth',
     arity: -2,

@@ -4,6 +4,7 @@
  */
 
 import { ByteReader, ByteWriter } from '../../base/fields';
+import { byteStringOf, bytesOf, toByteString } from '../protocol/byte-string';
 import { crc32 } from '../../storage/crc32';
 import { recordField, type StoredRecord } from '../../data/record';
 
@@ -16,23 +17,33 @@ const TOKEN_LENGTH_MAX = 65_536;
 export function encodeContext(key: string, context: StoredRecord): string {
   const writer = new ByteWriter(recordField.size(context));
   recordField.write(context, writer);
-  const body = writer.bytes();
-  return Buffer.concat([checksumOf(key, body), body]).toString('base64url');
+  const body = byteStringOf(writer.bytes());
+  const base64 = btoa(checksumOf(key, body) + body);
+  return base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
 /** Returns undefined unless the token is a context of this key. */
 export function decodeContext(key: string, token: string): StoredRecord | undefined {
   if (token.length > TOKEN_LENGTH_MAX) return undefined;
-  const bytes = Buffer.from(token, 'base64url');
-  const body = bytes.subarray(CHECKSUM_BYTES);
-  if (!checksumOf(key, body).equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;
-  const reader = new ByteReader(body);
+  const bytes = decodeBase64url(token);
+  const body = bytes.slice(CHECKSUM_BYTES);
+  if (!bytes.startsWith(checksumOf(key, body))) return undefined;
+  const reader = new ByteReader(bytesOf(body));
   const context = recordField.read(reader);
   return reader.intact() && context.siblings?.length === 0 ? context : undefined;
 }
 
-function checksumOf(key: string, body: Uint8Array): Buffer {
-  const checksum = Buffer.alloc(CHECKSUM_BYTES);
-  checksum.writeUInt32LE(crc32(Buffer.concat([Buffer.from(key), body])) >>> 0);
-  return checksum;
+/** Returns no bytes for malformed input. */
+function decodeBase64url(token: string): string {
+  try {
+    return atob(token.replaceAll('-', '+').replaceAll('_', '/'));
+  } catch {
+    return '';
+  }
+}
+
+function checksumOf(key: string, body: string): string {
+  const writer = new ByteWriter(CHECKSUM_BYTES);
+  writer.u32(crc32(bytesOf(toByteString(key) + body)) >>> 0);
+  return byteStringOf(writer.bytes());
 }

@@ -1,16 +1,15 @@
 /** The commands that set or remove the expiry time of a key. */
 
 import type { Change } from '../../data/change';
-import { CommandError, INT64_MIN, parseKeyword, type RespCommand, SHOWN_MAX } from './command';
+import { CommandError, excerptOf, INT64_MIN, parseKeyword, type DataCommand } from './command';
 import { type ExpiryOption, parseExpiry } from './expiry-options';
 import { changeCommand, oneIfApplied } from './run-change';
 
 const FLAGS = ['nx', 'xx', 'gt', 'lt'];
 
-function parseCondition(words: readonly Buffer[]): Change['condition'] {
+function parseCondition(words: readonly string[]): Change['condition'] {
   const unknown = words.find((word) => !FLAGS.includes(parseKeyword(word)));
-  if (unknown !== undefined)
-    throw new CommandError(`ERR Unsupported option ${unknown.toString('utf8', 0, SHOWN_MAX)}`);
+  if (unknown !== undefined) throw new CommandError(`ERR Unsupported option ${excerptOf(unknown)}`);
   const flags = new Set(words.map(parseKeyword));
   if (flags.has('nx') && flags.size > 1)
     throw new CommandError('ERR NX and XX, GT or LT options at the same time are not compatible');
@@ -22,20 +21,20 @@ function parseCondition(words: readonly Buffer[]): Change['condition'] {
   return flags.has('xx') ? 'has ttl' : 'present';
 }
 
-function expireCommand(name: string, option: ExpiryOption, time: string): RespCommand {
+function expireCommand(name: string, option: ExpiryOption, time: string): DataCommand {
   return changeCommand('generic', {
     name,
     arity: -3,
     summary: `Sets the ${time}, with an optional condition (NX, XX, GT or LT).`,
-    change: (args) => ({
+    change: (args, now) => ({
       condition: parseCondition(args.slice(1)),
-      ...parseExpiry(option, args[0]!, name, INT64_MIN),
+      ...parseExpiry(option, args[0]!, name, now, INT64_MIN),
     }),
     reply: oneIfApplied,
   });
 }
 
-export const EXPIRE_COMMANDS: readonly RespCommand[] = [
+export const EXPIRE_COMMANDS: readonly DataCommand[] = [
   expireCommand('expire', 'ex', 'TTL of a key in seconds'),
   expireCommand('pexpire', 'px', 'TTL of a key in milliseconds'),
   expireCommand('expireat', 'exat', 'expiry time of a key in Unix seconds'),

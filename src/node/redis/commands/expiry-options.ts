@@ -14,20 +14,21 @@ export type Expiry = Pick<Change, 'expiry' | 'time'>;
  */
 export function parseExpiry(
   option: ExpiryOption,
-  arg: Buffer,
+  arg: string,
   command: string,
+  now: number,
   minMs = 1n,
 ): Expiry {
   const isInSeconds = option === 'ex' || option === 'exat';
   const isRelative = option === 'ex' || option === 'px';
   const ms = parseInt64(arg) * (isInSeconds ? 1000n : 1n);
-  if (ms < minMs || ms > Number.MAX_SAFE_INTEGER - (isRelative ? Date.now() : 0))
+  if (ms < minMs || ms > Number.MAX_SAFE_INTEGER - (isRelative ? now : 0))
     throw new CommandError(`ERR invalid expire time in '${command}' command`);
   return { expiry: isRelative ? 'after' : 'at', time: Math.max(Number(ms), 0) };
 }
 
 /** Returns the expiry time in Unix milliseconds, or undefined if there is none. */
-export function expiryTimeOf({ expiry, time }: Expiry): number | undefined {
-  if (expiry === 'after') return Date.now() + time;
+export function expiryTimeOf({ expiry, time }: Expiry, now: number): number | undefined {
+  if (expiry === 'after') return now + time;
   return expiry === 'at' ? time : undefined;
 }

@@ -7,7 +7,16 @@ import {
   unknownSubcommandError,
   parseKeyword,
 } from './command';
-import { array, bulk, integer, map, nullReply, type RespVersion, set, simple } from '../protocol/reply';
+import {
+  array,
+  bulk,
+  integer,
+  map,
+  nullReply,
+  type RespVersion,
+  set,
+  simple,
+} from '../protocol/reply';
 
 type Commands = ReadonlyMap<string, RespCommand>;
 
@@ -27,7 +36,7 @@ export function commandCommand(commands: Commands): RespCommand {
   };
 }
 
-function commandReply(commands: Commands, words: readonly Buffer[], protocol: RespVersion): string {
+function commandReply(commands: Commands, words: readonly string[], protocol: RespVersion): string {
   const subcommand = parseKeyword(words[1]);
   const names = words.length > 2 ? words.slice(2).map(parseKeyword) : [...commands.keys()];
   switch (subcommand) {

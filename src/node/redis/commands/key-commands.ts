@@ -1,9 +1,11 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
-import { CURSOR_MAX } from '../key-value-store';
+import { CURSOR_MAX } from './command-store';
 import {
   type CommandCall,
   type RespCommand,
+  type DataCall,
+  type DataCommand,
   CommandError,
   parseInteger,
   parseKey,
@@ -13,7 +15,8 @@ import {
 } from './command';
 import { affordableKeys, matchesGlob } from './glob';
 import { KEYS_UNKNOWN, readError, multiWriteError } from './error-replies';
-import { array, bulk, integer, simple, toByteString } from '../protocol/reply';
+import { toByteString } from '../protocol/byte-string';
+import { array, bulk, integer, simple } from '../protocol/reply';
 import type { Result } from '../../requests/command';
 
 const COUNT_DEFAULT = 10;
@@ -21,7 +24,7 @@ const COUNT_DEFAULT = 10;
 const COUNT_MAX = 10_000;
 const CURSOR = /^[0-9]{1,16}$/;
 
-function remove({ args, store, respond }: CommandCall): void {
+function remove({ args, store, respond }: DataCall): void {
   const keys = args.slice(1).map(parseKey);
   store.removeEach(keys, (removed) => {
     const count = removed.filter(({ existed }) => existed).length;
@@ -29,7 +32,7 @@ function remove({ args, store, respond }: CommandCall): void {
   });
 }
 
-function exists({ args, store, respond }: CommandCall): void {
+function exists({ args, store, respond }: DataCall): void {
   store.forEach<{ problem: string | undefined; isFound: boolean }>(
     args.slice(1).map(parseKey),
     (key, done) => {
@@ -44,7 +47,7 @@ function exists({ args, store, respond }: CommandCall): void {
   );
 }
 
-function type({ args, store, respond }: CommandCall): void {
+function type({ args, store, respond }: DataCall): void {
   store.read(parseKey(args[1]!), (found) => {
     respond(readError(found) ?? simple(found.existed ? 'string' : 'none'));
   });
@@ -54,26 +57,26 @@ function type({ args, store, respond }: CommandCall): void {
  * Creates the handler for a command that reports a key's expiry, such as TTL.
  * @param convert maps the expiry time to the value to report, both in milliseconds
  */
-function expiryCommand(convert: (expiresAt: number) => number, unitMs: number): RespCommand['run'] {
-  return ({ args, store, respond }) => {
+function expiryCommand(
+  convert: (expiresAt: number, now: number) => number,
+  unitMs: number,
+): DataCommand['run'] {
+  return ({ args, store, now, respond }) => {
     store.read(parseKey(args[1]!), (found) => {
-      respond(readError(found) ?? integer(expiryNumber(found, convert, unitMs)));
+      const ms = convert(found.expiresAt, now());
+      respond(readError(found) ?? integer(expiryNumber(found, ms, unitMs)));
     });
   };
 }
 
 /** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
-function expiryNumber(
-  found: Result,
-  convert: (expiresAt: number) => number,
-  unitMs: number,
-): number {
+function expiryNumber(found: Result, ms: number, unitMs: number): number {
   if (!found.existed) return -2;
   if (found.expiresAt === 0) return -1;
-  return Math.round(Math.max(convert(found.expiresAt), 0) / unitMs);
+  return Math.round(Math.max(ms, 0) / unitMs);
 }
 
-const asTtl = (expiresAt: number) => expiresAt - Date.now();
+const asTtl = (expiresAt: number, now: number) => expiresAt - now;
 const asTimestamp = (expiresAt: number) => expiresAt;
 
 interface ScanOptions {
@@ -82,7 +85,7 @@ interface ScanOptions {
   count: number;
 }
 
-function parseScanOptions(words: readonly Buffer[]): ScanOptions {
+function parseScanOptions(words: readonly string[]): ScanOptions {
   const options: ScanOptions = { pattern: undefined, type: 'string', count: COUNT_DEFAULT };
   for (let i = 0; i < words.length; i += 2) {
     const value = words[i + 1];
@@ -90,7 +93,7 @@ function parseScanOptions(words: readonly Buffer[]): ScanOptions {
     if (value === undefined) throw new CommandError(SYNTAX_ERROR);
     if (name === 'match') {
       requireShortPatterns([value]);
-      options.pattern = value.toString('latin1');
+      options.pattern = value;
     } else if (name === 'type') options.type = parseKeyword(value);
     else if (name === 'count') options.count = Math.min(parseInteger(value), COUNT_MAX);
     else throw new CommandError(SYNTAX_ERROR);
@@ -100,7 +103,7 @@ function parseScanOptions(words: readonly Buffer[]): ScanOptions {
 }
 
 function scan({ args, store, respond }: CommandCall): void {
-  const cursor = args[1]!.toString('latin1');
+  const cursor = args[1]!;
   if (!CURSOR.test(cursor) || Number(cursor) > CURSOR_MAX)
     throw new CommandError('ERR invalid cursor');
   const { pattern, type, count } = parseScanOptions(args.slice(2));
@@ -124,7 +127,7 @@ function dbsize({ store, respond }: CommandCall): void {
   });
 }
 
-export const KEY_COMMANDS: readonly RespCommand[] = [
+export const KEY_COMMANDS: readonly DataCommand[] = [
   {
     name: 'del',
     arity: -2,
@@ -199,6 +202,9 @@ export const KEY_COMMANDS: readonly RespCommand[] = [
     keys: [1, 1, 1],
     run: expiryCommand(asTimestamp, 1),
   },
+];
+
+export const SCAN_COMMANDS: readonly RespCommand[] = [
   {
     name: 'scan',
     arity: -2,

@@ -1,6 +1,7 @@
 /** KEYS and FLUSHDB, which scan the whole cluster page by page and are therefore not atomic. */
 
-import { array, bulk, error, OK, toByteString } from '../protocol/reply';
+import { toByteString } from '../protocol/byte-string';
+import { array, bulk, error, OK } from '../protocol/reply';
 import {
   type CommandCall,
   CommandError,
@@ -22,7 +23,7 @@ const TOO_MANY_KEYS = error(
 
 function keys({ args, store, hold, respond }: CommandCall): void {
   requireShortPatterns([args[1]!]);
-  const pattern = args[1]!.toString('latin1');
+  const pattern = args[1]!;
   const found: string[] = [];
   let examined = 0;
   let bytes = 0;

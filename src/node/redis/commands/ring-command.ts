@@ -11,10 +11,11 @@ import {
 } from './command';
 import { error, verbatim, simple } from '../protocol/reply';
 import { formatInfoFields } from './server-commands';
+import { textOf } from '../protocol/byte-string';
 
 function ring(call: CommandCall): void {
   const { args, protocol, server, respond } = call;
-  const control = server.ring();
+  const control = server.ring;
   if (control === undefined)
     throw new CommandError('ERR RING is not available on this server; connect to a node');
   const name = parseKeyword(args[1]);
@@ -38,7 +39,7 @@ function ring(call: CommandCall): void {
  */
 function force(name: string, control: RingControl, { args, protocol, respond }: CommandCall): void {
   const mode = parseKeyword(args[2]);
-  const ids = args.slice(3).map((word) => word.toString('utf8'));
+  const ids = args.slice(3).map(textOf);
   const takesIds = name === 'force-remove';
   if ((mode !== 'plan' && mode !== 'confirm') || takesIds !== ids.length > 0) {
     const usage = `RING ${name.toUpperCase()} PLAN|CONFIRM${takesIds ? ' id [id ...]' : ''}`;
@@ -57,11 +58,11 @@ function force(name: string, control: RingControl, { args, protocol, respond }: 
   else respond(verbatim(plan.warnings.join('\r\n'), protocol));
 }
 
-function parseOwnerChange(name: string, words: readonly Buffer[]): OwnerChange {
+function parseOwnerChange(name: string, words: readonly string[]): OwnerChange {
   if (name !== 'add' && name !== 'remove' && name !== 'replace') {
     throw new CommandError(unknownSubcommandError('ring', name));
   }
-  const [first = '', second = ''] = words.map((word) => word.toString('utf8'));
+  const [first = '', second = ''] = words.map(textOf);
   if (words.length !== (name === 'replace' ? 2 : 1)) {
     throw new CommandError(arityError(`ring|${name}`));
   }

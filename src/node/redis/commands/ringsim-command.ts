@@ -11,15 +11,15 @@ import {
   nodeReplyMessages,
 } from '../../messages/client-messages';
 import { INTERNAL_KEY_PREFIX } from '../../data/record';
-import { encodeToByteString } from '../../../server/resp/encode-message';
+import { bytesOf, encodeToByteString } from '../protocol/byte-string';
 import { bulk } from '../protocol/reply';
 import { type CommandCall, CommandError, type RespCommand } from './command';
 
 function ringsim({ args, store, server, respond }: CommandCall): void {
-  const execute = server.library();
+  const execute = server.library;
   if (execute === undefined)
     throw new CommandError('ERR RINGSIM is not available on this server; connect to a node');
-  const request = parseMessage(args.length === 2 ? args[1]! : Buffer.concat(args.slice(1)));
+  const request = parseMessage(bytesOf(args.slice(1).join('')));
   const send = (reply: NodeReplyMessage) => {
     respond(bulk(encodeToByteString(nodeReplyMessages, reply)));
   };
@@ -29,7 +29,7 @@ function ringsim({ args, store, server, respond }: CommandCall): void {
   else store.submitStep(request, execute, send);
 }
 
-function parseMessage(bytes: Buffer): ClientRequestMessage {
+function parseMessage(bytes: Uint8Array): ClientRequestMessage {
   const message = clientRequestMessages.decode(bytes) as ClientRequestMessage | undefined;
   if (message === undefined)
     throw new CommandError('ERR invalid RINGSIM message; the client may be newer than this node');

@@ -2,7 +2,7 @@
 
 import { type Change, changeOf, type ChangeResult } from '../../data/change';
 import { bulk, error, integer, nullReply, type RespVersion } from '../protocol/reply';
-import { type CommandCall, NOT_AN_INTEGER, parseKey, type RespCommand } from './command';
+import { type DataCall, NOT_AN_INTEGER, parseKey, type DataCommand } from './command';
 import { writeError } from './error-replies';
 
 export type ChangeReply = (result: ChangeResult, protocol: RespVersion) => string;
@@ -20,7 +20,7 @@ export const previousValue: ChangeReply = ({ existed, previous }, protocol) =>
 
 export const oneIfApplied: ChangeReply = ({ status }) => integer(status === 'applied' ? 1 : 0);
 
-export function runChange(call: CommandCall, change: Partial<Change>, reply: ChangeReply): void {
+export function runChange(call: DataCall, change: Partial<Change>, reply: ChangeReply): void {
   const { args, protocol, store, respond } = call;
   store.submit(
     { operation: 'change', key: parseKey(args[1]!), change: changeOf(change) },
@@ -36,24 +36,24 @@ export function runChange(call: CommandCall, change: Partial<Change>, reply: Cha
   );
 }
 
-export interface ChangeCommand extends Pick<RespCommand, 'name' | 'arity' | 'summary'> {
+export interface ChangeCommand extends Pick<DataCommand, 'name' | 'arity' | 'summary'> {
   /** Builds the change from the arguments after the key. */
-  readonly change: (args: readonly Buffer[]) => Partial<Change>;
+  readonly change: (args: readonly string[], now: number) => Partial<Change>;
   readonly reply: ChangeReply;
 }
 
 /** Creates a command that consists of one atomic change. */
 export function changeCommand(
-  group: RespCommand['group'],
+  group: DataCommand['group'],
   { change, reply, ...description }: ChangeCommand,
-): RespCommand {
+): DataCommand {
   return {
     ...description,
     group,
     isWrite: true,
     keys: [1, 1, 1],
     run: (call) => {
-      runChange(call, change(call.args.slice(2)), reply);
+      runChange(call, change(call.args.slice(2), call.now()), reply);
     },
   };
 }

@@ -2,6 +2,8 @@
 
 import {
   type CommandCall,
+  type DataCall,
+  type DataCommand,
   type RespCommand,
   CommandError,
   requireShortPatterns,
@@ -11,7 +13,8 @@ import {
 } from './command';
 import type { Info } from './info';
 import { matchesGlob } from './glob';
-import { array, bulk, map, verbatim, toByteString } from '../protocol/reply';
+import { toByteString } from '../protocol/byte-string';
+import { array, bulk, map, verbatim } from '../protocol/reply';
 
 const EVERY_SECTION = ['all', 'everything', 'default'];
 
@@ -34,9 +37,9 @@ export function formatInfoFields(fields: Info[string]): string {
     .join('');
 }
 
-function time({ respond }: CommandCall): void {
-  const now = Date.now();
-  respond(array([bulk(String(Math.floor(now / 1000))), bulk(String((now % 1000) * 1000))]));
+function time(call: DataCall): void {
+  const now = call.now();
+  call.respond(array([bulk(String(Math.floor(now / 1000))), bulk(String((now % 1000) * 1000))]));
 }
 
 /** CONFIG GET pattern [pattern ...] */
@@ -52,6 +55,14 @@ function config({ args, protocol, server, respond }: CommandCall): void {
   respond(map(settings, protocol));
 }
 
+export const timeCommand: DataCommand = {
+  name: 'time',
+  arity: 1,
+  summary: 'Returns the server time as Unix seconds and microseconds.',
+  group: 'server',
+  run: time,
+};
+
 export const SERVER_COMMANDS: readonly RespCommand[] = [
   {
     name: 'info',
@@ -59,13 +70,6 @@ export const SERVER_COMMANDS: readonly RespCommand[] = [
     summary: 'Returns information and statistics about the server.',
     group: 'server',
     run: info,
-  },
-  {
-    name: 'time',
-    arity: 1,
-    summary: 'Returns the server time as Unix seconds and microseconds.',
-    group: 'server',
-    run: time,
   },
   {
     name: 'config',

@@ -1,19 +1,16 @@
 import type { Info } from './info';
 import type { RingControl } from './ring-control';
-import type { LibraryHandler } from '../../../server/library-handler';
-import type { RateCounter } from '../rate-counter';
+import type { LibraryHandler } from './command-store';
 
 /** The server state that commands can access. */
 export interface ServerContext {
-  /** Counts the requests of all clients. */
-  readonly requests: RateCounter;
   readonly info: () => Info;
   /** The parameters that CONFIG GET reports. */
   readonly settings: () => Readonly<Record<string, string>>;
-  /** Returns undefined if the server does not support the RING command. */
-  readonly ring: () => RingControl | undefined;
-  /** Returns undefined if the server does not support the RINGSIM command. */
-  readonly library: () => LibraryHandler | undefined;
+  /** Undefined if the server does not support the RING command. */
+  readonly ring: RingControl | undefined;
+  /** Undefined if the server does not support the RINGSIM command. */
+  readonly library: LibraryHandler | undefined;
 }
 
 /**

@@ -13,7 +13,7 @@ type Grammar = ReadonlyMap<string, Group>;
 interface Option {
   readonly name: string;
   /** Undefined for an option that takes no argument. */
-  readonly argument: Buffer | undefined;
+  readonly argument: string | undefined;
 }
 
 export type Options = Partial<Record<Group, Option>>;
@@ -34,7 +34,7 @@ export const SET_GRAMMAR: Grammar = new Map([
 export const GETEX_GRAMMAR: Grammar = new Map(inGroup('expiry', ...TIMES, 'persist'));
 
 /** Checks only the syntax, because Redis reports a syntax error before any invalid argument. */
-export function parseOptions(words: readonly Buffer[], grammar: Grammar): Options {
+export function parseOptions(words: readonly string[], grammar: Grammar): Options {
   const options: Options = {};
   for (let i = 0; i < words.length; i++) {
     const name = parseKeyword(words[i]);
@@ -54,14 +54,13 @@ export function parseOptions(words: readonly Buffer[], grammar: Grammar): Option
 
 export function conditionOf({ condition }: Options): Partial<Change> {
   if (condition === undefined) return {};
-  if (condition.argument !== undefined)
-    return { condition: 'equal', expected: condition.argument.toString('latin1') };
+  if (condition.argument !== undefined) return { condition: 'equal', expected: condition.argument };
   return { condition: condition.name === 'nx' ? 'absent' : 'present' };
 }
 
 /** @param command the command name for the error message */
-export function expiryOf({ expiry }: Options, command: string): Expiry {
+export function expiryOf({ expiry }: Options, command: string, now: number): Expiry {
   if (expiry?.argument !== undefined)
-    return parseExpiry(expiry.name as ExpiryOption, expiry.argument, command);
+    return parseExpiry(expiry.name as ExpiryOption, expiry.argument, command, now);
   return { expiry: expiry?.name === 'keepttl' ? 'keep' : 'never', time: 0 };
 }

@@ -4,8 +4,8 @@ import type { StoredRecord } from '../../data/record';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from './context-token';
 import { deleteCommand, putCommand, type Result } from '../../requests/command';
 import {
-  type CommandCall,
-  type RespCommand,
+  type DataCall,
+  type DataCommand,
   CommandError,
   parseKey,
   SYNTAX_ERROR,
@@ -30,7 +30,7 @@ function valueReply(answer: Result, protocol: RespVersion): string {
   return readError(answer) ?? nullReply(protocol);
 }
 
-export function get({ args, protocol, store, respond }: CommandCall): void {
+export function get({ args, protocol, store, respond }: DataCall): void {
   store.read(parseKey(args[1]!), (found) => {
     respond(valueReply(found, protocol));
   });
@@ -40,7 +40,7 @@ export function get({ args, protocol, store, respond }: CommandCall): void {
  * Returns a value and its expiry time from one read, so that both belong to the same write. With
  * vector clocks, another pair follows for each older sibling.
  */
-function getRecord({ args, protocol, store, respond }: CommandCall): void {
+function getRecord({ args, protocol, store, respond }: DataCall): void {
   store.read(parseKey(args[1]!), (found) => {
     if (!found.existed) {
       respond(valueReply(found, protocol));
@@ -55,7 +55,7 @@ function getRecord({ args, protocol, store, respond }: CommandCall): void {
   });
 }
 
-function getSiblings({ args, store, respond }: CommandCall): void {
+function getSiblings({ args, store, respond }: DataCall): void {
   const key = parseKey(args[1]!);
   store.read(key, (found) => {
     const { siblings } = found;
@@ -68,13 +68,13 @@ function getSiblings({ args, store, respond }: CommandCall): void {
   });
 }
 
-function strlen({ args, store, respond }: CommandCall): void {
+function strlen({ args, store, respond }: DataCall): void {
   store.read(parseKey(args[1]!), (found) => {
     respond(readError(found) ?? integer(found.previous.length));
   });
 }
 
-function getRange({ args, store, respond }: CommandCall): void {
+function getRange({ args, store, respond }: DataCall): void {
   const [start, end] = [parseInt64(args[2]!), parseInt64(args[3]!)];
   store.read(parseKey(args[1]!), (found) => {
     const value = found.previous;
@@ -88,7 +88,7 @@ function getRange({ args, store, respond }: CommandCall): void {
   });
 }
 
-function mget({ args, protocol, store, hold, respond }: CommandCall): void {
+function mget({ args, protocol, store, hold, respond }: DataCall): void {
   let bytes = 0;
   store.forEach<Result | undefined>(
     args.slice(1).map(parseKey),
@@ -116,8 +116,8 @@ function mget({ args, protocol, store, hold, respond }: CommandCall): void {
  * @param expiresAt undefined for no expiry; a time in the past deletes the key, unless there is a context
  */
 function write(
-  call: CommandCall,
-  value: Buffer,
+  call: DataCall,
+  value: string,
   expiresAt: number | undefined,
   context?: StoredRecord,
 ): void {
@@ -126,22 +126,24 @@ function write(
   const done = (written: Result) => {
     respond(writeError(written) ?? OK);
   };
-  const isExpired = expiresAt !== undefined && expiresAt <= Date.now();
+  const isExpired = expiresAt !== undefined && expiresAt <= call.now();
   if (isExpired && context === undefined) store.submit(deleteCommand(key), done);
-  else store.submit(putCommand(key, value.toString('latin1'), expiresAt, 'at', context), done);
+  else store.submit(putCommand(key, value, expiresAt, 'at', context), done);
 }
 
-function set(call: CommandCall): void {
+function set(call: DataCall): void {
   const [, key, value] = call.args;
   const options = parseOptions(call.args.slice(3), SET_GRAMMAR);
-  const expiry = expiryOf(options, 'set');
+  const now = call.now();
+  const expiry = expiryOf(options, 'set', now);
   const token = options.context?.argument;
   if ((options.condition ?? options.get) === undefined && expiry.expiry !== 'keep') {
-    write(call, value!, expiryTimeOf(expiry), token && parseContext(parseKey(key!), token));
+    const context = token === undefined ? undefined : parseContext(parseKey(key!), token);
+    write(call, value!, expiryTimeOf(expiry, now), context);
     return;
   }
   if (token !== undefined) throw new CommandError(SYNTAX_ERROR);
-  const operand = value!.toString('latin1');
+  const operand = value!;
   const change = { action: 'set', operand, ...conditionOf(options), ...expiry } as const;
   if (options.get === undefined) runChange(call, change, okIfApplied);
   else runChange(call, { ...change, returns: 'previous' }, previousValue);
@@ -150,27 +152,28 @@ function set(call: CommandCall): void {
 const okIfApplied: ChangeReply = ({ status }, protocol) =>
   status === 'applied' ? OK : nullReply(protocol);
 
-function parseContext(key: string, token: Buffer): StoredRecord {
-  const context = decodeContext(key, String(token));
+function parseContext(key: string, token: string): StoredRecord {
+  const context = decodeContext(key, token);
   if (context === undefined) throw new CommandError(`ERR CONTEXT ${INVALID_CONTEXT}`);
   return context;
 }
 
 /** Creates the handler for SETEX or PSETEX, which take a key, a TTL and a value. */
-function setWith(option: ExpiryOption): RespCommand['run'] {
+function setWith(option: ExpiryOption): DataCommand['run'] {
   return (call) => {
     const [, , time, value] = call.args;
-    write(call, value!, expiryTimeOf(parseExpiry(option, time!, call.name)));
+    const now = call.now();
+    write(call, value!, expiryTimeOf(parseExpiry(option, time!, call.name, now), now));
   };
 }
 
-function mset({ args, store, respond }: CommandCall): void {
+function mset({ args, store, respond }: DataCall): void {
   if (args.length % 2 === 0) throw new CommandError(arityError('mset'));
   const keys = args.filter((_, i) => i % 2 === 1).map(parseKey);
   store.forEach<Result>(
     keys,
     (key, done, index) => {
-      store.submit(putCommand(key, args[2 * index + 2]!.toString('latin1')), done);
+      store.submit(putCommand(key, args[2 * index + 2]!), done);
     },
     (written) => {
       respond(multiWriteError(keys, written) ?? OK);
@@ -178,7 +181,7 @@ function mset({ args, store, respond }: CommandCall): void {
   );
 }
 
-export const STRING_COMMANDS: readonly RespCommand[] = [
+export const STRING_COMMANDS: readonly DataCommand[] = [
   {
     name: 'get',
     arity: 2,

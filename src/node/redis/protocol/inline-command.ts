@@ -7,9 +7,8 @@ const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b
 const HEX_BYTE = /^x[0-9a-f]{2}/i;
 
 /** Splits an inline command into arguments, or returns undefined if the quotes are unbalanced. */
-export function splitInlineCommand(line: Buffer): Buffer[] | undefined {
-  const text = line.toString('latin1');
-  const words: Buffer[] = [];
+export function splitInlineCommand(text: string): string[] | undefined {
+  const words: string[] = [];
   let at = 0;
   while (at < text.length) {
     if (isWhitespace(text, at)) {
@@ -18,7 +17,7 @@ export function splitInlineCommand(line: Buffer): Buffer[] | undefined {
     }
     const word = parseArgument(text, at);
     if (word === undefined) return undefined;
-    words.push(Buffer.from(word.text, 'latin1'));
+    words.push(word.text);
     at = word.end;
   }
   return words;

@@ -3,9 +3,11 @@
  * boundary.
  */
 
+import { allocate } from './byte-string';
+
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
-const EMPTY: Buffer = Buffer.alloc(0);
+const EMPTY = allocate(0);
 /**
  * Approximate memory overhead of each buffered chunk. It dominates when bytes arrive one at a time.
  */
@@ -16,14 +18,14 @@ export class InputBuffer {
   length = 0;
   private chunk = EMPTY;
   private offset = 0;
-  private queuedChunks: Buffer[] = [];
+  private queuedChunks: Uint8Array[] = [];
 
   /** Approximate memory held, including the consumed part of the current chunk. */
   get heldBytes(): number {
     return this.offset + this.length + this.queuedChunks.length * CHUNK_OVERHEAD_BYTES;
   }
 
-  push(chunk: Buffer): void {
+  push(chunk: Uint8Array): void {
     this.queuedChunks.push(chunk);
     this.length += chunk.length;
   }
@@ -34,7 +36,7 @@ export class InputBuffer {
   }
 
   /** Consumes `count` bytes, or returns undefined if fewer are available. */
-  take(count: number): Buffer | undefined {
+  take(count: number): Uint8Array | undefined {
     if (!this.ensureAvailable(count)) return undefined;
     const bytes = this.chunk.subarray(this.offset, this.offset + count);
     this.advance(count);
@@ -56,7 +58,7 @@ export class InputBuffer {
    * Consumes a line and returns it without its terminator, or returns undefined if it is
    * incomplete.
    */
-  takeLine(): Buffer | undefined {
+  takeLine(): Uint8Array | undefined {
     const end = this.lineEnd();
     if (end < 0) return undefined;
     const hasReturn = end > this.offset && this.chunk[end - 1] === CARRIAGE_RETURN;
@@ -97,7 +99,13 @@ export class InputBuffer {
   }
 
   private join(): void {
-    this.chunk = Buffer.concat([this.chunk.subarray(this.offset), ...this.queuedChunks]);
+    const parts = [this.chunk.subarray(this.offset), ...this.queuedChunks];
+    this.chunk = allocate(this.length);
+    let end = 0;
+    for (const part of parts) {
+      this.chunk.set(part, end);
+      end += part.length;
+    }
     this.offset = 0;
     this.queuedChunks = [];
   }

@@ -3,14 +3,11 @@
  * representation, so a reply can be written to a socket without an extra copy.
  */
 
+import { toByteString } from './byte-string';
+
 export type RespVersion = 2 | 3;
 
 export const OK = '+OK\r\n';
-
-/** Encodes text as UTF-8, and returns the bytes as a Latin-1 string. */
-export function toByteString(text: string): string {
-  return Buffer.from(text, 'utf8').toString('latin1');
-}
 
 /**
  * Encodes a simple string reply.

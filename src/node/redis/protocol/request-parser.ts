@@ -1,14 +1,15 @@
 /** An incremental parser for RESP requests: arrays of bulk strings, and inline commands. */
 
+import { byteStringOf } from './byte-string';
 import { InputBuffer } from './input-buffer';
 import { splitInlineCommand } from './inline-command';
 
 export interface RespRequest {
   /**
-   * The command name and arguments. If an argument exceeded a size limit, it and all later ones are
+   * The command name and arguments, as byte strings. If an argument exceeded a size limit, it and all later ones are
    * omitted.
    */
-  readonly args: readonly Buffer[];
+  readonly args: readonly string[];
   /**
    * The error to reply with if the request is too large. The parser still consumes the whole
    * request, so the connection remains usable.
@@ -46,7 +47,7 @@ export function requestBytes({ args }: RespRequest): number {
 
 export class RequestParser {
   private readonly incoming = new InputBuffer();
-  private args: Buffer[] = [];
+  private args: string[] = [];
   private argsRemaining = 0;
   /** Length of the next argument, once its header has been parsed. */
   private argLength: number | undefined;
@@ -54,7 +55,7 @@ export class RequestParser {
   private cost = 0;
   private rejection: string | undefined;
 
-  push(chunk: Buffer): void {
+  push(chunk: Uint8Array): void {
     this.incoming.push(chunk);
   }
 
@@ -91,15 +92,15 @@ export class RequestParser {
   }
 
   /** Parses an inline command. A blank line gives an empty array. */
-  private takeInline(): Buffer[] | undefined {
+  private takeInline(): string[] | undefined {
     const line = this.takeLine(LINE_BYTES_MAX, 'too big inline request');
     if (line === undefined) return undefined;
-    const args = splitInlineCommand(line);
+    const args = splitInlineCommand(byteStringOf(line));
     if (args === undefined) throw new ProtocolError('unbalanced quotes in request');
     return args;
   }
 
-  private takeLine(bytesMax: number, problem: string): Buffer | undefined {
+  private takeLine(bytesMax: number, problem: string): Uint8Array | undefined {
     const line = this.incoming.takeLine();
     if ((line?.length ?? this.incoming.length) > bytesMax) throw new ProtocolError(problem);
     return line;
@@ -161,11 +162,11 @@ export class RequestParser {
    * Adds a bulk string to the arguments of the current request.
    * @param arg the argument, including its trailing CRLF
    */
-  private addArg(arg: Buffer, length: number): void {
+  private addArg(arg: Uint8Array, length: number): void {
     if (arg[length] !== CARRIAGE_RETURN || arg[length + 1] !== LINE_FEED) {
       throw new ProtocolError('bulk string does not match its declared length');
     }
-    this.args.push(arg.subarray(0, length));
+    this.args.push(byteStringOf(arg.subarray(0, length)));
     this.cost += length + ARG_OVERHEAD_BYTES;
     this.argLength = undefined;
     this.argsRemaining--;
@@ -181,7 +182,7 @@ export class RequestParser {
 }
 
 /** Parses the bytes from `start` on as a decimal integer; undefined if they are not one. */
-function parseInteger(bytes: Buffer, start: number): number | undefined {
+function parseInteger(bytes: Uint8Array, start: number): number | undefined {
   const isNegative = bytes[start] === MINUS;
   let number = 0;
   const first = isNegative ? start + 1 : start;

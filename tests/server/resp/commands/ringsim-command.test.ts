@@ -7,7 +7,7 @@ import {
 } from '../../../../src/node/messages/client-messages';
 import { NO_VERSION } from '../../../../src/node/data/record';
 import { ReplyParser, type RespReply } from '../../../../src/server/client/reply-parser';
-import type { LibraryHandler } from '../../../../src/server/library-handler';
+import type { LibraryHandler } from '../../../../src/node/redis/commands/command-store';
 import { InMemoryStore } from '../../../support/in-memory-store';
 import { call } from '../../../support/node-client';
 import { RealNodes } from '../../../support/real-nodes';

@@ -1,0 +1,88 @@
+/** Runs the ordinary command handlers on one key in memory, for scripts and transactions. */
+
+import { applyChange, type Entry } from '../../data/apply-change';
+import { NO_VERSION } from '../../data/record';
+import { type Command, failure, type Result, success } from '../../requests/command';
+import { error, type RespVersion } from '../protocol/reply';
+import { errorReplyOf, hasArity, parseKeyword } from './command';
+import { type Done, KeyAccess } from './command-store';
+import { COMMANDS, DATA_COMMANDS } from './command-table';
+import { unsupportedCommandError } from './unsupported-commands';
+
+const UNDECLARED_KEY = error(
+  'ERR the script had no effect, because it accessed a key that is not in KEYS; a script can access only the one key that it declares',
+);
+
+export class KeySandbox extends KeyAccess {
+  /** Whether a write was applied, even if it left the same value. */
+  hasWritten = false;
+  /** Set once another key was accessed. The caller must discard `entry` and send this reply. */
+  abort: string | undefined;
+
+  /**
+   * @param key undefined if no key may be accessed
+   * @param entry the key's contents; undefined if it is missing or has expired
+   * @param nowMs the wall-clock time, which stands still as it does in a Redis script
+   */
+  constructor(
+    private readonly key: string | undefined,
+    public entry: Entry | undefined,
+    readonly nowMs: number,
+  ) {
+    super();
+  }
+
+  /**
+   * Executes a command and returns its encoded reply.
+   * @param args the command name and its arguments, as byte strings
+   */
+  call(args: readonly string[], protocol: RespVersion, isReadOnly = false): string {
+    const name = parseKeyword(args[0]);
+    const command = DATA_COMMANDS.get(name);
+    if (command === undefined) return error(unavailableError(name));
+    if (!hasArity(command, args))
+      return error('ERR Wrong number of args calling Redis command from script');
+    if (isReadOnly && command.isWrite)
+      return error('ERR Write commands are not allowed from read-only scripts.');
+    let reply = '';
+    const respond = (encoded: string) => (reply = encoded);
+    const now = () => this.nowMs;
+    try {
+      command.run({ name, args, protocol, store: this, now, hold: () => undefined, respond });
+    } catch (problem) {
+      return errorReplyOf(problem);
+    }
+    return this.abort ?? reply;
+  }
+
+  submit({ key, operation, change, context }: Command, done: Done<Result>): void {
+    if (key !== this.key) this.abort = UNDECLARED_KEY;
+    if (this.abort !== undefined) return;
+    if (context !== undefined) {
+      done(failure('fail', 'no vector clocks'));
+      return;
+    }
+    const { entry, result } = applyChange(change, this.entry, this.nowMs);
+    if (operation !== 'read') {
+      this.hasWritten ||= result.status === 'applied' && (entry ?? this.entry) !== undefined;
+      this.entry = entry;
+    }
+    done(success(result, NO_VERSION, entry?.expiresAt));
+  }
+
+  forEach<T>(
+    keys: readonly string[],
+    operate: (key: string, done: Done<T>, index: number) => void,
+    ended: Done<readonly T[]>,
+  ): void {
+    const results: T[] = [];
+    for (const [index, key] of keys.entries())
+      operate(key, (result) => results.push(result), index);
+    if (this.abort === undefined) ended(results);
+  }
+}
+
+function unavailableError(name: string): string {
+  if (COMMANDS.has(name)) return 'ERR This Redis command is not allowed from script';
+  return unsupportedCommandError(name) ?? 'ERR Unknown Redis command called from script';
+}
