@@ -172,7 +172,7 @@ function valueOf(schema: Schema): string {
   if (schema.enum !== undefined && schema.enum.length > ENUM_MAX) return 'name';
   if (schema.enum !== undefined) return schema.enum.map((word) => `\`${word}\``).join(', ');
   if (schema.items !== undefined) return `list (${valueOf(schema.items)})`;
-  if (schema.properties !== undefined) return 'map';
+  if (schema.type === 'object') return 'map';
   if (schema.type === 'boolean') return 'boolean';
   const range = schema['x-range'];
   const unit = schema['x-unit'];

@@ -1,6 +1,7 @@
 /** Generates the input types and validators of scenarios from the key declarations. */
 
 import { PROTOCOLS } from '../src/node/membership/protocols';
+import { app } from '../src/scenario/schema/keys/apps';
 import { CHECKS } from '../src/scenario/schema/keys/checks';
 import { clusterWith } from '../src/scenario/schema/keys/cluster';
 import { disk } from '../src/scenario/schema/keys/disk';
@@ -50,6 +51,7 @@ const PARTS: Readonly<Record<string, ValueKind>> = {
   DiskWords: disk,
   OperationWords: operation,
   WorkloadWords: workload,
+  AppWords: app,
   ClusterWords: clusterWith(PROTOCOLS),
   EventPatternWords: event,
 };
@@ -116,6 +118,7 @@ export function validatorsSource(): string {
     fieldValidators('log', "Omit<LogOptions, 'kind'>", storage),
     fieldValidators('ring', 'NamedRing', ring),
     fieldValidators('clients', "Omit<ClientsOptions, 'loop' | 'intervalTicks'>", clients),
+    fieldValidators('app', "Omit<AppOptions, 'digest'>", app),
     fieldValidators('operation', 'OperationStep', operation),
     declaration(
       'The fields of each fault action in a `Scenario`. Times are in whole ticks.',
@@ -147,6 +150,7 @@ export function validatorsSource(): string {
     "import type { DiskOptions } from '../../simulation/disk';",
     "import type { Delay } from '../../simulation/network/delay';",
     "import type { NetworkOptions } from '../../simulation/network/emulnet';",
+    "import type { AppOptions } from '../parts/apps';",
     "import type { ClientsOptions } from '../parts/clients';",
     "import type { NamedRing } from '../parts/ring-options';",
     "import type { OperationStep } from '../parts/workload';",

@@ -70,6 +70,7 @@ export type {
   CourseTest,
 } from './scenario/parts/workload';
 export type { ExpectationResult } from './history/verdict';
+export type { AppOptions } from './scenario/parts/apps';
 export type { ClusterOptions } from './scenario/builder/cluster';
 export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
 export type { StorageInput } from './scenario/builder/storage';
@@ -119,6 +120,7 @@ export type {
   ActionWords,
   CheckWithWords,
   CheckWords,
+  AppWords,
   ClusterWords,
   DiskWords,
   EventPatternWords,
@@ -222,6 +224,17 @@ export type {
   StoredEvent,
   StoreEvent,
   InvariantViolatedEvent,
+  AppEvent,
+  AppStartedEvent,
+  AppExitedEvent,
+  AppCalledEvent,
+  AppServedEvent,
+  AppRepliedEvent,
+  AppConnectedEvent,
+  AppDisconnectedEvent,
+  AppInterruptedEvent,
+  AppLoggedEvent,
+  AppAssertedEvent,
   SuspicionEvent,
   SyncedEvent,
   TimerEvent,

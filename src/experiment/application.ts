@@ -7,7 +7,7 @@ import { isClient } from '../node/base/address';
 import type { Host } from '../node/host/host';
 import type { ViewStore } from '../node/membership/core/membership-protocol';
 import { protocolOf, customProtocolOf } from '../node/membership/protocols';
-import type { Catalog } from '../node/base/message';
+import { Catalog } from '../node/base/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
 import { ringOf } from '../node/ring/placement/initial-ring';
@@ -28,6 +28,7 @@ import { ClientRunner } from './workload/client-runner';
 import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
 import { ScriptRunner } from './workload/script-runner';
 import type { OperationStep } from '../scenario/parts/workload';
+import { appEvents } from '../scenario/model/app-events';
 import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
@@ -38,6 +39,8 @@ import { InvariantMonitor } from '../node/custom-store/invariant-monitor';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
+
+const EVENTS = Catalog.union(clusterNodeEvents, appEvents);
 
 /** Performance options. They do not affect the events of a run. */
 export interface ApplicationOptions {
@@ -98,7 +101,7 @@ export class Application {
         : new CustomStoreNode(host, custom, nodeOptions, views);
     const program = {
       messages: this.messages,
-      events: clusterNodeEvents,
+      events: EVENTS,
       bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
       create: (host: Host) =>
         isClient(host.self)

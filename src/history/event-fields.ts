@@ -3,6 +3,7 @@
 import { DROP_REASONS } from '../node/base/events';
 import { address, counter, type Field, listOf, maybe, oneOf, text } from '../node/base/fields';
 import { clusterNodeEvents } from '../node/cluster/catalogs';
+import { appEvents } from '../scenario/model/app-events';
 
 /** Fields by name. Nodes have the type of their address, not of their name. */
 export type EventFields = Readonly<Record<string, Field<unknown>>>;
@@ -58,7 +59,8 @@ export function eventFieldsOf(kind: string): EventFields {
 }
 
 function declaredFields(kind: string): EventFields {
-  if (!clusterNodeEvents.has(kind)) return {};
-  const { fieldNames, fieldTypes } = clusterNodeEvents.kindOf({ kind });
+  const catalog = [clusterNodeEvents, appEvents].find((each) => each.has(kind));
+  if (catalog === undefined) return {};
+  const { fieldNames, fieldTypes } = catalog.kindOf({ kind });
   return Object.fromEntries(fieldNames.map((name, i) => [name, fieldTypes[i]!]));
 }

@@ -13,6 +13,7 @@ import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
 import { DROP_REASONS, type DropReason, type EventView } from '../node/base/events';
 import type { ChangeResult } from '../node/data/change';
+import type * as App from '../scenario/model/app-events';
 
 /** The fields common to all events. */
 export interface EventBase {
@@ -616,6 +617,53 @@ export interface InvariantViolatedEvent extends NodeEvent {
   readonly detail: string;
 }
 
+/** A process started to run a program. */
+export interface AppStartedEvent extends NodeEvent, App.AppStarted {}
+
+/** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
+export interface AppExitedEvent extends NodeEvent, App.AppExited {}
+
+/** A process made a call. Connection setup, such as HELLO and INFO, is not recorded. */
+export interface AppCalledEvent extends NodeEvent, App.AppCalled {}
+
+/** The node `from` finished a Redis command. Its reply may never reach the process. */
+export interface AppServedEvent extends NodeEvent, Omit<App.AppServed, 'from'> {
+  readonly from: NodeName;
+}
+
+/** A process received a reply. */
+export interface AppRepliedEvent extends NodeEvent, App.AppReplied {}
+
+/** A process opened a connection to the node `to`. */
+export interface AppConnectedEvent extends NodeEvent, Omit<App.AppConnected, 'to'> {
+  readonly to: NodeName;
+}
+
+/** A connection ended or could not be opened. */
+export interface AppDisconnectedEvent extends NodeEvent, App.AppDisconnected {}
+
+/** An `interrupt` step hit a call. */
+export interface AppInterruptedEvent extends NodeEvent, App.AppInterrupted {}
+
+/** A process wrote to the console. */
+export interface AppLoggedEvent extends NodeEvent, App.AppLogged {}
+
+/** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
+export interface AppAssertedEvent extends NodeEvent, App.AppAsserted {}
+
+/** Any event of an app. Its `node` is the app's machine. */
+export type AppEvent =
+  | AppStartedEvent
+  | AppExitedEvent
+  | AppCalledEvent
+  | AppServedEvent
+  | AppRepliedEvent
+  | AppConnectedEvent
+  | AppDisconnectedEvent
+  | AppInterruptedEvent
+  | AppLoggedEvent
+  | AppAssertedEvent;
+
 /** Any event of a run, discriminated by `kind`. */
 export type SimulationEvent =
   | LifecycleEvent
@@ -680,7 +728,8 @@ export type SimulationEvent =
   | DiskFailedEvent
   | StoreEvent
   | InvariantViolatedEvent
-  | SnapshotEvent;
+  | SnapshotEvent
+  | AppEvent;
 
 /** The name of a kind of event. */
 export type EventKind = SimulationEvent['kind'];

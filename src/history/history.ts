@@ -13,6 +13,7 @@ import {
 } from './event';
 import { containsPattern, type Pattern, resolvePattern } from './event-pattern';
 import { omitUndefined } from '../common/omit-undefined';
+import { appEvents } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { storeBehind } from '../node/custom-store/attached-store';
 
@@ -105,6 +106,7 @@ const OUTCOMES = [
   'invariantViolated',
   'snapshotBegun',
   'snapshotTaken',
+  ...appEvents.kinds().map(({ name }) => name),
 ];
 const PROTOCOL = [...OUTCOMES, 'command', 'timer', 'stored'];
 /** The event kinds kept at each level. `messages` includes all kinds. */

@@ -96,6 +96,8 @@ const BASE = 'name: cluster\nduration: 60s\ncluster: { nodes: 5 }\n';
 
 /** Each action as a method call, paired with the equivalent YAML step. */
 const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, string])[]>> = {
+  // This step needs `apps`, so tests/apps covers it.
+  interrupt: [],
   crash: [
     [(to) => to.at('1s').crash('n3'), '{ at: 1s, crash: n3 }'],
     [(to) => to.at('1s').crash(['n3', '2:0']), '{ at: 1s, crash: [n3, n2] }'],

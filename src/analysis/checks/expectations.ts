@@ -25,6 +25,7 @@ import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
 import { viewsAgree } from './membership/views-agree';
 import { notApplicable } from './applicability';
+import { AppsPass } from './apps-pass';
 import { Invariants } from './invariants';
 
 interface RegisteredCheck {
@@ -126,6 +127,10 @@ export function createEvaluator(
     case 'invariants': {
       const invariants = folds.add(new Invariants(scenario));
       return () => invariants.verdict();
+    }
+    case 'appsPass': {
+      const apps = folds.add(new AppsPass(scenario));
+      return (_run, now) => apps.verdict(now);
     }
     case 'sometimes': {
       const sometimes = folds.add(new Sometimes(expectation));

@@ -243,6 +243,7 @@ export class FaultInjector {
     if ('leave' in step) return this.leave(step);
     if ('stop' in step) return this.stop(step, occurrence);
     if ('burst' in step) return this.burst(step);
+    if ('interrupt' in step) return actionOf(step);
     if ('pause' in step) return this.pause(step, occurrence);
     if ('resume' in step) return this.resume(step, occurrence);
     if ('partition' in step) return this.partition(step, occurrence);

@@ -28,6 +28,7 @@ import {
   requireNodes,
   requireInteger,
 } from '../validate/assertions';
+import { requireApps } from '../validate/apps';
 import { requireClients } from '../validate/clients';
 import { requireFaults, requireStepReferences } from '../validate/faults';
 import { requireNetwork } from '../validate/network';
@@ -35,9 +36,9 @@ import { requireOperations } from '../validate/operations';
 import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../parts/ring-options';
 import { requirePreset } from '../validate/preset';
 import { requireRing } from '../validate/ring';
-import type { Scenario } from '../model/scenario';
+import { appMachines, clientMachines, type Scenario } from '../model/scenario';
 import { COURSE_STORE, requireStore } from '../validate/store';
-import { clientsOf, type CoordinatorRole } from '../parts/clients';
+import type { CoordinatorRole } from '../parts/clients';
 import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
@@ -130,10 +131,10 @@ const LAST_START_TICK = 40;
  * @throws InputError for the first invalid option
  */
 export function cluster(
-  options: ClusterOptions & Pick<Scenario['cluster'], 'preset'>,
+  options: ClusterOptions & Pick<Scenario['cluster'], 'preset'> & Pick<Scenario, 'apps'>,
   plugins: Plugins = NO_PLUGINS,
 ): Scenario {
-  const { name = 'cluster', nodes, durationTicks = DURATION_TICKS } = options;
+  const { name = 'cluster', nodes, durationTicks = DURATION_TICKS, apps = [] } = options;
   requireInteger('nodes', nodes, 1, NODES_MAX);
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
   const store = storeOptions(options.store, defaultReplicas(presetOf(options.ring)));
@@ -166,8 +167,9 @@ export function cluster(
     },
     disk: { latencyTicks: 0, maxRecords: 10_000_000, ...options.disk },
     workload: options.workload ?? { announcements: [], operations: [] },
+    ...(apps.length === 0 ? {} : { apps }),
     faults: options.faults ?? [],
-    expect: withInvariants(options, plugins),
+    expect: withImpliedChecks(options, plugins, apps.length > 0),
     expectFailure: options.expectFailure ?? [],
     rubric: undefined,
   };
@@ -180,14 +182,18 @@ export function cluster(
   return scenario;
 }
 
-/** Adds the `invariants` check for a store that declares any, so that no violation goes unnoticed. */
-function withInvariants(
+/** Adds the checks of the assertions in users' code, so that no violation goes unnoticed. */
+function withImpliedChecks(
   { expect = [], expectFailure = [], workload }: ClusterOptions,
   { store }: Plugins,
+  hasApps: boolean,
 ): readonly Expectation[] {
-  if (store?.invariants === undefined || (workload && 'course' in workload)) return expect;
-  const isListed = [...expect, ...expectFailure].some(({ check }) => check === 'invariants');
-  return isListed ? expect : [...expect, { check: 'invariants' }];
+  const implied: Expectation[] = [];
+  if (store?.invariants !== undefined && !(workload && 'course' in workload))
+    implied.push({ check: 'invariants' });
+  if (hasApps) implied.push({ check: 'appsPass' });
+  const listed = [...expect, ...expectFailure].map(({ check }) => check);
+  return [...expect, ...implied.filter(({ check }) => !listed.includes(check))];
 }
 
 function defaultStartRate(nodes: number): Scenario['cluster']['starts'] {
@@ -238,13 +244,12 @@ export function validateScenario(scenario: Scenario): void {
     if (workload.clients !== undefined) requireClients(workload.clients, scenario);
   }
   requireNodes('later', built.later, built.nodes);
+  requireApps(scenario);
   requireFaults(faults, {
     preset: built.preset,
     nodes: built.nodes,
-    clients: clientsOf(
-      built.coordinator ?? 'node',
-      'course' in workload ? undefined : workload.clients,
-    ),
+    clients: clientMachines(scenario),
+    apps: appMachines(scenario).map(({ address }) => address),
     durationTicks,
     membership: built.membership,
     customStore: built.customStore,

@@ -6,6 +6,7 @@
 import type { Duration } from '../parts/value-input-types';
 import type {
   ActionWords,
+  AppWords,
   CheckWithWords,
   CheckWords,
   ClusterWords,
@@ -67,6 +68,8 @@ export interface ScenarioWords extends ClusterWords {
   readonly network?: NetworkWords;
   readonly disk?: DiskWords;
   readonly workload?: WorkloadWords;
+  /** Node.js programs to run. Their paths are relative to the working directory. */
+  readonly apps?: readonly AppWords[];
   /** Fault steps. The `at`, `every` and `when` methods append to this list. */
   readonly faults?: readonly StepWords[];
   /** Checks that must pass. */

@@ -461,6 +461,30 @@ export interface WorkloadWords {
   readonly course?: 'CREATE' | 'READ' | 'UPDATE' | 'DELETE';
 }
 
+/** A program and the machines that run it. */
+export interface AppWords {
+  /** Path of a JavaScript or TypeScript program, relative to the scenario file. */
+  readonly run: string;
+  /** Number of machines that run the program. Default: 1. */
+  readonly copies?: Count;
+  /**
+   * Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load
+   * balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`.
+   */
+  readonly args?: readonly string[];
+  /** Environment variables, with the same substitutions as `args`. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Delay before a process that crashed or failed starts again. Default: never. */
+  readonly restartAfter?: Duration;
+  /** Time at which the processes start. Default: when the cluster is ready. */
+  readonly at?: Duration;
+  /**
+   * Fail `appsPass` unless the program exits before the run ends. Generated faults end before
+   * such a program starts. Default: false.
+   */
+  readonly mustFinish?: boolean;
+}
+
 /** Nodes and their settings. */
 export interface ClusterWords {
   /** Number of nodes, named n1, n2 and so on. */
@@ -590,7 +614,7 @@ export interface ActionWords {
     /** Erase each node's disk before starting the node. Default: false. */
     readonly wipe?: boolean;
   });
-  /** Stops nodes gracefully, notifying their peers. */
+  /** Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app. */
   readonly leave: TargetWords;
   /**
    * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
@@ -785,6 +809,35 @@ export interface ActionWords {
     /** Also scan the keys of the cluster once. Needs library clients. Default: false. */
     readonly scan?: boolean;
   };
+  /**
+   * Waits for the next matching call of an app, and injects a fault into its process at that
+   * call.
+   */
+  readonly interrupt: {
+    /** The fault: crash or pause the process, reset its connection, or step its wall clock. */
+    readonly with: 'crash' | 'pause' | 'reset' | 'clock';
+    /**
+     * Whether the fault falls before the call is sent, or after it is applied but before its reply
+     * is delivered. Default: send.
+     */
+    readonly before?: 'send' | 'reply';
+    /** Match only calls from these machines. Default: all without `mustFinish`. */
+    readonly apps?: readonly NodeWord[];
+    /** Match only this Redis command or method of `ringsim/client`. */
+    readonly command?: string;
+    /** Match only calls on this key. */
+    readonly key?: string;
+    /** Number of matching calls to let pass first. Default: 0. */
+    readonly skip?: Count;
+    /** Time after which the step stops waiting. Default: unlimited. */
+    readonly within?: Duration;
+    /** Duration of a `pause`. */
+    readonly for?: Duration;
+    /** Delay before the process starts again after a `crash`. Default: the app's `restartAfter`. */
+    readonly restartAfter?: Duration;
+    /** Amount by which `clock` moves the wall clock. */
+    readonly step?: Duration;
+  };
 }
 
 /** The input type of each check. */
@@ -978,6 +1031,12 @@ export interface CheckWords {
    * gets this check automatically.
    */
   readonly invariants: NoWords;
+  /**
+   * No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a
+   * nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check
+   * automatically.
+   */
+  readonly appsPass: NoWords;
   /**
    * The given event occurs in at least one run of a `search`. This check never fails in an
    * individual run.

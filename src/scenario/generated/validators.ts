@@ -9,12 +9,13 @@ import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
+import type { AppOptions } from '../parts/apps';
 import type { ClientsOptions } from '../parts/clients';
 import type { NamedRing } from '../parts/ring-options';
 import type { OperationStep } from '../parts/workload';
 import type { FieldsOf } from '../../common/validators';
 import type { Target } from '../parts/target';
-import { between, flag, list, natural, number, object, oneOf, optional, pair, text, whole } from '../../common/validators';
+import { between, flag, list, natural, number, object, oneOf, optional, pair, table, text, whole } from '../../common/validators';
 import { address, delay, target } from '../parts/value-validators';
 
 export const disk: FieldsOf<DiskOptions> = {
@@ -125,6 +126,16 @@ export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> =
   lastTick: natural,
 };
 
+export const app: FieldsOf<Omit<AppOptions, 'digest'>> = {
+  run: text,
+  copies: whole(1, 1000),
+  args: optional(list(text)),
+  env: optional(table(text)),
+  restartAfter: optional(whole(1)),
+  at: optional(natural),
+  mustFinish: optional(flag),
+};
+
 export const operation: FieldsOf<OperationStep> = {
   at: natural,
   operation: oneOf('create', 'read', 'update', 'delete', 'put', 'setIfAbsent', 'compareAndSet', 'increment'),
@@ -163,9 +174,9 @@ export interface Faults {
     /** Erase each node's disk before starting the node. Default: false. */
     readonly wipe?: boolean;
   };
-  /** Stops nodes gracefully, notifying their peers. */
+  /** Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app. */
   readonly leave: {
-    /** Stops nodes gracefully, notifying their peers. */
+    /** Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app. */
     readonly leave: Target;
   };
   /**
@@ -423,6 +434,35 @@ export interface Faults {
     /** Also scan the keys of the cluster once. Needs library clients. Default: false. */
     readonly scan?: boolean;
   };
+  /**
+   * Waits for the next matching call of an app, and injects a fault into its process at that
+   * call.
+   */
+  readonly interrupt: {
+    /** The fault: crash or pause the process, reset its connection, or step its wall clock. */
+    readonly interrupt: 'crash' | 'pause' | 'reset' | 'clock';
+    /**
+     * Whether the fault falls before the call is sent, or after it is applied but before its reply
+     * is delivered. Default: send.
+     */
+    readonly before: 'send' | 'reply';
+    /** Match only calls from these machines. Default: all without `mustFinish`. */
+    readonly apps?: readonly Address[];
+    /** Match only this Redis command or method of `ringsim/client`. */
+    readonly command?: string;
+    /** Match only calls on this key. */
+    readonly key?: string;
+    /** Number of matching calls to let pass first. Default: 0. */
+    readonly skip?: number;
+    /** Time after which the step stops waiting. Default: unlimited. */
+    readonly withinTicks?: number;
+    /** Duration of a `pause`. */
+    readonly for?: number;
+    /** Delay before the process starts again after a `crash`. Default: the app's `restartAfter`. */
+    readonly restartAfter?: number;
+    /** Amount by which `clock` moves the wall clock. */
+    readonly stepTicks?: number;
+  };
 }
 
 export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
@@ -530,6 +570,18 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
     count: optional(whole(1, 100000)),
     overTicks: optional(natural),
     scan: optional(flag),
+  },
+  interrupt: {
+    interrupt: oneOf('crash', 'pause', 'reset', 'clock'),
+    before: oneOf('send', 'reply'),
+    apps: optional(list(address)),
+    command: optional(text),
+    key: optional(text),
+    skip: optional(natural),
+    withinTicks: optional(whole(1)),
+    for: optional(whole(1)),
+    restartAfter: optional(whole(1)),
+    stepTicks: optional(whole(-2147483647)),
   },
 };
 
@@ -715,6 +767,12 @@ export interface CheckOptions {
    */
   readonly invariants: object;
   /**
+   * No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a
+   * nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check
+   * automatically.
+   */
+  readonly appsPass: object;
+  /**
    * The given event occurs in at least one run of a `search`. This check never fails in an
    * individual run.
    */
@@ -797,6 +855,7 @@ export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions
     value: optional(text),
   },
   invariants: {},
+  appsPass: {},
   sometimes: {
     kind: text,
     node: optional(address),
@@ -837,5 +896,6 @@ export const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | '
   falseSuspicions: 'sums',
   outcome: 'store',
   invariants: 'sums',
+  appsPass: 'sums',
   sometimes: 'sums',
 };

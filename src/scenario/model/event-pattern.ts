@@ -4,10 +4,12 @@ import { type Address, nodeName } from '../../node/base/address';
 import { type EventView, KERNEL_EVENTS, RENAMED_EVENTS } from '../../node/base/events';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import type { RecordedStoreEvent } from '../../node/custom-store/custom-store-events';
+import { appEvents } from './app-events';
 
 const EVENT_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
   ...clusterNodeEvents.kinds().map(({ name }) => name),
+  ...appEvents.kinds().map(({ name }) => name),
   ...Object.keys(RENAMED_EVENTS),
 ];
 

@@ -36,6 +36,9 @@ export type Trigger =
  */
 export type Action = Faults[keyof Faults];
 
+/** A fault that waits for a call of an app. */
+export type Interrupt = Faults['interrupt'];
+
 const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
 
 /**

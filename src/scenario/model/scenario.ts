@@ -7,7 +7,8 @@ import type { StorageOptions } from '../../node/storage/storage-options';
 import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import type { CoordinatorRole } from '../parts/clients';
+import { type AppMachine, type AppOptions, placeApps } from '../parts/apps';
+import { clientsOf, type ClientsOptions, type CoordinatorRole } from '../parts/clients';
 import type { CourseTest, Script } from '../parts/workload';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
@@ -80,6 +81,8 @@ export interface Scenario {
    * keys from the seed.
    */
   readonly workload: { readonly course: CourseTest } | Script;
+  /** The user's programs, which run on client machines. */
+  readonly apps?: readonly AppOptions[];
   readonly faults: readonly FaultStep[];
   /** Checks that must pass. */
   readonly expect: readonly Expectation[];
@@ -122,4 +125,24 @@ export function addressesOf({ nodes, recorded }: Scenario['cluster']): readonly 
 
 export function allNodes(nodes: number): Address[] {
   return Array.from({ length: nodes }, (_, i) => i + 1);
+}
+
+/** The options of the clients that generate load, if there are any. */
+export function workloadClientsOf({
+  workload,
+}: Pick<Scenario, 'workload'>): ClientsOptions | undefined {
+  return 'course' in workload ? undefined : workload.clients;
+}
+
+/** Returns the machines that run `apps`, in order of their addresses. */
+export function appMachines(scenario: Pick<Scenario, 'workload' | 'apps'>): AppMachine[] {
+  return placeApps(scenario.apps ?? [], workloadClientsOf(scenario)?.count ?? 0);
+}
+
+/** Returns the addresses of all client machines, including those that run `apps`. */
+export function clientMachines(scenario: Scenario): Address[] {
+  return [
+    ...clientsOf(scenario.cluster.coordinator ?? 'node', workloadClientsOf(scenario)),
+    ...appMachines(scenario).map(({ address }) => address),
+  ];
 }

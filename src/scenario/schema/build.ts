@@ -7,6 +7,8 @@ import type { MembershipInput } from '../../node/membership/protocols';
 import { clientsOf } from '../parts/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
+import { type AppOptions, placeApps } from '../parts/apps';
+import { apps as appKeys } from './keys/apps';
 import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
 import { buildMembership } from './keys/membership';
@@ -66,10 +68,12 @@ export function buildScenario(
   });
   const clientOptions =
     workload === undefined || 'course' in workload ? undefined : workload.clients;
-  const clients = clientsOf(options.coordinator ?? 'node', clientOptions);
+  const apps = appKeys.build(document.apps ?? [], nodesOnly, ['apps']) as readonly AppOptions[];
+  const machines = placeApps(apps, clientOptions?.count ?? 0).map(({ address }) => address);
   const setting: BuildContext = {
     ...nodesOnly,
-    clients,
+    clients: [...clientsOf(options.coordinator ?? 'node', clientOptions), ...machines],
+    apps: machines,
     operations: scriptedOperationIds(workload),
   };
   const more: Partial<ClusterOptions> = {
@@ -80,7 +84,7 @@ export function buildScenario(
     ...omitUndefined({ tickMicros: values.tickMicros, workload }),
   };
   if (values.problems.length > 0) return undefined;
-  const scenario = cluster({ ...options, ...more }, plugins);
+  const scenario = cluster({ ...options, ...more, apps }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { apps } from './keys/apps';
 import { clusterWith } from './keys/cluster';
 import { disk } from './keys/disk';
 import { duration, text, tickLength } from './core/scalar-kinds';
@@ -24,6 +25,7 @@ const schemaOf = (protocols: Protocols) =>
       network: network.schema,
       disk: disk.schema,
       workload: workload.schema,
+      apps: apps.schema,
       faults: withDescription(
         list(stepSchema),
         'Fault steps, in any order. Each has one trigger and one action.',

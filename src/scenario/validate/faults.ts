@@ -41,6 +41,8 @@ import { storeBehind, type StoreReference } from '../../node/custom-store/attach
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
+  /** The clients that run `apps`. */
+  readonly apps?: readonly Address[];
   readonly durationTicks: number;
   readonly membership: MembershipOptions;
   readonly customStore?: StoreReference | undefined;
@@ -173,10 +175,10 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   if ((isIncident(step) || 'stop' in step || 'burst' in step) && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
   // Do not allow clients as targets of these faults, because clients are not cluster members and
-  // have no disk.
+  // have no disk. An app leaves by handling SIGTERM.
   const targetLimits =
     'leave' in step || 'stop' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
-      ? { ...limits, clients: [] }
+      ? { ...limits, clients: 'leave' in step ? (limits.apps ?? []) : [] }
       : limits;
   for (const target of targetsOf(step)) requireTarget(place, target, targetLimits);
   if ('link' in step && step.link.delay !== undefined) {

@@ -8,6 +8,7 @@ import type { ResolvedFault } from '../model/fault-plan';
 import type { Parameter } from '../../node/membership/core/parameters';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
+import type { AppOptions } from '../parts/apps';
 import type { ClientsOptions } from '../parts/clients';
 import type { Expectation } from '../model/expectation';
 import type { Announcement, ResolvedOperation, Script } from '../parts/workload';
@@ -28,6 +29,7 @@ import {
   selectByTag,
 } from '../../common/validators';
 import {
+  app,
   checks,
   clients,
   disk,
@@ -161,6 +163,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     network: object(network),
     disk: object(disk),
     workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),
+    apps: optional(list(object<AppOptions>({ ...app, digest: optional(text) }))),
     faults: list(faultStep),
     expect: expectations,
     expectFailure: expectations,

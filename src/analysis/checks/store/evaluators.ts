@@ -41,6 +41,7 @@ type MembershipCheckName =
   | 'disseminationTime'
   | 'falseSuspicions'
   | 'invariants'
+  | 'appsPass'
   | 'sometimes';
 
 export type StoreExpectation = Exclude<Expectation, { readonly check: MembershipCheckName }>;

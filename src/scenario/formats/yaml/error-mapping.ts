@@ -10,6 +10,7 @@ const SECTION_PATHS: Readonly<Record<string, Path>> = {
   network: ['network'],
   disk: ['disk'],
   workload: ['workload'],
+  apps: ['apps'],
   faults: ['faults'],
   expect: ['expect'],
   expectFailure: ['expectFailure'],

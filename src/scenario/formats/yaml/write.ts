@@ -4,6 +4,7 @@ import { Document, visit } from 'yaml';
 import { withNumbers } from '../../parts/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
 import { nodeName } from '../../../node/base/address';
+import { apps as appKeys } from '../../schema/keys/apps';
 import { cluster as clusterKeys } from '../../schema/keys/cluster';
 import { disk as diskKeys } from '../../schema/keys/disk';
 import { writeMembership } from '../../schema/keys/membership';
@@ -48,6 +49,7 @@ export function toFileObject(scenario: Scenario): object {
     network: networkKeys.write(network, ticks),
     disk: diskKeys.write(disk, ticks),
     workload: workloadKeys.write(workload, ticks),
+    apps: scenario.apps && appKeys.write(scenario.apps, ticks),
     faults: faults.map((step) => stepOf(step, ticks)),
     expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
     expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),

@@ -1,3 +1,4 @@
+import type { Address } from '../../../node/base/address';
 import type { Hosts } from '../../validate/assertions';
 import type { RingPreset } from '../../parts/ring-options';
 import type { Path } from './tree';
@@ -11,6 +12,8 @@ export interface BuildContext extends Hosts {
   readonly values: ValueResolver;
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
+  /** The clients that run `apps`. */
+  readonly apps?: readonly Address[];
   readonly hasStore: boolean;
   readonly hasCustomStore?: boolean;
   /** The names of a custom store's own events. */

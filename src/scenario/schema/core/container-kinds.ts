@@ -20,6 +20,7 @@ import {
   documentedDefault,
 } from './value-kind';
 import { keyAnnotations } from './scalar';
+import { text } from './scalar-kinds';
 
 export type KeyKinds = Readonly<Record<string, ValueKind>>;
 
@@ -30,6 +31,7 @@ type ReadMap<R extends KeyKinds, O extends KeyKinds> = {
   readonly [K in keyof R]: ReadOf<R[K]>;
 } & { readonly [K in keyof O]?: ReadOf<O[K]> | undefined };
 
+type Strings = Readonly<Record<string, string>>;
 type Values = Readonly<Record<string, unknown>>;
 
 export function map<R extends KeyKinds, O extends KeyKinds>(
@@ -97,6 +99,20 @@ export function list<Read, Built>(
       found.map((each, i) => item.build(each, setting, [...path, i])),
     byDefault: () => undefined,
     write: (built, inWords) => built.map((each) => item.write(each, inWords)),
+  };
+}
+
+/** Declares a map from arbitrary names to strings. */
+export function dictionary(description: string): ValueKind<Strings, Strings> {
+  const error = 'expected a map of names and values, such as { PORT: 80 }';
+  return {
+    description,
+    about: {},
+    form: { type: 'Readonly<Record<string, string>>', shape: 'table(text)' },
+    schema: withDescription(z.record(z.string(), text('A value.').schema, { error }), description),
+    build: (found) => found,
+    byDefault: () => undefined,
+    write: (built) => built,
   };
 }
 

@@ -287,6 +287,10 @@ export const CHECKS = {
     'sums',
     'The invariants that a custom store declares always hold. A scenario that runs such a store gets this check automatically.',
   ),
+  appsPass: check(
+    'sums',
+    'No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check automatically.',
+  ),
   sometimes: check(
     'sums',
     'The given event occurs in at least one run of a `search`. This check never fails in an individual run.',

@@ -52,7 +52,12 @@ export const FAULTS = {
   start: nodeFault(target('Starts or restarts nodes.'), {
     wipe,
   }),
-  leave: nodeFault(nodeTarget('Stops nodes gracefully, notifying their peers.')),
+  leave: nodeFault(
+    nodeTarget(
+      'Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app.',
+      ({ apps = [] }) => apps,
+    ),
+  ),
   stop: nodeFault(
     nodeTarget(
       'Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its connections and remains a cluster member. Needs `preset: production`.',
@@ -248,6 +253,38 @@ export const FAULTS = {
         field: 'overTicks',
       }),
       scan: flag('Also scan the keys of the cluster once. Needs library clients.'),
+    },
+  ),
+  interrupt: keyedFault(
+    'Waits for the next matching call of an app, and injects a fault into its process at that call.',
+    'with',
+    word('The fault: crash or pause the process, reset its connection, or step its wall clock.', [
+      'crash',
+      'pause',
+      'reset',
+      'clock',
+    ]),
+    {
+      before: word(
+        'Whether the fault falls before the call is sent, or after it is applied but before its reply is delivered.',
+        ['send', 'reply'],
+        { default: 'send' },
+      ),
+      apps: list('Match only calls from these machines.', host('A machine that runs an app.'), {
+        implicitDefault: 'all without `mustFinish`',
+      }),
+      command: text('Match only this Redis command or method of `ringsim/client`.'),
+      key: text('Match only calls on this key.'),
+      skip: count('Number of matching calls to let pass first.', { implicitDefault: 0 }),
+      within: duration('Time after which the step stops waiting.', {
+        implicitDefault: 'unlimited',
+        field: 'withinTicks',
+      }),
+      for: duration('Duration of a `pause`.'),
+      restartAfter: duration('Delay before the process starts again after a `crash`.', {
+        implicitDefault: "the app's `restartAfter`",
+      }),
+      step: shift('Amount by which `clock` moves the wall clock.', { field: 'stepTicks' }),
     },
   ),
 } satisfies Readonly<Record<string, FaultSyntax>>;

@@ -83,12 +83,16 @@ export function target(
   };
 }
 
-/** Declares a fault target that may select only nodes, not clients. */
-export function nodeTarget(description: string): ValueKind<ParsedTarget, Target> {
+/** Declares a fault target that may select nodes, but no clients other than those of `clientsOf`. */
+export function nodeTarget(
+  description: string,
+  clientsOf: (setting: BuildContext) => readonly Address[] = () => [],
+): ValueKind<ParsedTarget, Target> {
   const hosts = target(description);
   return {
     ...hosts,
-    build: (found, setting, path) => hosts.build(found, { ...setting, clients: [] }, path),
+    build: (found, setting, path) =>
+      hosts.build(found, { ...setting, clients: clientsOf(setting) }, path),
   };
 }
 

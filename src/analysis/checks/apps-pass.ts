@@ -1,0 +1,114 @@
+/** Checks that no program failed, violated an assertion or was still running when it had to finish. */
+
+import {
+  EVIDENCE_MAX,
+  nothingToCheck,
+  pass,
+  type RawVerdict,
+  reportProblems,
+} from '../../history/verdict';
+import { type Address, nodeName } from '../../node/base/address';
+import type { EventSink, EventView } from '../../node/base/events';
+import type { AppAsserted, AppCalled, RecordedAppEvent } from '../../scenario/model/app-events';
+import { appMachines, type Scenario } from '../../scenario/model/scenario';
+
+const CHECK = 'appsPass';
+/** The number of calls that the verdict names for a program that did not finish. */
+const LAST_CALLS = 3;
+
+/** A program with `mustFinish` that has not exited. */
+interface Unfinished {
+  /** Its latest event, or 0 if it never started. */
+  event: number;
+  readonly calls: (AppCalled & { isAnswered?: true })[];
+}
+
+export class AppsPass implements EventSink {
+  readonly kinds = ['appStarted', 'appExited', 'appCalled', 'appReplied', 'appAsserted'];
+  private readonly problems: string[] = [];
+  private readonly evidence: number[] = [];
+  private failures = 0;
+  private calls = 0;
+  private assertions = 0;
+  private readonly unfinished = new Map<Address, Unfinished>();
+  /** Whether each `sometimes` assertion has held. */
+  private readonly reached = new Map<string, boolean>();
+
+  constructor(private readonly scenario: Scenario) {
+    for (const { address, app } of appMachines(scenario))
+      if (app.mustFinish === true) this.unfinished.set(address, { event: 0, calls: [] });
+  }
+
+  on({ id, time, node, data }: EventView): void {
+    const event = data as RecordedAppEvent;
+    const waiting = this.unfinished.get(node);
+    if (waiting !== undefined) waiting.event = id;
+    if (event.kind === 'appCalled') {
+      this.calls++;
+      waiting?.calls.push({ ...event });
+      waiting?.calls.splice(0, waiting.calls.length - LAST_CALLS);
+    } else if (event.kind === 'appReplied') {
+      const answered = waiting?.calls.find(({ call }) => call === event.call);
+      if (answered !== undefined) answered.isAnswered = true;
+    } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
+    else if (event.kind === 'appExited') {
+      const { code, isFailure, error, source } = event;
+      if (isFailure || code === 0) this.unfinished.delete(node);
+      if (!isFailure) return;
+      const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
+      this.fail(id, `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}`);
+    }
+  }
+
+  /** @param now the first tick that was not run */
+  verdict(now: number): RawVerdict {
+    const { durationTicks } = this.scenario;
+    const waiting = now < durationTicks ? [] : [...this.unfinished];
+    const count = this.failures + waiting.length;
+    if (count > 0) {
+      const problems = [...this.problems, ...waiting.map(describeUnfinished)];
+      const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
+      return reportProblems(CHECK, 'fail', problems, evidence, count);
+    }
+    if (this.unfinished.size > 0) {
+      const problems = [...this.unfinished].map(describeUnfinished);
+      return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
+    }
+    if (this.calls + this.assertions === 0)
+      return nothingToCheck(CHECK, 'program made a call or reached an assertion');
+    const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
+    const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
+    return pass(CHECK, `calls: ${this.calls}, assertions: ${this.assertions}${note}`);
+  }
+
+  private onAsserted(event: AppAsserted, id: number, time: number, node: Address): void {
+    const { assertion, name, holds, detail, source } = event;
+    if (assertion === 'release') return;
+    this.assertions++;
+    if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
+    else if (!holds) {
+      const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;
+      this.fail(id, `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`);
+    }
+  }
+
+  private fail(event: number, problem: string): void {
+    if (this.failures++ >= EVIDENCE_MAX) return;
+    this.problems.push(problem);
+    this.evidence.push(event);
+  }
+}
+
+function describeUnfinished([node, { event, calls }]: [Address, Unfinished]): string {
+  if (event === 0) return `${nodeName(node)} did not finish: it never started`;
+  const last = calls.map(
+    ({ command, key, source, isAnswered }) =>
+      `${command} ${JSON.stringify(key)}${inParentheses(source)}${isAnswered ? '' : ' without a reply'}`,
+  );
+  const detail = last.length === 0 ? 'it made no call' : `its last calls were ${last.join(', ')}`;
+  return `${nodeName(node)} did not finish: ${detail}`;
+}
+
+function inParentheses(source: string): string {
+  return source === '' ? '' : ` (${source})`;
+}

@@ -1,0 +1,173 @@
+/** The events of users' programs, as the simulator records them. Their node is the app's machine. */
+
+import type { Address } from '../../node/base/address';
+import { address, counter, type Field, flag, listOf, oneOf, text } from '../../node/base/fields';
+import { Catalog } from '../../node/base/message';
+
+/** A process started to run a program. */
+export interface AppStarted {
+  readonly kind: 'appStarted';
+  /** The path of the program. */
+  readonly run: string;
+}
+
+/** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
+export interface AppExited {
+  readonly kind: 'appExited';
+  /** The exit code; 143 if SIGTERM ended a process that does not handle it. */
+  readonly code: number;
+  /** Whether the exit fails `appsPass`. */
+  readonly isFailure: boolean;
+  /** The uncaught error or unhandled rejection, if any. */
+  readonly error: string;
+  /** Where the error was thrown, as `file:line`; empty if unknown. */
+  readonly source: string;
+}
+
+/** Identifies a Redis command or a call of `ringsim/client`. */
+interface CallFields {
+  /** The number of the call, unique in the run. */
+  readonly call: number;
+  /** A Redis command in upper case, or a method of `ringsim/client`. */
+  readonly command: string;
+  /** The first key; empty if there is none. */
+  readonly key: string;
+}
+
+/** A process made a call. Connection setup, such as HELLO and INFO, is not recorded. */
+export interface AppCalled extends CallFields {
+  readonly kind: 'appCalled';
+  /** All arguments, with long ones abridged. */
+  readonly args: readonly string[];
+  /** The line that made the call, as `file:line`; empty if unknown. */
+  readonly source: string;
+  /** If the client sent this command again after losing its connection, the first call; else 0. */
+  readonly resends: number;
+}
+
+/** The reply to a call, formatted like `OK`, `(nil)`, `"text"` or `3`. */
+interface ReplyFields extends CallFields {
+  readonly reply: string;
+  readonly isError: boolean;
+}
+
+/** The node `from` finished a Redis command. Its reply may never reach the process. */
+export interface AppServed extends ReplyFields {
+  readonly kind: 'appServed';
+  readonly from: Address;
+}
+
+/** A process received a reply. */
+export interface AppReplied extends ReplyFields {
+  readonly kind: 'appReplied';
+}
+
+/** A process opened a connection to the node `to`. */
+export interface AppConnected {
+  readonly kind: 'appConnected';
+  readonly connection: number;
+  readonly to: Address;
+}
+
+/** A connection ended or could not be opened. */
+export interface AppDisconnected {
+  readonly kind: 'appDisconnected';
+  readonly connection: number;
+  readonly reason: 'closed' | 'reset' | 'refused' | 'timeout';
+  /** The calls that were left without a reply. */
+  readonly unanswered: readonly number[];
+}
+
+/** An `interrupt` step hit a call. */
+export interface AppInterrupted extends CallFields {
+  readonly kind: 'appInterrupted';
+  readonly step: string;
+  readonly fault: 'crash' | 'pause' | 'reset' | 'clock';
+  readonly before: 'send' | 'reply';
+  /** The length of a pause or the size of a clock step; otherwise 0. */
+  readonly ticks: number;
+}
+
+/** A process wrote to the console. */
+export interface AppLogged {
+  readonly kind: 'appLogged';
+  readonly stream: 'stdout' | 'stderr';
+  readonly text: string;
+}
+
+/** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
+export interface AppAsserted {
+  readonly kind: 'appAsserted';
+  readonly assertion: 'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release';
+  readonly name: string;
+  readonly holds: boolean;
+  /** The value passed to `increasing`, or why the assertion does not hold. */
+  readonly detail: string;
+  /** The ID of the earlier `appAsserted` event that this one conflicts with, or 0. */
+  readonly conflict: number;
+  /** The line of the assertion, as `file:line`; empty if unknown. */
+  readonly source: string;
+}
+
+export type RecordedAppEvent =
+  | AppStarted
+  | AppExited
+  | AppCalled
+  | AppServed
+  | AppReplied
+  | AppConnected
+  | AppDisconnected
+  | AppInterrupted
+  | AppLogged
+  | AppAsserted;
+
+const string = text(0xffff);
+/** Text that varies with the working directory or the engine, so the fingerprint omits it. */
+const unhashed: Field<string> = { ...string, digest: () => undefined };
+const call = { call: counter, command: string, key: string };
+const reply = { ...call, reply: string, isError: flag };
+
+export const appEvents = Catalog.of<RecordedAppEvent>({
+  appStarted: { number: 184, fields: { run: unhashed } },
+  appExited: {
+    number: 185,
+    fields: { code: counter, isFailure: flag, error: unhashed, source: unhashed },
+  },
+  appCalled: {
+    number: 186,
+    fields: { ...call, args: listOf(string, 0xffff), source: unhashed, resends: counter },
+  },
+  appServed: { number: 187, fields: { ...reply, from: address } },
+  appReplied: { number: 188, fields: reply },
+  appConnected: { number: 189, fields: { connection: counter, to: address } },
+  appDisconnected: {
+    number: 190,
+    fields: {
+      connection: counter,
+      reason: oneOf('closed', 'reset', 'refused', 'timeout'),
+      unanswered: listOf(counter, 0xffff),
+    },
+  },
+  appInterrupted: {
+    number: 191,
+    fields: {
+      ...call,
+      step: unhashed,
+      fault: oneOf('crash', 'pause', 'reset', 'clock'),
+      before: oneOf('send', 'reply'),
+      ticks: counter,
+    },
+  },
+  appLogged: { number: 192, fields: { stream: oneOf('stdout', 'stderr'), text: unhashed } },
+  appAsserted: {
+    number: 193,
+    fields: {
+      assertion: oneOf('always', 'sometimes', 'increasing', 'exclusively', 'release'),
+      name: string,
+      holds: flag,
+      detail: string,
+      conflict: counter,
+      source: unhashed,
+    },
+  },
+});

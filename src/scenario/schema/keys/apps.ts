@@ -1,0 +1,36 @@
+/** The keys of an entry of `apps`. */
+
+import { CLIENTS_MAX } from '../../../node/base/address';
+import { dictionary, list, map } from '../core/container-kinds';
+import { count, duration, flag, moment, text } from '../core/scalar-kinds';
+
+export const app = map(
+  'A program and the machines that run it.',
+  { run: text('Path of a JavaScript or TypeScript program, relative to the scenario file.') },
+  {
+    copies: count('Number of machines that run the program.', {
+      min: 1,
+      max: CLIENTS_MAX,
+      default: 1,
+    }),
+    args: list(
+      "Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`.",
+      text('An argument.'),
+    ),
+    env: dictionary('Environment variables, with the same substitutions as `args`.'),
+    restartAfter: duration('Delay before a process that crashed or failed starts again.', {
+      implicitDefault: 'never',
+    }),
+    at: moment('Time at which the processes start.', {
+      implicitDefault: 'when the cluster is ready',
+    }),
+    mustFinish: flag(
+      'Fail `appsPass` unless the program exits before the run ends. Generated faults end before such a program starts.',
+    ),
+  },
+);
+
+export const apps = list(
+  "Node.js programs to run. Each copy gets a client machine, numbered after the workload's clients: `c1`, `c2` and so on. Needs `preset: production`.",
+  app,
+);
