@@ -5,7 +5,7 @@ PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js
 build: $(BUNDLES) dist/licences.txt
@@ -120,22 +120,29 @@ lint: $(DEPENDENCIES)
 	$(BIN)/depcruise --output-type err src
 	$(BIN)/typedoc --emit none
 
-# Prints the figures in docs/internals/benchmarks.md.
+# The bench targets print the tables of docs/internals/benchmarks.md. All but bench-page accept
+# QUICK=1 for a smoke test.
 bench: build
 	$(BUNDLE) bench/main.ts --outfile=dist/bench.js
-	node --expose-gc dist/bench.js
+	node dist/bench.js
 
-# Compares three nodes with etcd and Redis: five minutes, or QUICK=1 for a smoke test. Needs Go.
+# Measures one real node with each storage engine. Needs Node.js 22.18 or later.
+bench-node: build
+	$(INSTALL_ROCKSDB)
+	$(BUNDLE) bench/cluster/node.ts --outfile=dist/bench-node.js
+	node dist/bench-node.js
+
+# Compares three nodes with etcd and Redis. Needs Go.
 bench-cluster: build
 	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
 	node dist/bench-cluster.js
 
-# Compares the client library with ioredis (about two minutes).
+# Compares the client library with ioredis.
 bench-client: build
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=dist/bench-client.js
 	node dist/bench-client.js
 
-# Measures the viewer in a browser (about a minute).
+# Measures the viewer in a browser.
 bench-page: build
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=dist/bench-page.js
 	node dist/bench-page.js

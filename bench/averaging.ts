@@ -1,8 +1,6 @@
 /**
  * Averaging gossip (Jelasity, Montresor and Babaoglu, 2005), written as a user would write it. In
- * each period a node exchanges values with one random peer, and both adopt the mean. Measures CPU
- * time per protocol event (a delivered message or a timer) and memory per node at several cluster
- * sizes. Runs in a child process with fingerprinting on.
+ * each period a node exchanges values with one random peer, and both adopt the mean.
  */
 
 import type { Address } from '../src/node/base/address';
@@ -10,7 +8,8 @@ import { address, oneOf, unsigned } from '../src/node/base/fields';
 import type { Host, Program, TimerKind } from '../src/node/host/host';
 import { Catalog, type Message } from '../src/node/base/message';
 import { Kernel } from '../src/simulation/kernel';
-import { inChild } from './child';
+import { timed } from './cpu-time';
+import { formatNumber, IS_QUICK } from './report';
 
 /** A value below 1,000, in millionths. */
 interface Value {
@@ -78,32 +77,7 @@ class Averaging implements Program {
   }
 }
 
-export interface AveragingFigures {
-  /** Protocol events per second of CPU time. */
-  readonly eventsPerSecond: number;
-  /** Peak memory per node, including and excluding the process's baseline. */
-  readonly bytesPerNode: number;
-  readonly ownBytesPerNode: number;
-  /** CPU time to create and start the cluster, per node. */
-  readonly startNsPerNode: number;
-  /** The fraction of the initial deviation that remains. Near 0 if the protocol converged. */
-  readonly deviationLeft: number;
-}
-
-/** Runs the benchmark in a child process. */
-export function measureAveraging(nodes: number): AveragingFigures {
-  return inChild('averaging', [String(nodes)]) as AveragingFigures;
-}
-
-/** The child process's entry point. */
-export function averagingChild(nodes: number): AveragingFigures {
-  const bare = process.resourceUsage().maxRSS;
-  let mark = process.cpuUsage();
-  const seconds = () => {
-    const { user, system } = process.cpuUsage(mark);
-    mark = process.cpuUsage();
-    return (user + system) / 1e6;
-  };
+export function averaging(nodes: number): string {
   const simulation = new Kernel({
     seed: 'averaging',
     network: {
@@ -117,25 +91,20 @@ export function averagingChild(nodes: number): AveragingFigures {
     nodeOrder: 'arrival',
   });
   for (let node = 1; node <= nodes; node++) simulation.start(node);
-  const starting = seconds();
   const first = deviation(simulation, nodes);
   // Warm up the JIT, then measure at least four million events and three periods.
-  const warm = PERIOD_TICKS * Math.max(1, Math.ceil(300_000 / nodes));
+  const periodsOf = (exchanges: number) => (IS_QUICK ? 1 : Math.ceil(exchanges / nodes));
+  const warm = PERIOD_TICKS * periodsOf(300_000);
   simulation.advance(warm);
   const before = simulation.net.counts.delivered;
-  seconds();
-  const periods = Math.max(3, Math.ceil(1_500_000 / nodes));
-  simulation.advance(warm + PERIOD_TICKS * periods);
-  const running = seconds();
-  const delivered = simulation.net.counts.delivered - before;
-  const peak = process.resourceUsage().maxRSS;
-  return {
-    eventsPerSecond: (delivered + periods * nodes) / running,
-    bytesPerNode: (peak * 1024) / nodes,
-    ownBytesPerNode: ((peak - bare) * 1024) / nodes,
-    startNsPerNode: (starting * 1e9) / nodes,
-    deviationLeft: deviation(simulation, nodes) / first,
-  };
+  const periods = Math.max(3, periodsOf(1_500_000));
+  const { seconds } = timed(() => {
+    simulation.advance(warm + PERIOD_TICKS * periods);
+  });
+  const count = simulation.net.counts.delivered - before + periods * nodes;
+  const peak = formatNumber(process.resourceUsage().maxRSS / 1024);
+  if (deviation(simulation, nodes) > first / 2) throw new Error('The values did not converge.');
+  return `${(count / seconds / 1e6).toPrecision(2)} M events/s, ${peak} MB`;
 }
 
 /** The mean absolute deviation of the nodes' values. */

@@ -3,9 +3,10 @@
 import { LinearizableCheck } from '../src/analysis/checks/store/linearizable';
 import { Application } from '../src/experiment/application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
-import { inChild } from './child';
+import { timed } from './cpu-time';
+import { IS_QUICK } from './report';
 
-const scenarioText = (keys: string) => `duration: 106s
+const scenarioText = (keys: number) => `duration: ${IS_QUICK ? 2 : 106}s
 cluster: { nodes: 5, preset: production }
 network: { loss: 1%, latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
@@ -18,27 +19,11 @@ workload:
   retries: 0
 `;
 
-export function linearizabilityChild([keys]: readonly string[]): string {
-  const scenario = readYaml('bench.yaml', Buffer.from(scenarioText(keys!))).scenarioFor('1');
+export function linearizability(keys: number): string {
+  const scenario = readYaml('bench.yaml', Buffer.from(scenarioText(keys))).scenarioFor('1');
   const check = new LinearizableCheck(scenario, {});
   new Application(scenario, '1', [check.recorder]).advance();
-  const before = process.resourceUsage();
-  const { verdict } = check.verdict();
-  const after = process.resourceUsage();
-  const micros =
-    after.userCPUTime + after.systemCPUTime - before.userCPUTime - before.systemCPUTime;
-  const operations = check.history.operations();
-  const unknown = operations.filter(({ completedAt }) => completedAt === undefined).length;
-  const memory = `peak ${before.maxRSS >> 10} MB before the check and ${after.maxRSS >> 10} MB after`;
-  return `${verdict}, ${operations.length} operations (${unknown} unknown), ${Math.round(micros / 1000)} ms of CPU time, ${memory}`;
-}
-
-export function printLinearizability(): void {
-  for (const flags of [[], ['--max-old-space-size=160']]) {
-    for (const keys of ['1', '100']) {
-      const what = ['linearizable', `keys: ${keys}`, ...flags].join(', ');
-      const figure = inChild('linearizability', [keys], flags) as string;
-      process.stdout.write(`${what}: ${figure}; target: 2 s and 300 MB\n`);
-    }
-  }
+  const { result, seconds } = timed(() => check.verdict());
+  if (result.verdict !== 'pass') throw new Error(result.reason);
+  return `${seconds.toPrecision(2)} s`;
 }

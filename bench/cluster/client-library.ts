@@ -2,15 +2,12 @@
 
 import { Redis } from 'ioredis';
 import { connect } from '../../src/client';
+import { IS_QUICK, median, printHeader, printRow } from '../report';
 import { Processes } from './processes';
-import { median, printRow } from './report';
 import { HOST, startRingsim } from './systems';
 
-const KEYS = 10_000;
 const VALUE = 'v'.repeat(100);
-const ROUNDS = 7;
-const ROUND_MS = 600;
-const WARM_UP_MS = 5_000;
+const [KEYS, ROUNDS, ROUND_MS, WARM_UP_MS] = IS_QUICK ? [100, 1, 50, 50] : [10_000, 7, 600, 5_000];
 
 interface Contender {
   get(key: string): Promise<string | null | undefined>;
@@ -18,19 +15,16 @@ interface Contender {
 }
 
 interface Load {
-  readonly name: string;
   readonly reads: number;
   readonly callers: number;
 }
 
-const LOADS: Load[] = Object.entries({ get: 1, put: 0, mixed: 0.5 }).flatMap(([name, reads]) =>
-  [1, 16, 64].map((callers) => ({ name: `${name}, ${callers}`, reads, callers })),
-);
+const READ_SHARES = { Reads: 1, Writes: 0 };
+const CALLERS = [1, 16, 64];
 
-/** Returns the operations per second, and the CPU time per operation of the client and all nodes. */
-async function measure(contender: Contender, load: Load, ms: number, nodes: Processes) {
-  const cpuUs = () => nodes.cpuTimeUs() + process.cpuUsage().user + process.cpuUsage().system;
-  const [start, startCpuUs] = [performance.now(), cpuUs()];
+/** Returns the operations per second. */
+async function measure(contender: Contender, load: Load, ms: number): Promise<number> {
+  const start = performance.now();
   let operations = 0;
   const caller = async () => {
     for (; performance.now() - start < ms; operations++) {
@@ -40,45 +34,47 @@ async function measure(contender: Contender, load: Load, ms: number, nodes: Proc
     }
   };
   await Promise.all(Array.from({ length: load.callers }, caller));
-  const rate = (1000 * operations) / (performance.now() - start);
-  return { rate, cpuUs: (cpuUs() - startCpuUs) / operations };
+  return (1000 * operations) / (performance.now() - start);
 }
 
-async function compare(contenders: readonly Contender[], nodes: Processes): Promise<void> {
+/** Returns the first contender's throughput divided by the second's. */
+async function ratio(contenders: readonly Contender[], load: Load): Promise<string> {
+  const ratios: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    const rates: number[] = [];
+    for (const i of round % 2 === 0 ? [0, 1] : [1, 0])
+      rates[i] = await measure(contenders[i]!, load, ROUND_MS);
+    ratios.push(rates[0]! / rates[1]!);
+  }
+  return median(ratios).toFixed(2);
+}
+
+async function compare(contenders: readonly Contender[]): Promise<void> {
   for (let key = 0; key < KEYS; key += 100)
     await Promise.all(
       Array.from({ length: 100 }, (_, i) => contenders[0]!.put(`key${key + i}`, VALUE)),
     );
-  for (const contender of contenders) await measure(contender, LOADS.at(-1)!, WARM_UP_MS, nodes);
-  const columns = ['Load, callers', 'Library, ops/s', 'ioredis, ops/s', 'Ratio', 'CPU, µs/op'];
-  printRow(columns);
-  printRow(columns.map(() => '---'));
-  for (const load of LOADS) {
-    const results = contenders.map(() => new Array<{ rate: number; cpuUs: number }>());
-    for (let round = 0; round < ROUNDS; round++) {
-      for (const i of round % 2 === 0 ? [0, 1] : [1, 0])
-        results[i]!.push(await measure(contenders[i]!, load, ROUND_MS, nodes));
-    }
-    const medians = (figure: 'rate' | 'cpuUs') =>
-      results.map((rounds) =>
-        Math.round(median(rounds.map((one) => one[figure]))).toLocaleString('en-US'),
-      );
-    const ratio = median(results[0]!.map(({ rate }, round) => rate / results[1]![round]!.rate));
-    printRow([load.name, ...medians('rate'), ratio.toFixed(2), medians('cpuUs').join('/')]);
+  for (const contender of contenders)
+    await measure(contender, { reads: 0.5, callers: 64 }, WARM_UP_MS);
+  printHeader(['Concurrent callers', ...CALLERS.map(String)]);
+  for (const [name, reads] of Object.entries(READ_SHARES)) {
+    const row = [name];
+    for (const callers of CALLERS) row.push(await ratio(contenders, { reads, callers }));
+    printRow(row);
   }
 }
 
 async function main(): Promise<void> {
   const nodes = new Processes();
   try {
-    const [port] = await startRingsim(nodes, 'always');
+    const [port] = await startRingsim(nodes);
     const library = await connect(`${HOST}:${port}`);
     const redis = new Redis(port!, HOST);
     const ioredis: Contender = {
       get: (key) => redis.get(key),
       put: (key, value) => redis.set(key, value),
     };
-    await compare([library, ioredis], nodes).finally(() => {
+    await compare([library, ioredis]).finally(() => {
       library.close();
       redis.disconnect();
     });

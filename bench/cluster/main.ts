@@ -1,58 +1,51 @@
 /** `make bench-cluster`: compares real clusters under the same load. docs/internals/benchmarks.md describes the method. */
 
+import { formatNumber, IS_QUICK, median, printHeader, printRow } from '../report';
 import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
-import { median, printRow } from './report';
 import { type Cluster, type System, SYSTEMS } from './systems';
 
-/** QUICK=1 only checks that the benchmark runs. */
 const PLAN =
-  process.env['QUICK'] === '1'
+  IS_QUICK
     ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
     : { rounds: 3, warmUp: '20s', duration: '2.5s' };
 
 const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   SET: { reads: 0 },
   GET: { reads: 1 },
-  mixed: { reads: 0.5 },
   CAS: { reads: 0, write: 'cas' },
   'hot INCR': { reads: 0, write: 'incr' },
 };
 const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
   [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
 );
-const COLUMNS = ['load', 'system', 'ops/s', 'ratio', 'p50', 'p99', 'server CPU', 'driver CPU'];
 
 function throughput({ operations, seconds }: Measurement): number {
   return operations / seconds;
 }
 
-function figures(
-  rounds: readonly Measurement[],
-  etcd: readonly Measurement[] | undefined,
-): string[] {
-  const medianOf = (digits: number, figure: (one: Measurement, round: number) => number) =>
-    median(rounds.map(figure)).toLocaleString('en-US', {
-      minimumFractionDigits: digits,
-      maximumFractionDigits: digits,
-    });
-  const failures = rounds.reduce((sum, one) => sum + one.failures, 0);
+/** Returns a load's row, given the rounds of each system that supports the load. */
+function figures(results: ReadonlyMap<string, readonly Measurement[]>): string[] {
+  const medianOf = (system: string, digits: number, of: (one: Measurement, i: number) => number) =>
+    results.has(system) ? formatNumber(median(results.get(system)!.map(of)), digits) : '–';
+  const rates = SYSTEMS.map(({ name }) => {
+    const failures = (results.get(name) ?? []).reduce((sum, one) => sum + one.failures, 0);
+    return medianOf(name, 0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`);
+  });
+  const both = (digits: number, of: (one: Measurement) => number) =>
+    ['ringsim', 'etcd'].map((system) => medianOf(system, digits, of)).join('/');
+  const ours = results.get('ringsim')!;
   return [
-    medianOf(0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`),
-    etcd === undefined
-      ? ''
-      : medianOf(2, (one, round) => throughput(one) / throughput(etcd[round]!)),
-    medianOf(1, (one) => one.p50Ms),
-    medianOf(1, (one) => one.p99Ms),
-    medianOf(0, (one) => one.serverCpuUs / one.operations),
-    medianOf(0, (one) => one.driverCpuUs / one.operations),
+    ...rates,
+    medianOf('etcd', 2, (one, round) => throughput(ours[round]!) / throughput(one)),
+    both(1, (one) => one.p99Ms),
+    both(0, (one) => one.serverCpuUs / one.operations),
   ];
 }
 
 async function compare(clusters: readonly Cluster[]): Promise<void> {
-  console.log('\nLoad: operation, clients. Ratio: to etcd. Latency: ms. CPU: µs per operation.\n');
-  printRow(COLUMNS);
-  printRow(COLUMNS.map(() => '---'));
+  const systems = SYSTEMS.map(({ name }) => name);
+  printHeader(['Load, clients', ...systems, 'Ratio to etcd', 'p99, ms', 'CPU, µs/op']);
   const order = [...clusters];
   for (const { name, ...load } of WORKLOADS) {
     const isCapable = ({ system }: Cluster) =>
@@ -70,8 +63,7 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
       // work.
       order.reverse();
     }
-    for (const [system, rounds] of results)
-      printRow([name, system, ...figures(rounds, results.get('etcd'))]);
+    printRow([name, ...figures(results)]);
   }
 }
 

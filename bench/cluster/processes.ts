@@ -54,9 +54,11 @@ export class Processes {
     return path;
   }
 
-  start(program: string, args: readonly string[]): void {
+  start(program: string, args: readonly string[]): ChildProcess {
     const cwd = this.directory(String(this.running.length));
-    this.running.push(spawn(program, args, { cwd, stdio: 'ignore' }));
+    const child = spawn(program, args, { cwd, stdio: 'ignore' });
+    this.running.push(child);
+    return child;
   }
 
   /** The total CPU time of all processes in microseconds. Linux only. */

@@ -1,6 +1,5 @@
 /** The systems under comparison. Each runs as several processes on this machine. */
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RespClient } from '../../src/server/client/resp-client';
 import { freePorts, listens, type Processes, until } from './processes';
@@ -26,17 +25,16 @@ export interface Cluster {
 export const HOST = '127.0.0.1';
 const NODES = [0, 1, 2];
 
-export async function startRingsim(processes: Processes, fsync: string): Promise<number[]> {
+export async function startRingsim(processes: Processes, isRecording = false): Promise<number[]> {
   const ports = await freePorts(NODES.length);
-  const config = join(processes.directory('config'), 'cluster.yaml');
-  writeFileSync(config, `cluster: { storage: { kind: log, fsync: ${fsync} } }\n`);
   const program = join(__dirname, 'ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;
     const join = node === 0 ? [] : ['--join', `${HOST}:${ports[0]}`];
     const of = ['--node-id', `node${node + 1}`, '--host', HOST, '--port', String(port)];
-    const data = ['--data-dir', processes.directory(`data ${node}`), '--config', config];
-    processes.start(process.execPath, [program, 'serve', ...of, ...data, ...join]);
+    const data = ['--data-dir', processes.directory(`data ${node}`)];
+    const record = isRecording ? ['--record', processes.directory(`recordings ${node}`)] : [];
+    processes.start(process.execPath, [program, 'serve', ...of, ...data, ...record, ...join]);
     await listens(port);
   }
   const client = await RespClient.connect({ host: HOST, port: ports[0]! });
@@ -79,7 +77,7 @@ async function startRedis(processes: Processes): Promise<number[]> {
 
 /** The main comparison comes first, so that its two systems run back to back in every round. */
 export const SYSTEMS: readonly System[] = [
-  { name: 'ringsim', protocol: 'resp', start: (processes) => startRingsim(processes, 'always') },
+  { name: 'ringsim', protocol: 'resp', start: (processes) => startRingsim(processes) },
   {
     name: 'etcd',
     protocol: 'etcd',
@@ -88,12 +86,12 @@ export const SYSTEMS: readonly System[] = [
     start: startEtcd,
   },
   {
-    name: 'ringsim, no fsync',
+    name: 'ringsim, recording',
     protocol: 'resp',
-    start: (processes) => startRingsim(processes, 'never'),
+    start: (processes) => startRingsim(processes, true),
   },
   {
-    name: 'Redis, WAIT 1',
+    name: 'Redis',
     protocol: 'resp-wait',
     lacks: 'cas',
     needs: { program: 'redis-server', debianPackage: 'redis-server' },

@@ -11,6 +11,7 @@ import type { Browser } from 'playwright-core';
 import { loadScenario } from '../../src/io/load-scenario';
 import { renderViewerHtml } from '../../src/io/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
+import { formatNumber, median, printHeader, printRow } from '../report';
 
 const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];
 const SEED = '1';
@@ -82,10 +83,6 @@ async function framesPerSecond(): Promise<number> {
   return pictures / 3;
 }
 
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
-}
-
 async function main(): Promise<void> {
   if (BROWSER === undefined) {
     console.log('Skipped: no Chromium or Chrome was found on PATH.');
@@ -94,9 +91,7 @@ async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'ringsim-page-'));
   const browser = await startBrowser();
   try {
-    console.log(
-      'scenario                              load slowest seek   longest task     frames',
-    );
+    printHeader(['Scenario', 'Load time', 'Slowest seek', 'Longest stall', 'Frames/s']);
     for (const file of FILES) {
       const path = join(folder, 'page.html');
       writeFileSync(
@@ -106,13 +101,13 @@ async function main(): Promise<void> {
       const measured: Measured[] = [];
       for (let round = 0; round < ROUNDS; round++) measured.push(await measure(browser, path));
       const of = (figure: (one: Measured) => number) => Math.round(median(measured.map(figure)));
-      const columns = [
-        `${of(({ opening }) => opening)} ms`.padStart(9),
-        `${of(({ moment }) => moment)} ms`.padStart(13),
-        `${of(({ standstill }) => standstill) || 'under 50'} ms`.padStart(15),
-        `${of(({ pictures }) => pictures)}/s`.padStart(11),
-      ];
-      console.log(`${file.padEnd(33)}${columns.join('')}`);
+      printRow([
+        `\`${file}\``,
+        `${formatNumber(of(({ opening }) => opening) / 1000, 1)} s`,
+        `${of(({ moment }) => moment)} ms`,
+        `${of(({ standstill }) => standstill) || 'Under 50'} ms`,
+        String(of(({ pictures }) => pictures)),
+      ]);
     }
   } finally {
     await browser.close();

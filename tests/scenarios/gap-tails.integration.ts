@@ -4,9 +4,9 @@
  * the design loss rate.
  */
 
-import { gapCounts, tailBound, tailShare } from '../../bench/gap-tails';
 import { DESIGN_LOSS } from '../../src/node/membership/heartbeat/fan-out';
 import { scaledTrials } from '../support/trials';
+import { gapCounts, tailBound, tailShare } from './gap-tails';
 
 /** The minimum number of samples for a gap length to be checked. */
 const ENOUGH = 100;

@@ -1,5 +1,5 @@
 /**
- * Runs ten searches from different starting seeds and prints their median cost. It is bundled as a
+ * Runs several searches from different starting seeds and prints their median cost. It is bundled as a
  * separate program, so that a bug can be planted in its copy of the node code.
  */
 
@@ -16,7 +16,7 @@ import { compileModule } from '../../../src/io/compile-module';
 import { evaluateModule } from '../../../src/page/compiled-module';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 
-const SEARCHES = 10;
+const SEARCHES = Number(process.env['SEARCHES'] ?? 10);
 const SEEDS_MAX = 1_000;
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */
@@ -62,7 +62,7 @@ const searches = Array.from({ length: SEARCHES }, (_, i): Search => {
 
 /** The upper median. */
 function median(of: 'seeds' | 'cpuSeconds'): number {
-  return searches.map((search) => search[of]).sort((a, b) => a - b)[SEARCHES / 2]!;
+  return searches.map((search) => search[of]).sort((a, b) => a - b)[SEARCHES >> 1]!;
 }
 
 /** A search that has passed both medians cannot change them, so it can stop. */

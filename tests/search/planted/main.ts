@@ -1,6 +1,7 @@
 /**
  * `make search-planted`: plants each bug in the node code in turn and measures how quickly a search
- * finds it. Set `BUG=raft` to run only the bugs whose names start with that text.
+ * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
+ * `SEARCHES=1` to run one search per bug instead of ten.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -69,16 +70,26 @@ async function main(): Promise<void> {
     return;
   }
   const which = bugs.length === 1 ? '1 planted bug' : `${bugs.length} planted bugs`;
-  console.log(`${which}, median of ten searches each\n`);
+  console.log(`${which}, median cost of a search\n`);
   printRow('bug', 'seeds', 'CPU s', ['found by']);
-  let missed = 0;
+  const found: { seeds: number; cpuSeconds: number }[] = [];
   for (const bug of bugs) {
     const { isFound, seeds, cpuSeconds, checks, explanationFaults } = await searchesFor(bug);
-    if (!isFound) missed++;
+    if (isFound) found.push({ seeds, cpuSeconds });
     printRow(bug.name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
     for (const fault of explanationFaults) console.log(`  Bad explanation of ${fault}`);
     if (explanationFaults.length > 0) process.exitCode = 1;
   }
+  const range = (of: 'seeds' | 'cpuSeconds', digits: number) => {
+    const values = found.map((result) => result[of]);
+    return `${Math.min(...values).toFixed(digits)} to ${Math.max(...values).toFixed(digits)}`;
+  };
+  if (found.length > 1) {
+    console.log('\n| Bugs found | Seeds per bug | CPU time per bug |\n|---|---|---|');
+    const cells = [`${found.length} of ${bugs.length}`, range('seeds', 0), range('cpuSeconds', 1)];
+    console.log(`| ${cells.join(' | ')} s |`);
+  }
+  const missed = bugs.length - found.length;
   console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
   if (missed > 0) process.exitCode = 1;
 }

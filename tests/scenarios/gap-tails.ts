@@ -3,9 +3,9 @@
  * fan-out is derived.
  */
 
-import { Application } from '../src/experiment/application';
-import { fanOutFor, spreadPeriods, reachExponent } from '../src/node/membership/heartbeat/fan-out';
-import { readConf } from '../src/scenario/formats/conf/read';
+import { Application } from '../../src/experiment/application';
+import { fanOutFor, spreadPeriods, reachExponent } from '../../src/node/membership/heartbeat/fan-out';
+import { readConf } from '../../src/scenario/formats/conf/read';
 
 interface MemberRow {
   readonly heartbeat: number;
@@ -58,25 +58,4 @@ export function tailBound(
 ): number {
   const fanOut = fanOutFor(nodes, failTicks, removeTicks);
   return Math.exp(-reachExponent(nodes, fanOut) * Math.max(0, gap - spreadPeriods(nodes, fanOut)));
-}
-
-/** Prints the measured fraction and the bound for each gap length. */
-export function printGapTails(): void {
-  const sizes = [
-    { nodes: 10, seeds: 200, ticks: 500 },
-    { nodes: 100, seeds: 4, ticks: 300 },
-    { nodes: 1000, seeds: 1, ticks: 20 },
-  ];
-  for (const { nodes, seeds, ticks } of sizes) {
-    const counts = gapCounts(nodes, 0.1, seeds, ticks);
-    const fanOut = fanOutFor(nodes, 5, 20);
-    process.stdout.write(
-      `heartbeat gaps, ${nodes} nodes, fan-out ${fanOut}, 10 % loss (measured, bound):\n`,
-    );
-    for (let gap = 4; tailShare(counts, gap) > 0; gap++) {
-      const share = tailShare(counts, gap).toExponential(1);
-      const bound = tailBound(nodes, 5, 20, gap).toExponential(1);
-      process.stdout.write(`    ${gap} ticks or more: ${share}, ${bound}\n`);
-    }
-  }
 }
