@@ -5,10 +5,9 @@ import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
 import { type Cluster, type System, SYSTEMS } from './systems';
 
-const PLAN =
-  IS_QUICK
-    ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
-    : { rounds: 3, warmUp: '20s', duration: '2.5s' };
+const PLAN = IS_QUICK
+  ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
+  : { rounds: 3, warmUp: '20s', duration: '2.5s' };
 
 const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   SET: { reads: 0 },

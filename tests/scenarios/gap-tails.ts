@@ -4,7 +4,11 @@
  */
 
 import { Application } from '../../src/experiment/application';
-import { fanOutFor, spreadPeriods, reachExponent } from '../../src/node/membership/heartbeat/fan-out';
+import {
+  fanOutFor,
+  spreadPeriods,
+  reachExponent,
+} from '../../src/node/membership/heartbeat/fan-out';
 import { readConf } from '../../src/scenario/formats/conf/read';
 
 interface MemberRow {

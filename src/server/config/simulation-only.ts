@@ -19,7 +19,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ['cluster.later', FIXED_NODE_LIST],
   [
     'cluster.coordinator',
-    'this setting applies only to simulations; in a real cluster, the node that receives a request is its coordinator',
+    'this setting applies only to simulations; a real cluster chooses the coordinator of each request, so remove it',
   ],
   ['cluster.order', 'this setting applies only to simulations; remove it'],
   [
