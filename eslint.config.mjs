@@ -117,6 +117,7 @@ export default tseslint.config(
       'src/server/**',
       'src/jest/**',
       'src/page/**',
+      'src/lua/binary.ts',
       'src/simulation/leak-guard.ts',
     ],
     rules: deterministic,

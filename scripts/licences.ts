@@ -28,6 +28,10 @@ for (const folder of [...folders].sort()) {
     folder.replace(/^.*node_modules\//, ''),
   ]);
 }
+// The vendored Lua engine is not an input of any bundle.
+const LUA = 'vendor/lua-redis-wasm';
+const notices = readFileSync(join(LUA, 'NOTICES'), 'utf8').trim();
+libraries.set(`${licenceIn(LUA)}\n\n${notices}`, ['lua-redis-wasm']);
 const texts = Array.from(libraries, ([licence, names]) => `${names.join(', ')}\n\n${licence}\n`);
 writeFileSync('dist/licences.txt', texts.join(`\n${'-'.repeat(72)}\n\n`));
 

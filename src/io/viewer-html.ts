@@ -9,6 +9,7 @@ import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { HistoryWindow } from '../recording/merge/window';
+import { readLuaBinary } from '../lua/binary';
 import { compileModule } from './compile-module';
 
 export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
@@ -70,7 +71,7 @@ function renderPage(name: string, data: Readonly<Record<string, unknown>>, edito
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
-    simulator: embedWorker('simulator'),
+    simulator: embedWorker('simulator', luaDefinition()),
     data: Object.entries(data)
       .map(([id, value]) => embedText(id, scriptSafeJson(value)))
       .join('\n'),
@@ -89,8 +90,13 @@ function embedText(id: string, text: string): string {
 }
 
 /** Embeds the script of a web worker. The workers are most of the page, so they are compressed. */
-function embedWorker(name: string): string {
-  return embedText(name, gzipSync(readViewerAsset(`${name}.js`)).toString('base64'));
+function embedWorker(name: string, prefix = ''): string {
+  return embedText(name, gzipSync(prefix + readViewerAsset(`${name}.js`)).toString('base64'));
+}
+
+/** The statement that gives the simulator's worker the Lua engine. */
+function luaDefinition(): string {
+  return `"use strict";const RINGSIM_LUA="${Buffer.from(readLuaBinary()).toString('base64')}";`;
 }
 
 /** A Content Security Policy that blocks injected scripts and all network requests. */
@@ -101,6 +107,7 @@ function contentSecurityPolicy(style: string, page: string): string {
     // The playground's editor injects style elements with this nonce.
     `style-src ${hashOf(style)} 'nonce-editor'`,
     // The simulator generates code for message fields at run time, which needs 'unsafe-eval'.
+    // That also allows the Lua engine's WebAssembly.
     `script-src ${hashOf(page)} blob: 'unsafe-eval'`,
     `worker-src blob:`,
   ].join('; ');

@@ -74,6 +74,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'templates/store/scenario.yaml',
     'templates/store/store.test.ts',
     'templates/store/store.ts',
+    'vendor/lua-redis-wasm/redis_lua.wasm',
     'testcases/histories/stale-read.edn',
   ]);
   expect(project.packed).toContain('types/index.d.ts');

@@ -1,0 +1,111 @@
+/** Runs Redis scripts in Lua 5.1. The engine is loaded by the first script of a thread. */
+
+import { sha1Hex } from '../node/base/sha1';
+import type { LuaEngine, Script, ScriptCall } from '../node/host/lua';
+import { readLuaBinary } from './binary';
+import { GLOBALS, type State, TYPE } from './c-api';
+import { errorReply, ReplyEncoder, untilNul } from './conversions';
+import { LimitError } from './limits';
+import { RedisLibrary } from './redis-library';
+import { VirtualMachine } from './virtual-machine';
+
+/** The stack indexes of the error handler, and of the script and then its result. */
+const [HANDLER, RESULT] = [1, 2];
+
+class Interpreter {
+  readonly vm = new VirtualMachine(readLuaBinary());
+  private readonly library = new RedisLibrary(this.vm);
+  /** Where the running script raised its uncaught error. */
+  private errorLocation = '';
+
+  constructor() {
+    const { vm } = this;
+    vm.api.lua_enablereadonlytable(vm.main, GLOBALS, 0);
+    this.library.install();
+    vm.pushFunction(vm.main, (L) => this.locateError(L));
+    vm.takeSnapshot();
+  }
+
+  /** Pushes the compiled script, or returns an error reply. */
+  compile(source: string): string | undefined {
+    const { vm } = this;
+    if (vm.compile(source.replace(/^#![^\n]*/, ''), '@user_script')) return undefined;
+    const message = untilNul(vm.toString(vm.main, -1));
+    return errorReply(`ERR Error compiling script (new function): ${message}`);
+  }
+
+  run({ source, keys, args, protocol }: Script, call: ScriptCall): string {
+    const { vm, library } = this;
+    const { api, main: L } = vm;
+    this.defineArray('KEYS', keys);
+    this.defineArray('ARGV', args);
+    api.lua_enablereadonlytable(L, GLOBALS, 1);
+    const invalid = this.compile(source);
+    if (invalid !== undefined) return invalid;
+
+    library.call = call;
+    library.protocol = 2;
+    this.errorLocation = '';
+    const isOk = api.lua_pcall(L, 0, HANDLER) === 0;
+    api.lua_settop(L, RESULT);
+    if (isOk) return new ReplyEncoder(vm, protocol, library.hasBooleans).encode(RESULT);
+    return errorReply(`${this.errorMessage()} script: ${sha1Hex(source)}${this.errorLocation}`);
+  }
+
+  private defineArray(name: string, items: readonly string[]): void {
+    const { vm } = this;
+    vm.api.lua_createtable(vm.main, 0, 0);
+    items.forEach((item, index) => {
+      vm.pushString(vm.main, item);
+      vm.api.lua_rawseti(vm.main, -2, index + 1);
+    });
+    vm.setField(vm.main, name, GLOBALS);
+  }
+
+  /** The error handler. It runs before the stack unwinds, and leaves the error unchanged. */
+  private locateError(L: State): number {
+    const raiser = this.vm.frame(L, 1);
+    const frame = raiser?.isLua === false ? this.vm.frame(L, 2) : raiser;
+    if (frame !== undefined) this.errorLocation = `, on ${frame.source}:${frame.line}.`;
+    return 1;
+  }
+
+  private errorMessage(): string {
+    const { vm } = this;
+    const { api, main: L } = vm;
+    if (api.lua_type(L, RESULT) === TYPE.table) {
+      const type = vm.getField(L, 'err');
+      const hasMessage = type === TYPE.string || type === TYPE.number;
+      return hasMessage ? untilNul(vm.toString(L, -1)) : 'ERR unknown error';
+    }
+    vm.getField(L, 'tostring', GLOBALS);
+    api.lua_insert(L, RESULT);
+    api.lua_call(L, 1, 1);
+    return `ERR ${untilNul(vm.toString(L, -1))}`;
+  }
+}
+
+/** All runs of a thread share one interpreter, which keeps nothing from one script to the next. */
+const shared: { interpreter?: Interpreter } = {};
+
+function isolate<T>(use: (interpreter: Interpreter) => T): T | LimitError {
+  const interpreter = (shared.interpreter ??= new Interpreter());
+  try {
+    return interpreter.vm.isolate(() => use(interpreter));
+  } catch (error) {
+    if (error instanceof LimitError) return error;
+    throw error;
+  }
+}
+
+export const luaEngine: LuaEngine = {
+  run(script, call) {
+    const result = isolate((interpreter) => interpreter.run(script, call));
+    if (typeof result === 'string') return { reply: result, aborted: false };
+    return { reply: errorReply(`ERR ${result.message}`), aborted: true };
+  },
+  check(source) {
+    const result = isolate((interpreter) => interpreter.compile(source));
+    return result instanceof LimitError ? errorReply(`ERR ${result.message}`) : result;
+  },
+};

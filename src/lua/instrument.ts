@@ -1,0 +1,197 @@
+/**
+ * Rewrites a WebAssembly module so that it traps when it runs out of fuel or stack. Limits inside
+ * the module also cover C code, such as pattern matching, and do not depend on the machine's speed.
+ * Decodes only the instructions of WebAssembly 1.0 and its conversion and bulk memory extensions.
+ */
+
+export interface Instrumentation {
+  /** The module's heap ends at this page, because `memory.size` returns it. */
+  readonly heapPages: number;
+  /** The lowest address that the C stack may reach. */
+  readonly stackLimit: number;
+  /** Functions to export, by their index. */
+  readonly functions: Readonly<Record<string, number>>;
+}
+
+/** Each call also takes this much C stack, which bounds the depth of the native stack. */
+const CALL_BYTES = 512;
+
+/** Globals. The module has two, and the first is its stack pointer. The others are added. */
+const [STACK, FUEL, LOWEST_STACK, LENGTH, FLOAT] = [0, 2, 3, 4, 5];
+const [GLOBAL_SECTION, EXPORT_SECTION, CODE_SECTION] = [6, 7, 10];
+const [UNREACHABLE, BLOCK, LOOP, IF, END, BR_TABLE] = [0x00, 0x02, 0x03, 0x04, 0x0b, 0x0e];
+const [CALL, CALL_INDIRECT, SELECT, GET, SET, MEMORY_SIZE] = [0x10, 0x11, 0x1b, 0x23, 0x24, 0x3f];
+const [I32_CONST, F32_CONST, F64_CONST, LESS, F64_NE] = [0x41, 0x43, 0x44, 0x48, 0x62];
+const [ADD, SUBTRACT, SHIFT_RIGHT, DROP] = [0x6a, 0x6b, 0x76, 0x1a];
+const [F64_SQRT, F64_MUL, F64_DIV] = [0x9f, 0xa2, 0xa3];
+const [EXTENDED, MEMORY_COPY, MEMORY_FILL, VOID, I32, F64] = [0xfc, 10, 11, 0x40, 0x7f, 0x7c];
+const [BR, BR_IF] = [0x0c, 0x0d];
+const WITH_ONE_OPERAND = new Set([BLOCK, LOOP, IF, BR, BR_IF, CALL]);
+
+class Reader {
+  at = 0;
+  constructor(readonly bytes: Uint8Array) {}
+
+  get isDone(): boolean {
+    return this.at >= this.bytes.length;
+  }
+
+  /** Reads an unsigned LEB128 number, or skips a signed one. */
+  number(): number {
+    for (let value = 0, shift = 0; ; shift += 7) {
+      const byte = this.bytes[this.at++]!;
+      value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+  }
+
+  /** Reads a block that is prefixed with its length. */
+  block(): Reader {
+    const length = this.number();
+    return new Reader(this.bytes.subarray(this.at, (this.at += length)));
+  }
+
+  /** Reads an instruction and returns its opcode. */
+  instruction(): number {
+    const opcode = this.bytes[this.at++]!;
+    let operands = 0;
+    if (opcode === F32_CONST) this.at += 4;
+    else if (opcode === F64_CONST) this.at += 8;
+    else if (opcode === BR_TABLE) operands = this.number() + 1;
+    else if (opcode === EXTENDED) {
+      const extension = this.number();
+      operands = extension === MEMORY_COPY ? 2 : Number(extension === MEMORY_FILL);
+    } else if (opcode === CALL_INDIRECT || (opcode >= 0x28 && opcode < MEMORY_SIZE)) operands = 2;
+    else if (opcode >= 0x20) operands = Number(opcode < F32_CONST);
+    else operands = Number(WITH_ONE_OPERAND.has(opcode));
+    while (operands-- > 0) this.number();
+    return opcode;
+  }
+}
+
+class Writer {
+  readonly bytes: Uint8Array;
+  at = 0;
+  constructor(capacity: number) {
+    this.bytes = new Uint8Array(capacity);
+  }
+
+  write(bytes: ArrayLike<number>): void {
+    this.bytes.set(bytes, this.at);
+    this.at += bytes.length;
+  }
+
+  /** Prefixes what `fill` writes with its length, as a LEB128 number of three bytes. */
+  block(fill: () => void): void {
+    const start = (this.at += 3);
+    fill();
+    const length = this.at - start;
+    this.bytes.set([length | 0x80, (length >>> 7) | 0x80, length >>> 14], start - 3);
+  }
+}
+
+/** Encodes a non-negative number in LEB128. The result is valid as signed and as unsigned. */
+function leb(value: number): number[] {
+  return value < 0x40 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
+}
+
+function sized(bytes: readonly number[]): number[] {
+  return leb(bytes.length).concat(bytes);
+}
+
+const name = (text: string) => sized(Array.from(text, (letter) => letter.charCodeAt(0)));
+const constant = (value: number) => [I32_CONST, ...leb(value)];
+const update = (global: number, operation: number, operand: readonly number[]) => {
+  return [GET, global, ...operand, operation, SET, global];
+};
+const ifBelow = (global: number, bound: readonly number[], then: readonly number[]) => {
+  return [GET, global, ...bound, LESS, IF, VOID, ...then, END];
+};
+
+/** Returns the rewritten module. It also exports the globals `fuel`, `stack` and `lowestStack`. */
+export function instrument(binary: Uint8Array, options: Instrumentation): Uint8Array {
+  const globals = [I32, I32, I32].map((type) => [type, 1, ...constant(0), END]);
+  globals.push([F64, 1, F64_CONST, 0, 0, 0, 0, 0, 0, 0, 0, END]);
+  const exportsOf = (kind: number, indexes: Readonly<Record<string, number>>) =>
+    Object.entries(indexes).map(([key, index]) => [...name(key), kind, ...leb(index)]);
+  const exported = [
+    ...exportsOf(0, options.functions),
+    ...exportsOf(3, { fuel: FUEL, stack: STACK, lowestStack: LOWEST_STACK }),
+  ];
+
+  const output = new Writer(4 * binary.length);
+  output.write(binary.subarray(0, 8));
+  for (const module = new Reader(binary.subarray(8)); !module.isDone;) {
+    const id = module.number();
+    const section = module.block();
+    const added = id === GLOBAL_SECTION ? globals : id === EXPORT_SECTION ? exported : [];
+    output.write([id]);
+    output.block(() => {
+      // Each of this module's sections starts with the number of its entries.
+      output.write(leb(section.number() + added.length));
+      if (id === CODE_SECTION) instrumentCode(section, output, options);
+      else output.write(section.bytes.subarray(section.at));
+      output.write(added.flat());
+    });
+  }
+  return output.bytes.subarray(0, output.at);
+}
+
+function instrumentCode(section: Reader, output: Writer, options: Instrumentation): void {
+  const { heapPages, stackLimit } = options;
+  const step = [
+    ...update(FUEL, SUBTRACT, constant(1)),
+    ...ifBelow(FUEL, constant(0), [UNREACHABLE]),
+  ];
+  const checkStack = ifBelow(
+    STACK,
+    [GET, LOWEST_STACK],
+    [GET, STACK, SET, LOWEST_STACK, ...ifBelow(STACK, constant(stackLimit), [UNREACHABLE])],
+  );
+  const enter = update(STACK, SUBTRACT, constant(CALL_BYTES));
+  const leave = update(STACK, ADD, constant(CALL_BYTES));
+  const perSixteenBytes = [GET, LENGTH, ...constant(4), SHIFT_RIGHT];
+  const chargeCopy = [SET, LENGTH, ...update(FUEL, SUBTRACT, perSixteenBytes), GET, LENGTH];
+  // The sign of a computed NaN depends on the processor, and scripts can print it.
+  const negativeNaN = [F64_CONST, 0, 0, 0, 0, 0, 0, 0xf8, 0xff];
+  const fixNaN = [SET, FLOAT, ...negativeNaN, GET, FLOAT, GET, FLOAT, GET, FLOAT, F64_NE, SELECT];
+  // These take up to a hundred cycles if an operand is subnormal.
+  const multiply = [...fixNaN, ...update(FUEL, SUBTRACT, constant(8))];
+
+  const rewrite = (body: Reader) => {
+    let copied = 0;
+    const insert = (at: number, code: readonly number[]) => {
+      output.write(body.bytes.subarray(copied, at));
+      output.write(code);
+      copied = at;
+    };
+    for (let locals = 2 * body.number(); locals > 0; locals--) body.number();
+    insert(body.at, [...step, ...checkStack]);
+    while (!body.isDone) {
+      const start = body.at;
+      const opcode = body.instruction();
+      if (opcode === CALL || opcode === CALL_INDIRECT) {
+        insert(start, enter);
+        insert(body.at, leave);
+      } else if (opcode === LOOP) insert(body.at, step);
+      else if (opcode === F64_MUL || opcode === F64_DIV) insert(body.at, multiply);
+      else if (opcode >= F64_SQRT && opcode < F64_MUL) insert(body.at, fixNaN);
+      else if (opcode === MEMORY_SIZE) insert(body.at, [DROP, ...constant(heapPages)]);
+      else if (opcode === EXTENDED && body.bytes[start + 1]! >= MEMORY_COPY)
+        insert(start, chargeCopy);
+    }
+    insert(body.at, []);
+  };
+  while (!section.isDone)
+    output.block(() => {
+      rewrite(section.block());
+    });
+}
+
+/** Returns a module that exports its import `host.call`, so that a table can hold the function. */
+export function forwardingModule(): Uint8Array {
+  const types = [1, ...sized([1, 0x60, 1, I32, 1, I32])];
+  const imports = [2, ...sized([1, ...name('host'), ...name('call'), 0, 0])];
+  const exported = [EXPORT_SECTION, ...sized([1, ...name('call'), 0, 0])];
+  return Uint8Array.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...types, ...imports, ...exported]);
+}
