@@ -48,7 +48,7 @@ export interface NodeStatus {
 
 export interface NodeOptions extends Pick<
   StoreDependencies,
-  'isConnected' | 'isCurrent' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
+  'isConnected' | 'isCurrent' | 'hasOldPeer' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
 > {
   readonly membership: MembershipOptions;
   /**
@@ -142,6 +142,7 @@ export class Node implements Program {
         isUp,
         isConnected: options.isConnected,
         isCurrent: options.isCurrent,
+        hasOldPeer: options.hasOldPeer,
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,

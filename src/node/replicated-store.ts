@@ -81,6 +81,7 @@ export class ReplicatedStore {
       isReachable,
       isStopping: (node) => dependencies.isStopping?.(node) ?? false,
       isCurrent: (node) => node === host.self || (dependencies.isCurrent?.(node) ?? true),
+      hasOldPeer: () => dependencies.hasOldPeer?.() ?? false,
       roundTime: new RoundTime(host, options.operationTimeoutTicks),
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
@@ -148,6 +149,7 @@ const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | D
   keyCommand: ({ linearizable }, from, command) =>
     linearizable?.coordinator.onCommand(from, command),
   keyCancel: ({ linearizable }, _, cancel) => linearizable?.coordinator.onCancel(cancel),
+  keyBusy: ({ forwarder }, from) => forwarder.onBusy(from),
   keyResponse: ({ linearizable }, from, response) => linearizable?.onResponse(from, response),
   keyPrepare: ({ linearizable }, from, prepare) =>
     linearizable?.coordinator.acceptor.onPrepare(from, prepare),

@@ -30,6 +30,7 @@ import {
   success,
   withUncertainty,
 } from '../requests/command';
+import { isProgram } from '../data/program';
 import { isSameVersion, type Version } from '../data/record';
 import {
   cancellationOf,
@@ -39,6 +40,7 @@ import {
   type ClientScan,
   type ClientStep,
   type NodeReplyMessage,
+  PROGRAM_MARK,
   stepResult,
   type StepResult,
 } from '../messages/client-messages';
@@ -314,7 +316,7 @@ export class ClusterClient {
         request,
         operation,
         key,
-        ttlTicks,
+        ttlTicks: isProgram(change) ? PROGRAM_MARK : ttlTicks,
         expiresAt,
         context,
       });
@@ -350,6 +352,10 @@ export class ClusterClient {
     if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
       const { change } = call.call as Command;
+      if (isProgram(change) && reply.number !== PROGRAM_MARK) {
+        this.end(call, failedStep('upgrade pending', false));
+        return;
+      }
       const value = operation === 'put' ? change.operand : '';
       const kind = 'clientCommit';
       this.begin(call, {

@@ -85,6 +85,7 @@ export class ActiveNode {
       isStopping: (each) =>
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
       isCurrent: (peer) => peers.isCurrent(peer),
+      hasOldPeer: () => peers.hasOldPeer,
       isAtomicEnabled: () => identityStore.isAtomic,
       markUsed:
         identity.isNew === true
@@ -271,6 +272,7 @@ export class ActiveNode {
       wallNow: host.wallNow.bind(host),
       setTimer: host.setTimer.bind(host),
       cancel: host.cancel.bind(host),
+      runProgram: (input) => host.runProgram!(input),
       abort: host.abort.bind(host),
       reboot: () => host.restart(),
       send: (to, message) => {

@@ -64,6 +64,13 @@ export class PeerTable {
     return (this.links.get(number)?.protocol ?? 0) >= PROTOCOL;
   }
 
+  /** A peer that has been down since this node started does not count, because it may stay down. */
+  get hasOldPeer(): boolean {
+    for (const [number, { protocol }] of this.links)
+      if (protocol < PROTOCOL && this.records.get(number)?.hasLeft !== true) return true;
+    return false;
+  }
+
   /** The conditions that a peer last reported in its current session. */
   conditionsOf(number: Address): readonly NodeCondition[] {
     return this.links.get(number)?.conditions ?? [];

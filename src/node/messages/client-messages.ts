@@ -259,6 +259,12 @@ export function cancellationOf({ cluster, client, request, key }: ClientCommit):
   };
 }
 
+/**
+ * The `ttlTicks` of the prepare for a program. A node that can decode programs repeats it in the
+ * `number` of its reply, whereas earlier releases ignore the TTL of a change.
+ */
+export const PROGRAM_MARK = 1;
+
 export function isCancellation({ ttlTicks, expiresAt }: ClientPrepare): boolean {
   return ttlTicks === 0 && expiresAt === 1;
 }

@@ -412,7 +412,7 @@ export const REASONS: readonly Reason[] = [
   'not atomic',
   'mismatch',
   'not an integer',
-  // Earlier releases cannot decode these, so they are never sent to a peer or a library client.
+  // Earlier releases cannot decode these, so a peer or a library client gets them only for a program.
   'overloaded',
   'canceled',
 ];

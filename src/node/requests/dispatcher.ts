@@ -1,6 +1,7 @@
 /** The entry point of the request path, and the only place that chooses a command's engine. */
 
 import { type Address, isClient } from '../base/address';
+import { isProgram } from '../data/program';
 import { isAtomicOperation, type Operation } from '../messages/store-messages';
 import { Attempts, requestIdOf } from './attempts';
 import { type Command, type Done, failure, isExternal } from './command';
@@ -73,8 +74,10 @@ export class Dispatcher {
 
   /** Returns undefined if the command needs consensus, and the cluster does not offer it. */
   private engineFor(command: Command): Engine | undefined {
-    const { operation, context } = command;
+    const { operation, change, context } = command;
     const { eventual, linearizable } = this.engines;
+    if (isProgram(change))
+      return this.context.store.isAtomic && !this.context.hasOldPeer() ? linearizable : undefined;
     if (context !== undefined || isExternal(command)) return eventual;
     if (this.context.store.isAtomic) return linearizable;
     return operation === 'change' || isAtomicOperation(operation) ? undefined : eventual;

@@ -6,6 +6,7 @@
 
 import type { Address } from '../base/address';
 import type { Message } from '../base/message';
+import { isProgram } from '../data/program';
 import type { Version } from '../data/record';
 import { RequestMap } from '../messages/request-map';
 import type { Reason, RequestId } from '../messages/store-messages';
@@ -44,6 +45,8 @@ interface Pending {
   /** Undefined during the backoff that follows a rejection. */
   coordinator: Address | undefined;
   sentAt: number;
+  /** When the attempt was sent, or when its coordinator last reported that it is busy. */
+  heardAt: number;
   /** The coordinators that have received the attempt and have not answered. */
   unanswered: Address[];
   /** Whether the attempt has been sent before, by this node or by its client. */
@@ -89,6 +92,7 @@ export class Forwarder {
       message,
       coordinator: undefined,
       sentAt: 0,
+      heardAt: 0,
       unanswered: [],
       isRetry,
       rejections: 0,
@@ -139,6 +143,11 @@ export class Forwarder {
     for (const pending of this.pending) if (pending.command === command) this.withdraw(pending);
   }
 
+  onBusy(peer: Address): void {
+    const now = this.context.host.monotonicNow();
+    for (const pending of this.pending) if (pending.coordinator === peer) pending.heardAt = now;
+  }
+
   onDisconnected(peer: Address): void {
     for (const pending of [...this.pending])
       if (pending.coordinator === peer) this.failOver(pending, peer);
@@ -163,9 +172,9 @@ export class Forwarder {
     if (this.pending.size > 0) this.scheduleSweep();
   }
 
-  private isOverdue({ sentAt }: Pending, coordinator: Address): boolean {
+  private isOverdue({ heardAt }: Pending, coordinator: Address): boolean {
     const { context } = this;
-    const silence = context.host.monotonicNow() - sentAt;
+    const silence = context.host.monotonicNow() - heardAt;
     if (silence < FAILOVER_SWEEPS * context.sweepTicks) return false;
     // A second coordinator would only interrupt the rounds of one that is slow.
     return (
@@ -179,14 +188,15 @@ export class Forwarder {
     this.context.after(this.context.sweepTicks, this.sweep.bind(this));
   }
 
-  private coordinatorsOf({ command: { operation, key }, route }: Pending): Address[] {
+  private coordinatorsOf({ command: { operation, key, change }, route }: Pending): Address[] {
     const { context } = this;
     const { self } = context.host;
     if (operation === 'read' && route.readsLocally) return [self];
     const nodes = context
       .ring()
       .preferenceList(key, context.options.replicas)
-      .map(({ address }) => address);
+      .map(({ address }) => address)
+      .filter((node) => !isProgram(change) || context.isCurrent(node));
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter((node) => context.isReachable(node));
     const staying = reachable.filter((node) => !context.isStopping(node));
@@ -217,6 +227,7 @@ export class Forwarder {
     pending.coordinator = coordinator;
     pending.unanswered.push(coordinator);
     pending.sentAt = host.monotonicNow();
+    pending.heardAt = pending.sentAt;
     this.byId.set(route.idOf(message), pending);
     const ticks = Math.max(0, pending.endsAt - pending.sentAt);
     const timed = this.context.isCurrent(coordinator)

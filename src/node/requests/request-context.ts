@@ -26,6 +26,8 @@ export interface RequestContext extends ClusterView {
   isStopping(node: Address): boolean;
   /** Whether a node understands the message fields that release 0.3 lacks. */
   isCurrent(node: Address): boolean;
+  /** Whether some peer is known to run release 0.3 or an earlier one. */
+  hasOldPeer(): boolean;
   readonly roundTime: RoundTime;
   /** Whether the node has yet to complete its first clock offset check against its peers. */
   isCheckingClock(): boolean;

@@ -25,6 +25,8 @@ export interface StoreDependencies {
   readonly isStopping?: ((node: Address) => boolean) | undefined;
   /** See `RequestContext.isCurrent`; true by default. */
   readonly isCurrent?: ((node: Address) => boolean) | undefined;
+  /** See `RequestContext.hasOldPeer`; false by default. */
+  readonly hasOldPeer?: (() => boolean) | undefined;
   /** Whether all nodes are known to support atomic operations; true by default. */
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */

@@ -31,6 +31,7 @@ import {
   type ClientStep,
   isCancellation,
   type NodeReplyMessage,
+  PROGRAM_MARK,
   stepResult,
   type StepResult,
 } from '../../messages/client-messages';
@@ -152,8 +153,12 @@ export class ClientService {
     }
     // A change reads the key when it is applied, so it needs only a unique version.
     if (operation === 'change') {
-      if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
-      else done(stepResult('ok', '', { version: stampFor(this.context, key) }));
+      const number = step.ttlTicks === PROGRAM_MARK ? PROGRAM_MARK : 0;
+      // The client would send the commit to any replica.
+      if (number === PROGRAM_MARK && this.context.hasOldPeer())
+        done(stepResult('failed', 'upgrade pending'));
+      else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
+      else done(stepResult('ok', '', { version: stampFor(this.context, key), number }));
       return;
     }
     const read = { ...readCommand(key), options: operationOptions({ quorum }) };

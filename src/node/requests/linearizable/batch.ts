@@ -4,7 +4,7 @@
  * with evidence that it has not taken effect.
  */
 
-import { applyChange, type Entry } from '../../data/apply-change';
+import { type AppliedChange, applyChange, type Entry } from '../../data/apply-change';
 import {
   covers,
   isAlive,
@@ -14,12 +14,15 @@ import {
   tombstone,
   type Version,
 } from '../../data/record';
-import { APPLIED, failure, type Result, success } from '../command';
+import { isProgram } from '../../data/program';
+import { APPLIED, failure, NOT_FOUND, type Result, success } from '../command';
 import { tokenOf } from './ballot';
 import type { KeyState } from './key-state';
 import type { CommandEffect, KeyCommand, KeyPromise, KnownRequest, Receipt } from './messages';
 import { bytesOfResult, nameOf } from './receipts';
 import type { ChangeResult } from '../../data/change';
+import type { ProgramRunner } from './program-runner';
+import { isUnchanged } from './watch';
 
 export interface BatchInput {
   readonly ballot: Version;
@@ -34,6 +37,9 @@ export interface BatchInput {
   readonly horizon: Version;
   /** The stamp below which a command is too late to be applied. */
   readonly oldestStamp: Version;
+  readonly programs: ProgramRunner;
+  /** See `WatchedKey.since`. */
+  readonly unchangedSince: Version;
 }
 
 export interface BatchOutput {
@@ -49,9 +55,9 @@ export interface BatchOutput {
   readonly lacksEvidence: boolean;
   /**
    * The responses to the first commands, which hold once a quorum has accepted the record. Any
-   * further commands wait for the next round.
+   * command without one waits for the next round.
    */
-  readonly responses: readonly Result[];
+  readonly responses: readonly (Result | undefined)[];
 }
 
 /** A batch ends once its receipts reach this size. */
@@ -87,9 +93,11 @@ class Batch {
     const { entry } = this;
     // Reads take effect last, because caches rely on a version identifying one value.
     const responses = written.map(
-      (response, i) =>
-        response ??
-        success(applyChange(commands[i]!.change, entry, now).result, ballot, entry?.expiresAt),
+      (response, i) => {
+        const { type, change } = commands[i]!;
+        if (type !== 'read') return response;
+        return success(applyChange(change, entry, now).result, ballot, entry?.expiresAt);
+      }
     );
     return {
       base: state.record?.version ?? NO_VERSION,
@@ -105,7 +113,7 @@ class Batch {
     };
   }
 
-  private execute(command: KeyCommand): Result {
+  private execute(command: KeyCommand): Result | undefined {
     const { ballot, state, horizon, oldestStamp } = this.input;
     const requests = this.requestsOf(command);
     const found =
@@ -124,11 +132,15 @@ class Batch {
       : failure('fail', 'stale', ballot);
   }
 
-  private apply(command: KeyCommand): Result {
+  private apply(command: KeyCommand): Result | undefined {
     const { type, stamp, change } = command;
     const { ballot, now, promises } = this.input;
     const token = change.returns === 'token' ? tokenOf(ballot) : '';
-    const { entry, result } = applyChange(change, this.entry, now, token);
+    const applied = isProgram(change)
+      ? this.runProgram(command)
+      : applyChange(change, this.entry, now, token);
+    if (applied === undefined) return undefined;
+    const { entry, result } = applied;
     const grows = (entry?.value.length ?? -1) > (this.entry?.value.length ?? -1);
     if (grows && promises.some(({ isFull }) => isFull))
       return failure('fail', 'out of memory', ballot);
@@ -143,6 +155,19 @@ class Batch {
     if (result.status === 'applied') this.changes++;
     this.hasIssuedToken ||= token !== '' && result.status === 'applied';
     return this.confirm(command, type === 'change' ? result : APPLIED);
+  }
+
+  private runProgram(command: KeyCommand): AppliedChange | undefined {
+    const { programs, now, unchangedSince: since, horizon } = this.input;
+    const { entry } = this;
+    const exists = entry !== undefined;
+    const watch = command.change.expected;
+    const mayRun =
+      watch === '' ||
+      (this.changes === 0 && isUnchanged(watch, { since, exists, horizon: horizon.timestamp }));
+    return mayRun
+      ? programs.run(command, entry, now)
+      : { entry, result: { ...NOT_FOUND, existed: exists } };
   }
 
   private confirm(command: KeyCommand, result: ChangeResult): Result {

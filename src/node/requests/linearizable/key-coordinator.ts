@@ -1,6 +1,7 @@
 /** Coordinates the commands that nodes forward to this one, with a queue for each busy key. */
 
 import type { Address } from '../../base/address';
+import { isProgram } from '../../data/program';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
 import type { Done } from '../command';
@@ -8,14 +9,21 @@ import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
 import { KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
+import type { AcceptorReply, AtomicMessage, KeyCancel, KeyCommand, KeyResponse } from './messages';
+import { ProgramRunner } from './program-runner';
+import { IdleRounds } from './watch';
+
+const BUSY: AtomicMessage = { kind: 'keyBusy' };
 
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
   readonly fastPath: FastPath;
+  readonly programs: ProgramRunner;
   private readonly context: QueueContext;
   private readonly queues = new Map<string, KeyQueue>();
   private readonly attempts: Attempts;
+  /** The nodes that have forwarded a program to this one. */
+  private readonly programSenders = new Set<Address>();
   private isSweepScheduled = false;
 
   constructor(node: RequestContext) {
@@ -24,12 +32,15 @@ export class KeyCoordinator {
     const { histories } = this.acceptor;
     this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
     this.attempts = new Attempts(node.replica.retryMemory);
+    this.programs = new ProgramRunner(node.host);
     this.context = {
       ...context,
       fastPath: this.fastPath,
       rounds: new Map(),
       floorOf: (key) => this.acceptor.promises.floorOf(key),
       histories,
+      programs: this.programs,
+      idleRounds: new IdleRounds(),
       onIdle: (key) => this.queues.delete(key),
     };
   }
@@ -64,6 +75,7 @@ export class KeyCoordinator {
       host.send(from, response);
     };
     clock.observe(stamp);
+    if (isProgram(command.change)) this.programSenders.add(from);
     this.attempts.run(
       requestIdOf(stamp),
       type === 'read' ? type : isRetry ? 'retry' : 'first',
@@ -93,6 +105,8 @@ export class KeyCoordinator {
     const { acceptor, queues } = this;
     this.isSweepScheduled = false;
     for (const queue of [...queues.values()]) queue.sweep();
+    if (this.programs.waitTicks > -this.context.sweepTicks)
+      for (const node of this.programSenders) this.context.host.send(node, BUSY);
     acceptor.sweep((key) => {
       this.queueOf(key).settle();
     });

@@ -13,6 +13,7 @@ import {
   type Version,
   versionAt,
 } from '../../data/record';
+import { isProgram } from '../../data/program';
 import { recordBytes } from '../../data/record-size';
 import { nextBallot } from './ballot';
 import { applyBatch, type BatchOutput } from './batch';
@@ -24,7 +25,9 @@ import type { KeyCommand, Prepare } from './messages';
 import { type Head, type KeyHistories, RETRY_WINDOW_TIMEOUTS } from './key-histories';
 import { KeyState, type ReceivedPromise } from './key-state';
 import { lineageToSend } from './receipts';
+import type { ProgramRunner } from './program-runner';
 import { Round } from './round';
+import { type IdleRounds, purgeHorizon } from './watch';
 import type { Address } from '../../base/address';
 
 export interface QueueContext extends AtomicContext {
@@ -32,6 +35,8 @@ export interface QueueContext extends AtomicContext {
   /** The rounds in progress on this node, by the counter of their ballots. */
   readonly rounds: Map<number, Round>;
   readonly histories: KeyHistories;
+  readonly programs: ProgramRunner;
+  readonly idleRounds: IdleRounds;
   /** See `Promises.floorOf`. */
   floorOf(key: string): Version;
   /** Called when a key's queue has nothing left to do or to remember. */
@@ -101,8 +106,13 @@ export class KeyQueue {
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
   private giveUp(matches: (queued: Queued) => boolean): void {
+    const { programs, sweepTicks } = this.context;
     const others = (commands: readonly Queued[]) => {
-      for (const queued of commands) if (matches(queued)) this.fail(queued, 'no quorum');
+      for (const queued of commands) {
+        if (!matches(queued)) continue;
+        const isCrowdedOut = isProgram(queued.command.change) && programs.waitTicks > -sweepTicks;
+        this.fail(queued, isCrowdedOut ? 'overloaded' : 'no quorum');
+      }
       return commands.filter((queued) => !matches(queued));
     };
     this.waiting = others(this.waiting);
@@ -122,6 +132,8 @@ export class KeyQueue {
     else if (waiting.every(({ command }) => command.type === 'read'))
       context.fastPath.read(key, this.beginFastStep());
     else if (waiting.length === 1 && this.isPlainPut(first)) this.putWithoutRound(first);
+    else if (waiting.every(({ command }) => isProgram(command.change)) && context.programs.waitTicks > 0)
+      this.backOff(Math.max(0, context.programs.waitTicks));
     else this.beginRoundInTurn();
   }
 
@@ -167,10 +179,7 @@ export class KeyQueue {
   /** Older commands are rejected, which limits how late an unanswered write can take effect. */
   private get oldestStamp(): Version {
     const { operationTimeoutTicks, maxClockOffsetTicks = Infinity } = this.context.options;
-    return this.versionAgo(RETRY_WINDOW_TIMEOUTS * operationTimeoutTicks + 2 * maxClockOffsetTicks);
-  }
-
-  private versionAgo(ticks: number): Version {
+    const ticks = RETRY_WINDOW_TIMEOUTS * operationTimeoutTicks + 2 * maxClockOffsetTicks;
     return versionAt({ timestamp: Math.max(0, this.context.clock.wall.now() - ticks) }, 0, 0);
   }
 
@@ -249,8 +258,9 @@ export class KeyQueue {
         if (mayWait && (output.lacksEvidence || state.losesEvidence)) return undefined;
         this.preparing = undefined;
         const { base, changes, effects, responses, record, receipts } = output;
-        for (const [i, { outcome }] of responses.entries())
-          batch[i]!.isProposed ||= outcome === 'ok';
+        for (const [i, response] of responses.entries())
+          batch[i]!.isProposed ||= response?.outcome === 'ok';
+        if (changes === 0) context.idleRounds.add(key, base, ballot);
         this.record({ kind: 'proposed', key, ballot, base, changes, effects });
         return {
           record,
@@ -318,17 +328,19 @@ export class KeyQueue {
     promises: readonly ReceivedPromise[],
     state: KeyState,
   ): BatchOutput {
-    const { graceTicks = Infinity } = this.context.options;
+    const { clock, options, programs, idleRounds } = this.context;
+    const now = clock.wall.now();
     return applyBatch({
       ballot,
       commands: batch.map(({ command }) => command),
       ids,
       promises: promises.map(({ promise }) => promise),
       state,
-      now: this.context.clock.wall.now(),
-      // Half of the tombstone grace period is left as a margin for clock skew.
-      horizon: this.versionAgo(Math.ceil(graceTicks / 2)),
+      now,
+      horizon: versionAt({ timestamp: purgeHorizon(now, options.graceTicks) }, 0, 0),
       oldestStamp: this.oldestStamp,
+      programs,
+      unchangedSince: idleRounds.since(this.key, state.record?.version ?? NO_VERSION),
     });
   }
 
@@ -337,11 +349,12 @@ export class KeyQueue {
     const receipts = output.receipts.filter(({ id }) => id !== '');
     const learn: AtomicMessage = { kind: 'keyLearn', receipts };
     if (receipts.length > 0) for (const { address } of quorum.targets) host.send(address, learn);
-    for (const [i, response] of output.responses.entries()) this.respond(batch[i]!, response);
+    for (const [i, response] of output.responses.entries())
+ if (response !== undefined) this.respond(batch[i]!, response);
     this.lastChosen = prepare.ballot;
     this.needsRound = false;
     this.failures = 0;
-    this.endStep(batch.slice(output.responses.length));
+    this.endStep(batch.filter((_, i) => output.responses[i] === undefined));
   }
 
   /** Starts another round after a random delay, so that one of two competing coordinators wins. */
@@ -350,13 +363,17 @@ export class KeyQueue {
     this.conflict = laterVersion(this.conflict, conflict);
     this.waiting = [...batch, ...this.waiting];
     this.needsRound = this.waiting.length > 0;
-    this.step = 'backoff';
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
     // Only a replica can see when the other coordinator's round ends.
     const isBlind = doublings > 0 && !this.replicas.includes(context.host.self);
     const limit = Math.max(growing, isBlind ? context.roundTime.boundedTicks : 0);
-    context.after(context.host.random.below(limit + 1), () => {
+    this.backOff(context.host.random.below(limit + 1));
+  }
+
+  private backOff(ticks: number): void {
+    this.step = 'backoff';
+    this.context.after(ticks, () => {
       this.endStep([]);
     });
   }

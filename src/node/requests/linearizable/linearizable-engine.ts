@@ -6,6 +6,7 @@
 import type { Address } from '../../base/address';
 import { applyChange, type Entry } from '../../data/apply-change';
 import { type Change, digestOfChange } from '../../data/change';
+import { isProgram } from '../../data/program';
 import { isAlive, type Version } from '../../data/record';
 import {
   blindWriteOptions,
@@ -23,10 +24,12 @@ import { type RequestContext, stampFor } from '../request-context';
 import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
 import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
+import { ProgramRouter } from './program-router';
 
 export class LinearizableEngine implements Engine {
   readonly coordinator: KeyCoordinator;
   private readonly route: Route<KeyCommand>;
+  private readonly programs: ProgramRouter;
 
   constructor(
     private readonly context: RequestContext,
@@ -44,16 +47,30 @@ export class LinearizableEngine implements Engine {
       idOf: ({ stamp }) => requestIdOf(stamp),
       coordinate: this.coordinator.onCommand.bind(this.coordinator, context.host.self),
     };
+    this.programs = new ProgramRouter(context, this.coordinator.programs, {
+      read: this.readFirst.bind(this),
+      forward: (command, endsAt, done) => {
+        forwarder.forward(command, this.route, endsAt, done);
+      },
+    });
   }
 
   execute(command: Command, endsAt: number, then: Done): void {
-    const { operation, key, change, id } = command;
+    const { operation, change, id } = command;
     const done =
       operation === 'change' || id !== undefined ? then : this.record(command, operation, then);
-    if (operation !== 'read' && !this.mayBeNoOp(command)) {
-      this.forwarder.forward(command, this.route, endsAt, done);
-      return;
-    }
+    if (isProgram(change)) this.programs.execute(command, endsAt, done);
+    else if (operation === 'read' || this.mayBeNoOp(command)) this.readFirst(command, endsAt, done);
+    else this.forwarder.forward(command, this.route, endsAt, done);
+  }
+
+  onResponse(from: Address, response: KeyResponse): void {
+    this.forwarder.onResponse(from, requestIdOf(response.stamp), () => resultOfResponse(response));
+  }
+
+  /** Answers a command with a quorum read if that suffices, and otherwise forwards it. */
+  private readFirst(command: Command, endsAt: number, done: Done): void {
+    const { operation, key, change } = command;
     this.coordinator.fastPath.read(key, (found) => {
       const { outcome, reason, existed, previous, version, expiresAt } = found;
       const entry = existed ? { value: previous, expiresAt: expiresAt || undefined } : undefined;
@@ -65,10 +82,6 @@ export class LinearizableEngine implements Engine {
         done(success(applyChange(change, entry, now).result, version, expiresAt));
       else this.forwarder.forward(command, this.route, endsAt, done);
     });
-  }
-
-  onResponse(from: Address, response: KeyResponse): void {
-    this.forwarder.onResponse(from, requestIdOf(response.stamp), () => resultOfResponse(response));
   }
 
   /**

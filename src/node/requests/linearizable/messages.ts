@@ -220,6 +220,8 @@ export type AtomicMessage =
   | Prepare
   | Accept
   | AcceptorReply
+  /** The sender is behind with programs, which a failover would only spread to other nodes. */
+  | { readonly kind: 'keyBusy' }
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };
 
@@ -372,6 +374,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
   },
   keyLearn: { number: 137, isDivisible: true, fields: { receipts: receiptList } },
   keyCancel: { number: 138, fields: { key: keyField, stamp: versionField } },
+  keyBusy: { number: 139, fields: {} },
 });
 
 export const atomicEvents = Catalog.of<AtomicEvent>({

@@ -1,0 +1,69 @@
+/**
+ * Serves programs on the node that received them. One that writes nothing needs only a linearizable
+ * read, which saves the disk writes of a round. All others go to the key's coordinator.
+ */
+
+import { RecentMap } from '../../base/recent-map';
+import { APPLIED, type Command, type Done, failure, readCommand, success } from '../command';
+import type { RequestContext } from '../request-context';
+import type { ProgramRunner } from './program-runner';
+import { isUnchanged, purgeHorizon, watchOf } from './watch';
+
+type Execute = (command: Command, endsAt: number, done: Done) => void;
+
+const KEYS_MAX = 1_024;
+
+export class ProgramRouter {
+  /** The keys whose last program wrote nothing, as when clients poll a lock that is taken. */
+  private readonly polled = new RecentMap<string, true>(KEYS_MAX);
+
+  constructor(
+    private readonly context: RequestContext,
+    private readonly runner: ProgramRunner,
+    private readonly engine: { readonly read: Execute; readonly forward: Execute },
+  ) {}
+
+  execute(command: Command, endsAt: number, done: Done): void {
+    const { key, change, stamp, id } = command;
+    // If the client retries, another attempt may write.
+    const mayBeNoOp = this.polled.has(key) && stamp === undefined && id === undefined;
+    if (change.action === 'run' && !mayBeNoOp) this.forward(command, endsAt, done);
+    else if (this.context.clock.wall.isTrusted()) this.tryRead(command, endsAt, done);
+    else this.context.after(0, done.bind(undefined, failure('fail', 'clock skew')));
+  }
+
+  private tryRead(command: Command, endsAt: number, done: Done): void {
+    const { context, runner } = this;
+    const { action, expected: watch } = command.change;
+    const startedAt = context.clock.wall.now();
+    this.engine.read(readCommand(command.key), endsAt, (found) => {
+      const { outcome, reason, existed, previous: value, version } = found;
+      const expiresAt = found.expiresAt || undefined;
+      // The key may have expired since it was read.
+      const now = Math.min(context.clock.wall.now(), (expiresAt ?? Infinity) - 1);
+      const horizon = purgeHorizon(now, context.options.graceTicks);
+      const evaluate = () => {
+        const { result } = runner.run(command, existed ? { value, expiresAt } : undefined, now) ?? {};
+        if (result?.status === 'applied') this.forward(command, endsAt, done);
+        else if (result !== undefined) done(success(result, version));
+        else if (context.host.monotonicNow() >= endsAt) done(failure('fail', 'overloaded'));
+        else context.after(Math.max(0, runner.waitTicks), evaluate);
+      };
+      if (outcome !== 'ok') done(failure('fail', reason));
+      else if (action === 'watch')
+        done(success({ ...APPLIED, existed, number: watchOf(found, startedAt) }, version));
+      else if (watch === '' || isUnchanged(watch, { since: version, exists: existed, horizon }))
+        evaluate();
+      // Only the coordinator can tell whether the newer version is that of a write.
+      else this.forward(command, endsAt, done);
+    });
+  }
+
+  private forward(command: Command, endsAt: number, done: Done): void {
+    this.polled.delete(command.key);
+    this.engine.forward(command, endsAt, (result) => {
+      if (result.status === 'unmet' && result.previous !== '') this.polled.set(command.key, true);
+      done(result);
+    });
+  }
+}

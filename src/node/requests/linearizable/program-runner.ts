@@ -1,0 +1,52 @@
+/**
+ * Evaluates programs on one node. A program blocks the node, so programs get at most half of its
+ * time, and heartbeats and other commands are handled in between.
+ */
+
+import type { AppliedChange, Entry } from '../../data/apply-change';
+import type { ChangeResult } from '../../data/change';
+import { VALUE_BYTES_MAX } from '../../data/record';
+import { byteLength } from '../../base/value-encoding';
+import type { Host } from '../../host/host';
+import type { Command } from '../command';
+
+const MICROS_PER_TICK = 1_000;
+/** How far programs may run ahead of their share of the time. */
+const BURST_TICKS = 100;
+
+type ProgramCommand = Pick<Command, 'key' | 'change'>;
+
+export class ProgramRunner {
+  /** When the programs so far will have had exactly their share, on the monotonic clock. */
+  private evenAtMicros = -Infinity;
+  /** The results of programs that exceeded a limit, so that a repeated round does not rerun them. */
+  private readonly stopped = new WeakMap<ProgramCommand, ChangeResult>();
+
+  constructor(private readonly host: Pick<Host, 'monotonicNow' | 'runProgram'>) {}
+
+  /** How long the next program must wait. If it is negative, none has had to wait for that long. */
+  get waitTicks(): number {
+    return Math.floor(this.evenAtMicros / MICROS_PER_TICK) - BURST_TICKS - this.host.monotonicNow();
+  }
+
+  /** Returns undefined if the program must wait. Its status is `applied` only if it wrote the key. */
+  run(command: ProgramCommand, entry: Entry | undefined, now: number): AppliedChange | undefined {
+    const known = this.stopped.get(command);
+    if (known !== undefined) return { entry, result: known };
+    if (this.waitTicks > 0) return undefined;
+    const startedAt = this.host.monotonicNow() * MICROS_PER_TICK;
+    const output = this.host.runProgram!({
+      program: command.change.operand,
+      key: command.key,
+      entry: entry && { value: entry.value, expiresAt: entry.expiresAt },
+      now,
+    });
+    this.evenAtMicros = Math.max(this.evenAtMicros, startedAt) + 2 * output.micros;
+    const fits = byteLength(output.reply) <= VALUE_BYTES_MAX;
+    const status = !fits ? 'too large' : output.status === 'written' ? 'applied' : 'unmet';
+    const previous = fits ? output.reply : '';
+    const result: ChangeResult = { status, existed: entry !== undefined, previous, number: '' };
+    if (output.status === 'stopped') this.stopped.set(command, result);
+    return { entry: status === 'applied' ? output.entry : entry, result };
+  }
+}

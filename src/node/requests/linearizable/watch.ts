@@ -1,0 +1,61 @@
+/**
+ * Decides whether a key has changed since a WATCH. Versions never repeat, so they reveal even a
+ * write that restored the old value.
+ */
+
+import { RecentMap } from '../../base/recent-map';
+import { covers, isSameVersion, type Version } from '../../data/record';
+import type { Result } from '../command';
+
+const KEYS_MAX = 1_024;
+
+/** @param startedAt the wall-clock time before the read began */
+export function watchOf({ version, existed }: Result, startedAt: number): string {
+  const { timestamp, logical = 0, storageId, counter } = version;
+  return [timestamp, logical, storageId, counter, Number(existed), startedAt].join();
+}
+
+export interface WatchedKey {
+  /** A version since which the key has not been written. */
+  readonly since: Version;
+  /** Expiry leaves the version as it is, so only this reveals it. */
+  readonly exists: boolean;
+  /** The time before which a write may have been deleted and purged without a trace. */
+  readonly horizon: number;
+}
+
+export function isUnchanged(watch: string, { since, exists, horizon }: WatchedKey): boolean {
+  const [timestamp = 0, logical, storageId = 0, counter = 0, existed, startedAt = -1] = watch
+    .split(',')
+    .map(Number);
+  const version = { timestamp, logical, storageId, counter };
+  return startedAt >= horizon && existed === Number(exists) && covers(version, since);
+}
+
+/**
+ * A coordinator's latest rounds that wrote nothing. Each round gives the record a new version, so
+ * without this, aborted transactions could keep aborting each other. Forgetting is safe.
+ */
+export class IdleRounds {
+  private readonly byKey = new RecentMap<string, Record<'since' | 'base' | 'ballot', Version>>(
+    KEYS_MAX,
+  );
+
+  /** The oldest version that is known to lead to `version` without a write. */
+  since(key: string, version: Version): Version {
+    const last = this.byKey.get(key);
+    if (last === undefined) return version;
+    // The last round need not have been chosen.
+    const isKnown = isSameVersion(version, last.ballot) || isSameVersion(version, last.base);
+    return isKnown ? last.since : version;
+  }
+
+  add(key: string, base: Version, ballot: Version): void {
+    this.byKey.set(key, { since: this.since(key, base), base, ballot });
+  }
+}
+
+/** Half of the tombstone grace period is left as a margin for clock skew. */
+export function purgeHorizon(now: number, graceTicks = Infinity): number {
+  return Math.max(0, now - Math.ceil(graceTicks / 2));
+}
