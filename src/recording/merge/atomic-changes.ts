@@ -1,6 +1,7 @@
 /** Describes atomic changes, such as INCR or EXPIRE, as operations of the history. */
 
 import type { Change, ChangeResult } from '../../node/data/change';
+import { isProgram } from '../../node/data/program';
 import type { OperationName, Reason } from '../../node/messages/store-messages';
 import type { Attempt, AttemptResult } from './attempt';
 import type { Execution } from './consensus-rounds';
@@ -18,7 +19,8 @@ const SET_OPERATIONS: Readonly<Partial<Record<Change['condition'], OperationName
  * operation saw, that counts as an unrecorded write.
  */
 export function describeRequest(change: Change, wall: number): Description {
-  const { operand: value, expiry, time } = change;
+  const { expiry, time } = change;
+  const value = isProgram(change) ? '' : change.operand;
   const ttlTicks = expiry === 'after' ? time : expiry === 'at' ? time - wall : undefined;
   return { operation: operationOf(change), value, ttlTicks, change, effect: {} };
 }
@@ -33,7 +35,8 @@ export function describeResult(
   execution: Execution | undefined,
 ): { readonly attempt: Attempt; readonly end: AttemptResult } {
   const change = attempt.change!;
-  const found = execution && (result.existed ? result.previous || execution.before : null);
+  const previous = isProgram(change) ? '' : result.previous;
+  const found = execution && (result.existed ? previous || execution.before : null);
   if (result.status !== 'applied') {
     return {
       attempt: { ...attempt, ttlTicks: undefined, effect: { found } },

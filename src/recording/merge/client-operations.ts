@@ -6,6 +6,7 @@ import { FIRST_ROUTER_ID } from '../../node/messages/request-numbers';
 import { NOT_FOUND, type Result } from '../../node/requests/command';
 import type { Message } from '../../node/base/message';
 import type { ChangeResult } from '../../node/data/change';
+import { isProgram } from '../../node/data/program';
 import type { KeyResponse } from '../../node/requests/linearizable/messages';
 import type { StoreCompletedEvent } from '../../node/messages/store-events';
 import type {
@@ -43,6 +44,7 @@ export interface RecordedOperation {
 }
 
 type Completion = Omit<StoreCompletedEvent, 'siblings'>;
+type AnyReply = Partial<Result & Pick<ClientReply, 'changed'>>;
 
 interface BootCommands {
   readonly operations: Map<number, RecordedOperation>;
@@ -166,8 +168,8 @@ export class ClientOperations {
       versions.delete(request);
     }
     const end =
-      (response === undefined
-        ? this.endWithoutRound(operation, reply as object, message, completed)
+      (response === undefined || isReadOfProgram(attempt, response, reply as AnyReply)
+        ? this.endWithoutRound(operation, reply as AnyReply, message, completed)
         : this.endAtomically(operation, response)) ?? resultOf(attempt, reply, answer);
     operation.end = { ...end, boot, command };
   }
@@ -196,7 +198,7 @@ export class ClientOperations {
    */
   private endWithoutRound(
     operation: RecordedOperation,
-    reply: Partial<Result & Pick<ClientReply, 'changed'>>,
+    reply: AnyReply,
     message: Message | undefined,
     completed: Completion | undefined,
   ): AttemptResult | undefined {
@@ -226,6 +228,12 @@ export class ClientOperations {
 
 function hasEnded({ end }: RecordedOperation): boolean {
   return end !== undefined && end.outcome !== 'unknown';
+}
+
+/** Whether a response only read the key, for a program that the receiving node then evaluated. */
+function isReadOfProgram({ change }: Attempt, { result }: KeyResponse, reply: AnyReply): boolean {
+  if (change === undefined || !isProgram(change)) return false;
+  return result?.status === 'applied' && (reply.changed ?? reply).status !== 'applied';
 }
 
 function endChange(

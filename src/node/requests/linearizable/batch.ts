@@ -92,13 +92,11 @@ class Batch {
     }
     const { entry } = this;
     // Reads take effect last, because caches rely on a version identifying one value.
-    const responses = written.map(
-      (response, i) => {
-        const { type, change } = commands[i]!;
-        if (type !== 'read') return response;
-        return success(applyChange(change, entry, now).result, ballot, entry?.expiresAt);
-      }
-    );
+    const responses = written.map((response, i) => {
+      const { type, change } = commands[i]!;
+      if (type !== 'read') return response;
+      return success(applyChange(change, entry, now).result, ballot, entry?.expiresAt);
+    });
     return {
       base: state.record?.version ?? NO_VERSION,
       changes: this.changes,

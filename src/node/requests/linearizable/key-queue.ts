@@ -132,7 +132,10 @@ export class KeyQueue {
     else if (waiting.every(({ command }) => command.type === 'read'))
       context.fastPath.read(key, this.beginFastStep());
     else if (waiting.length === 1 && this.isPlainPut(first)) this.putWithoutRound(first);
-    else if (waiting.every(({ command }) => isProgram(command.change)) && context.programs.waitTicks > 0)
+    else if (
+      waiting.every(({ command }) => isProgram(command.change)) &&
+      context.programs.waitTicks > 0
+    )
       this.backOff(Math.max(0, context.programs.waitTicks));
     else this.beginRoundInTurn();
   }
@@ -350,7 +353,7 @@ export class KeyQueue {
     const learn: AtomicMessage = { kind: 'keyLearn', receipts };
     if (receipts.length > 0) for (const { address } of quorum.targets) host.send(address, learn);
     for (const [i, response] of output.responses.entries())
- if (response !== undefined) this.respond(batch[i]!, response);
+      if (response !== undefined) this.respond(batch[i]!, response);
     this.lastChosen = prepare.ballot;
     this.needsRound = false;
     this.failures = 0;

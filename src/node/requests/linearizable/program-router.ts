@@ -4,7 +4,7 @@
  */
 
 import { RecentMap } from '../../base/recent-map';
-import { APPLIED, type Command, type Done, failure, readCommand, success } from '../command';
+import { type Command, type Done, failure, NOT_FOUND, readCommand, success } from '../command';
 import type { RequestContext } from '../request-context';
 import type { ProgramRunner } from './program-runner';
 import { isUnchanged, purgeHorizon, watchOf } from './watch';
@@ -43,7 +43,8 @@ export class ProgramRouter {
       const now = Math.min(context.clock.wall.now(), (expiresAt ?? Infinity) - 1);
       const horizon = purgeHorizon(now, context.options.graceTicks);
       const evaluate = () => {
-        const { result } = runner.run(command, existed ? { value, expiresAt } : undefined, now) ?? {};
+        const { result } =
+          runner.run(command, existed ? { value, expiresAt } : undefined, now) ?? {};
         if (result?.status === 'applied') this.forward(command, endsAt, done);
         else if (result !== undefined) done(success(result, version));
         else if (context.host.monotonicNow() >= endsAt) done(failure('fail', 'overloaded'));
@@ -51,7 +52,7 @@ export class ProgramRouter {
       };
       if (outcome !== 'ok') done(failure('fail', reason));
       else if (action === 'watch')
-        done(success({ ...APPLIED, existed, number: watchOf(found, startedAt) }, version));
+        done(success({ ...NOT_FOUND, existed, number: watchOf(found, startedAt) }, version));
       else if (watch === '' || isUnchanged(watch, { since: version, exists: existed, horizon }))
         evaluate();
       // Only the coordinator can tell whether the newer version is that of a write.

@@ -50,6 +50,7 @@ const MESSAGES: readonly AtomicMessage[] = [
   { kind: 'keyRefusal', ballot, refused: 'keyAccept', reason: 'stale', conflict: ballot },
   { kind: 'keyLearn', receipts: receipts.list },
   { kind: 'keyCancel', key: 'k', stamp: ballot },
+  { kind: 'keyBusy' },
 ];
 
 test('every message of per-key consensus round-trips', () => {
