@@ -139,6 +139,12 @@ export default tseslint.config(
     ...tseslint.configs.disableTypeChecked,
   },
   {
+    files: ['examples/apps/**/*.mjs'],
+    languageOptions: {
+      globals: { console: 'readonly', performance: 'readonly', process: 'readonly', setInterval: 'readonly' },
+    },
+  },
+  {
     files: ['**/*.js', '**/*.cjs', 'Application'],
     languageOptions: {
       globals: {

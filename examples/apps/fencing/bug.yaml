@@ -1,0 +1,6 @@
+name: a lock without a fencing token
+duration: 10s
+cluster: { nodes: 3, preset: production }
+apps:
+  - { run: ./bug.mjs, copies: 2, at: 2s, restartAfter: 1s, env: { REDIS_URL: $REDIS_URL } }
+expect: [appsPass]
