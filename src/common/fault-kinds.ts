@@ -20,12 +20,14 @@ export const FAULT_KINDS = [
   'clock',
   'membership',
   'load',
+  'reset',
 ] as const;
 
 /**
  * A kind of fault that `search --faults` can generate. After a `crash`, a node stays down. After a
  * `restart` or a `power-failure`, it returns with only what its disk holds. `membership` adds nodes
- * to the cluster and removes them.
+ * to the cluster and removes them. `crash`, `restart`, `pause` and `clock` also apply to `apps`,
+ * and `reset` applies only to their connections.
  */
 export type FaultKindName = (typeof FAULT_KINDS)[number];
 

@@ -22,12 +22,15 @@ export interface Coverage {
   readonly events: readonly KindCount[];
 }
 
+/** A search of `apps` tests little unless these occur. */
+const APP_EVENTS = ['appCalled', 'appReplied', 'appAsserted'];
+
 export class EventCoverage implements EventSink {
   readonly kinds: readonly string[];
   private readonly seen = new Set<string>();
 
-  /** Watches the events of the components that the scenario's cluster runs. */
-  constructor({ cluster: { store, customStore, storage, ring, preset, start } }: Scenario) {
+  /** Watches the events of the components that the scenario's cluster runs, or of its `apps`. */
+  constructor({ cluster: { store, customStore, storage, ring, preset, start }, apps }: Scenario) {
     const catalogs = [
       membershipEvents,
       ...(store === undefined || customStore !== undefined ? [] : [storeEvents]),
@@ -41,7 +44,7 @@ export class EventCoverage implements EventSink {
     const impossible = ['migrating'];
     if (start !== 'converged') impossible.push('knewAll');
     if (storage?.kind !== 'lsm') impossible.push('tableDamaged');
-    this.kinds = kinds.filter((kind) => !impossible.includes(kind));
+    this.kinds = apps ? APP_EVENTS : kinds.filter((kind) => !impossible.includes(kind));
   }
 
   on({ kind }: EventView): void {

@@ -210,7 +210,8 @@ export class GeneratedRun {
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
     const dropped = unmet
       .filter(({ name, isUndecided, isExplainable }) => {
-        const isListed = this.written.expect.some(({ check }) => check === name);
+        const isListed =
+ name === 'appsPass' || this.written.expect.some(({ check }) => check === name);
         return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
       })
       .map(({ name }) => name);

@@ -54,6 +54,11 @@ export function spareRoundTripTicks(
   return Math.floor(limit - 2 * typicalTicks(network.delay) - stored);
 }
 
+/** Returns how long a host still counts as impaired after its fault has ended. */
+export function recoveryTicksOf({ cluster: { store } }: Scenario): number {
+  return Math.max(RECOVERY_TICKS, 2 * (store?.operationTimeoutTicks ?? 0));
+}
+
 export class ClusterHealth implements EventSink {
   readonly kinds: readonly string[];
   /** How long a host still counts as impaired after its fault has ended. */
@@ -71,7 +76,7 @@ export class ClusterHealth implements EventSink {
 
   constructor(private readonly scenario: Scenario) {
     const { cluster, network } = scenario;
-    this.recoveryTicks = Math.max(RECOVERY_TICKS, 2 * cluster.store!.operationTimeoutTicks);
+    this.recoveryTicks = recoveryTicksOf(scenario);
     this.conditions = new NodeConditions(cluster);
     this.progress = new RingProgress(cluster, this.conditions);
     const own = ['joined', 'clientStarted', 'clientCrashed'];

@@ -70,8 +70,8 @@ export const BASIC_KINDS: FaultKinds = {
     needs: ['partition'],
     faultClass: 'outages',
     appliesTo: ({ nodes }) => nodes.length > 1,
-    steps: (draw, { id, at, ticks }, { nodes, clients }) => {
-      const hosts = draw.below(2) === 0 ? nodes : [...nodes, ...clients];
+    steps: (draw, { id, at, ticks }, { nodes, clients, apps }) => {
+      const hosts = draw.below(2) === 0 ? nodes : [...nodes, ...clients, ...apps];
       const side = someOf(draw, hosts, draw.integer(1, hosts.length - 1));
       const rest = hosts.filter((host) => !side.includes(host));
       const partition = [{ nodes: side }, { nodes: rest }];

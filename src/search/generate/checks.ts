@@ -17,9 +17,9 @@ export function checksOf(scenario: Scenario): Expectation[] {
   const goals = scenario.expect.filter(({ check }) => check === 'sometimes');
   const own = scenario.expect.filter((each) => each.check !== 'sometimes');
   const store = isSafe(scenario) ? guaranteedChecks(scenario) : [];
-  const added = [...clusterChecks(scenario), ...store].filter(
-    (each) => !own.some(({ check }) => check === each.check),
-  );
+  const implied: Expectation[] =
+    scenario.apps === undefined ? [...clusterChecks(scenario), ...store] : [{ check: 'appsPass' }];
+  const added = implied.filter((each) => !own.some(({ check }) => check === each.check));
   const checks = [...own, ...added].filter((each) => isGuarantee(each, scenario));
   return [...goals, ...checks.map((each) => withLongerDeadline(each, scenario))];
 }

@@ -12,6 +12,8 @@ import { oneOf, someOf } from './random-choice';
 export interface FaultTargets {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
+  /** The machines that run programs without `mustFinish`. */
+  readonly apps: readonly Address[];
   /** The nodes whose fault never ends. `nodes` omits them, so that no other fault ends it. */
   readonly outsiders: readonly Address[];
   /** An outsider that may be removed from the ring. */

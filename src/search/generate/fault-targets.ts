@@ -7,7 +7,7 @@ import { storeBehind } from '../../node/custom-store/attached-store';
 import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
 import type { Address } from '../../node/base/address';
 import { ringOf } from '../../node/ring/placement/initial-ring';
-import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { appMachines, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { clientsOf } from '../../scenario/parts/clients';
 import type { Script } from '../../scenario/parts/workload';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -73,6 +73,7 @@ export function faultTargetsOf(
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
+    apps: appMachines(scenario).flatMap(({ address, app }) => (app.mustFinish ? [] : address)).slice(0, TARGETS_MAX),
     outsiders: [],
     removable: undefined,
     wipeable: unreliable.slice(0, lostDisks),

@@ -1,6 +1,6 @@
 /** Builds the scenario that `search --faults` runs for a seed. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
+import { FAULT_KINDS, type FaultKindName } from '../../common/fault-kinds';
 import { hasWal } from '../../node/storage/storage-options';
 import {
   antiEntropyCycleTicks,
@@ -8,11 +8,13 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from '../../analysis/checks/settle-time';
+import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import { protocolOf } from '../../node/membership/protocols';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { RandomRoot } from '../../simulation/random';
+import { auditTickOf, generateAppFaults } from './app-faults';
 import { withGeneratedCache } from './cache';
 import { checksOf, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './clock-jump';
@@ -30,6 +32,7 @@ import {
   faultToleranceOf,
   maxLostNodes,
 } from '../fault-tolerance';
+import { isConvergenceCheck } from '../convergence-checks';
 import { lastingFaultsOf } from '../lasting-faults';
 
 export interface GenerateOptions {
@@ -47,6 +50,13 @@ export interface GeneratedScenario {
 
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
+/** The kinds that test only the store, so that a scenario with `apps` never gets them. */
+const STORE_TESTS: readonly FaultKindName[] = ['membership', 'load'];
+/**
+ * The kinds that the nodes get under `apps` only with `beyond`. No lease is safe if the nodes' clocks
+ * end its TTL early, and an audit needs a cluster that is sure to recover in time.
+ */
+const UNFAIR_TO_APPS: readonly FaultKindName[] = ['crash', 'disk-loss', 'clock'];
 
 /**
  * Adds random faults to a scenario, and randomly lowers its timeouts and size limits. Also
@@ -67,6 +77,7 @@ export function generate(
   { beyond = false, kinds: named }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
+  if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
   const drawn = runShapeOf(scenario, random);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
@@ -89,6 +100,48 @@ export function generate(
     rubric: undefined,
   };
   return { scenario: generated, kinds, shape };
+}
+
+/**
+ * Tests the programs instead of the store, so the run gets no extra settings, clients or checks. A
+ * third of the runs also have faults in the cluster, which would otherwise let few calls succeed.
+ */
+function generateForApps(
+  scenario: Scenario,
+  random: RandomRoot,
+  beyond: boolean,
+  named: GenerateOptions['kinds'],
+): GeneratedScenario {
+  const shape = 'recovery';
+  const aimed = generateAppFaults(scenario, random, prefixFor(scenario.faults), named);
+  const tolerated = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
+  const kinds = (tolerated.kinds ?? FAULT_KINDS).filter(
+    (kind) => !STORE_TESTS.includes(kind) && (beyond || !UNFAIR_TO_APPS.includes(kind)),
+  );
+  const ofCluster =
+    lastFaultTickOf(scenario) > BOOTSTRAP_TICKS &&
+    (aimed.kinds.size === 0 || random.stream('search: cluster faults').below(3) === 0)
+      ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })
+      : { steps: [], kinds: [] };
+  const expect = checksOf(scenario);
+  const converges = expect.some(({ check }) => isConvergenceCheck(check));
+  const generated: Scenario = {
+    ...scenario,
+    durationTicks: scenario.durationTicks + (converges ? convergenceTicksOf(scenario) : 0),
+    faults: [...scenario.faults, ...aimed.steps, ...ofCluster.steps],
+    expect,
+    expectFailure: [],
+  };
+  return { scenario: generated, kinds: new Map([...aimed.kinds, ...ofCluster.kinds]), shape };
+}
+
+/**
+ * The cluster's faults end early, so that clients keep running afterward and can observe whether
+ * their writes survived, and so that the cluster has recovered when an audit starts.
+ */
+function lastFaultTickOf(scenario: Scenario): number {
+  const beforeAudit = auditTickOf(scenario) - recoveryTicksOf(scenario);
+  return Math.min(Math.floor(scenario.durationTicks * 0.75), beforeAudit);
 }
 
 /** Whether a run has the time limits with which the scenario's settings guarantee availability. */
@@ -117,13 +170,14 @@ function faultsFor(
   random: RandomRoot,
   { beyond, shape, tolerance }: { beyond: boolean; shape: RunShape; tolerance: FaultTolerance },
 ): GeneratedFaults {
-  const { cluster, expect, durationTicks } = scenario;
+  const { cluster, expect, apps } = scenario;
   const { membership, nodes, store } = limited.cluster;
   const detectionTicks = protocolOf(membership).noticeTicks(membership, nodes);
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
   // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
   const disturbsBootstrap =
     cluster.preset !== undefined &&
+    apps === undefined &&
     shape === 'recovery' &&
     random.stream('search: bootstrap').below(8) === 0;
   const formedTick =
@@ -137,9 +191,7 @@ function faultsFor(
     { ...tolerance, lostNodes },
     {
       firstTick: waitsForCluster ? formedTick : 0,
-      // End the faults early, so that clients keep running afterward and can observe whether their
-      // writes survived.
-      lastTick: Math.floor(durationTicks * 0.75),
+      lastTick: lastFaultTickOf(scenario),
     },
   );
   return generateFaults(random, {

@@ -70,7 +70,7 @@ test('a declaration replaces the default, and named kinds replace both', () => {
   expect(() => withStore(['partitions' as FaultKindName])).toThrow('tolerates: unknown fault kind');
 });
 
-test.each(FAULT_KINDS)('%s alone generates valid faults for a production cluster', (kind) => {
+test.each(FAULT_KINDS.filter((kind) => kind !== 'reset'))('%s alone generates valid faults for a production cluster', (kind) => {
   const runs = SEEDS.slice(0, 8).map(
     (seed) => generate(PRODUCTION, seed, { kinds: [kind] }).scenario,
   );

@@ -2,14 +2,18 @@
 
 import type { Coverage, KindCount } from '../../../search/coverage';
 import { FAULT_KINDS, type FaultKindName } from '../../../common/fault-kinds';
+import { APP_KINDS } from '../../../search/generate/app-faults';
 import { GENERATED_KINDS } from '../../../search/generate/fault-schedule';
+
+/** The kinds that apply to a cluster's nodes. */
+const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset');
 
 export function coverageLines({ faults, events }: Coverage): string[] {
   if (events.length === 0) return [];
   const unreached = (counts: readonly KindCount[]) =>
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
   const possible = namesOf(faults);
-  const excluded = FAULT_KINDS.filter((name) => !possible.includes(name));
+  const excluded = CLUSTER_KINDS.filter((name) => !possible.includes(name));
   const lists = {
     'Faults ruled out by the scenario, `tolerates` or --fault-kinds': excluded,
     'Faults that never took effect': unreached(faults),
@@ -27,15 +31,30 @@ export function injectedKinds({ faults, events }: Coverage): FaultKindName[] | u
 
 /** Returns the names by which users select some generated faults. */
 function namesOf(faults: readonly KindCount[]): FaultKindName[] {
-  const needed = faults.flatMap(({ kind }) => GENERATED_KINDS[kind]?.needs ?? []);
+  const needed = faults.flatMap(({ kind }) => GENERATED_KINDS[kind]?.needs ?? APP_KINDS[kind]?.name ?? []);
   return FAULT_KINDS.filter((name) => needed.includes(name));
 }
 
-/** Names the injected kinds or, if that is shorter, the others. */
-export function describeInjected(kinds: readonly FaultKindName[]): string {
-  if (kinds.length === 0)
-    return 'The search is undecided, because it injected no fault; choose some with --fault-kinds.';
-  const others = FAULT_KINDS.filter((name) => !kinds.includes(name));
-  if (others.length === 0) return 'Faults: all kinds.';
-  return `Faults: ${others.length < kinds.length / 2 ? `all but ${others.join(', ')}` : kinds.join(', ')}.`;
+/** Names the kinds that took effect, separately for `apps` and the cluster. */
+export function describeInjected({ faults, events }: Coverage): string {
+  const hasApps = events.some(({ kind }) => kind === 'appCalled');
+  const injected = faults.filter(({ runs }) => runs > 0);
+  if (injected.length === 0) {
+    const fix = hasApps
+      ? 'a program without mustFinish must make calls before any program with it starts'
+      : 'choose some with --fault-kinds';
+    return `The search is undecided, because it injected no fault; ${fix}.`;
+  }
+  const inCluster = listKinds(namesOf(injected.filter(({ kind }) => !(kind in APP_KINDS))));
+  if (!hasApps) return `Faults: ${inCluster}.`;
+  const inApps = listKinds(namesOf(injected.filter(({ kind }) => kind in APP_KINDS)));
+  return `Faults in apps: ${inApps}. Faults in the cluster: ${inCluster}.`;
+}
+
+/** Lists some kinds or, if that is shorter, the others. */
+function listKinds(kinds: readonly FaultKindName[]): string {
+  const others = CLUSTER_KINDS.filter((name) => !kinds.includes(name));
+  if (others.length === 0) return 'all kinds';
+  if (others.length < kinds.length / 2) return `all but ${others.join(', ')}`;
+  return kinds.join(', ') || 'none';
 }

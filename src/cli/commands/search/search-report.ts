@@ -120,7 +120,7 @@ export async function printSearch(
   const isGood = `${formatAllRuns(runs)} met the expectations.`;
   if (verdict.length === 0) verdict.push(runs === 0 ? 'No run completed.' : isGood);
   if (injected !== undefined && (injected.length > 0 || isVacuous))
-    verdict.push(describeInjected(injected));
+    verdict.push(describeInjected(coverage));
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
 }
