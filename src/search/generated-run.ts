@@ -211,7 +211,7 @@ export class GeneratedRun {
     const dropped = unmet
       .filter(({ name, isUndecided, isExplainable }) => {
         const isListed =
- name === 'appsPass' || this.written.expect.some(({ check }) => check === name);
+          name === 'appsPass' || this.written.expect.some(({ check }) => check === name);
         return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
       })
       .map(({ name }) => name);

@@ -61,7 +61,13 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/jest.js',
     'entry/vitest.mjs',
     ...['fencing', 'rate-limit', 'resend', 'session', 'unlock'].flatMap((name) =>
-      [...(name === 'rate-limit' ? ['audit.mjs'] : []), 'bug.mjs', 'bug.yaml', 'fix.mjs', 'fix.yaml'].map((file) => `examples/apps/${name}/${file}`),
+      [
+        ...(name === 'rate-limit' ? ['audit.mjs'] : []),
+        'bug.mjs',
+        'bug.yaml',
+        'fix.mjs',
+        'fix.yaml',
+      ].map((file) => `examples/apps/${name}/${file}`),
     ),
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',

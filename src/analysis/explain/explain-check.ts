@@ -8,6 +8,7 @@ import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { RunChecks } from '../checks/run-checks';
+import { explainAppEvent } from './apps/explain-apps';
 import { conflictLines } from './consistency/linearizability-conflict';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { OperationEndEvent } from './consistency/stale-read';
@@ -129,6 +130,10 @@ function* explainByCheck(
     case 'detectionTime':
     case 'disseminationTime':
       return yield* explainDetectionTime(scenario, expectation);
+    case 'appsPass': {
+      const [first] = verdict.evidence;
+      return first === undefined ? undefined : yield* explainAppEvent(scenario, first, true);
+    }
     case 'falseSuspicions':
       return yield* explainEvidence(scenario, yield* findFalseSuspicion());
     case 'availability':

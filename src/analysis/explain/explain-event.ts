@@ -14,6 +14,8 @@ import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/base/events';
 import type { Version } from '../../node/data/record';
+import { isAppEvent } from './apps/describe-app-event';
+import { explainAppEvent } from './apps/explain-apps';
 import { KeyHolders } from './consistency/key-holders';
 import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
@@ -54,6 +56,8 @@ export function* explainEvent(
   const ancestry = yield* firstPass(scenario, id, sinks);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
+  // The causes of `appServed` are the cluster's side of a call.
+  if (isAppEvent(event) && event.kind !== 'appServed') return yield* explainAppEvent(scenario, id);
   // The evidence of a check can span several violations, so keep only the events on the same key.
   const key = keyOf(event) ?? keyOf(found.find((each) => each.id === cited[0]));
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);

@@ -50,6 +50,32 @@ export interface RenderedExplanation {
   readonly picture?: Picture;
   /** What the viewer needs besides the picture; undefined if there is no picture. */
   readonly findings?: Findings;
+  /** Replaces `findings` for an event of a user's program. */
+  readonly story?: AppStory;
+}
+
+/** The calls and faults that led to an event of a user's program. */
+export interface AppStory {
+  readonly title: string;
+  /** ID of the explained event. */
+  readonly event: number;
+  /** The file name of each machine's program. */
+  readonly programs: Readonly<Record<string, string>>;
+  readonly steps: readonly StoryStep[];
+  readonly outages: readonly Outage[];
+}
+
+export interface StoryStep extends Moment {
+  readonly role: 'call' | 'fault' | 'recovery' | 'failure' | 'note';
+  /** The machine or node; empty for a fault of the network. */
+  readonly host: string;
+  /** The line of the program, as `file:line`; empty if there is none. */
+  readonly source: string;
+  readonly text: string;
+  /** The reply to a call. */
+  readonly result?: string;
+  /** The number of steps that were omitted just before this one. */
+  readonly omitted?: number;
 }
 
 /** The events and evidence behind an explanation. */

@@ -61,7 +61,8 @@ export function showFailure(
           ...drawSequence(sequence, showTimeline),
           ...drawStoreStates('Store state at the failure', states, key),
         ];
-  const title = element('h2', '', sequence === undefined ? 'Report' : 'Messages involved');
+  const subject = sequence?.titles === undefined ? 'Messages involved' : 'Calls and faults';
+  const title = element('h2', '', sequence === undefined ? 'Report' : subject);
   const section = findPart(view, 'failure-panel');
   section.replaceChildren(
     element('div', 'words', ...words),

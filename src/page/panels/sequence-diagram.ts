@@ -15,11 +15,18 @@ const LEGEND: Readonly<Record<string, string>> = {
   paused: 'node paused',
 };
 
+const APP_LEGEND = {
+  arrived: 'call, with its reply',
+  fault: 'fault',
+  down: 'process down',
+  paused: 'process paused',
+};
+
 /** @param choose called with the index of the event of a clicked row */
 export function drawSequence(sequence: Sequence, choose: (event: number) => void): HTMLElement[] {
-  const { lanes, rows, bands, omitted } = sequence;
+  const { lanes, titles, rows, bands, omitted } = sequence;
   const lifelines = lanes.map((name, lane) => {
-    const title = name.startsWith('c') ? `client ${name}` : name;
+    const title = titles?.[lane] ?? (name.startsWith('c') ? `client ${name}` : name);
     return place(element('div', 'lifeline', element('b', '', title)), { lane });
   });
   const shaded = bands.map(({ kind, node, from, to }) => {
@@ -42,7 +49,7 @@ export function drawSequence(sequence: Sequence, choose: (event: number) => void
     ]),
     ...bands.map(({ kind }) => kind),
   ];
-  const entries = Object.entries(LEGEND)
+  const entries = Object.entries({ ...LEGEND, ...(titles && APP_LEGEND) })
     .filter(([name]) => used.some((each) => each === name))
     .map(([name, text]) => element('li', '', element('i', `sample ${name}`), text));
   const rest =

@@ -11,6 +11,7 @@ import type { RunRecord } from '../../history/run';
 import type { EventView } from '../../node/base/events';
 import type { FailureCause, ViewerCheck, ViewerExplanation } from './protocol';
 import { buildSequence } from './sequence';
+import { buildStorySequence } from './story-sequence';
 
 /** Number of events replayed before checking whether a pass has seen enough. */
 const SLICE_EVENTS = 20_000;
@@ -96,7 +97,16 @@ export function explainFailure(
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
-  const { lines, picture, findings } = replayPasses(explain!(), history, run);
+  const { lines, picture, findings, story } = replayPasses(explain!(), history, run);
+  if (story !== undefined) {
+    return {
+      reason: withoutIds(story.title),
+      sections: [],
+      report: lines,
+      cause: { event: story.event - 1, from: story.steps[0]!.time, messages: [] },
+      sequence: buildStorySequence(story, run.scenario),
+    };
+  }
   if (picture === undefined || findings === undefined)
     return { reason: '', sections: [], report: lines };
   const { tickMicros, cluster } = run.scenario;

@@ -77,6 +77,8 @@ export interface ExplanationResponse {
 /** A sequence diagram, with one lane per node or client and one row per step. */
 export interface Sequence {
   readonly lanes: readonly string[];
+  /** The headings of the lanes, if the diagram shows the calls of `apps` instead of messages. */
+  readonly titles?: readonly string[];
   readonly rows: readonly SequenceRow[];
   readonly bands: readonly SequenceBand[];
   /** Number of steps that did not fit. */

@@ -73,7 +73,9 @@ export function faultTargetsOf(
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
-    apps: appMachines(scenario).flatMap(({ address, app }) => (app.mustFinish ? [] : address)).slice(0, TARGETS_MAX),
+    apps: appMachines(scenario)
+      .flatMap(({ address, app }) => (app.mustFinish ? [] : address))
+      .slice(0, TARGETS_MAX),
     outsiders: [],
     removable: undefined,
     wipeable: unreliable.slice(0, lostDisks),

@@ -41,7 +41,7 @@ test('faults leave the audit alone, and end in time for it', () => {
     } else {
       // The blackout starts at the limit, and its restart takes part of the recovery time.
       expect(start + (step.id.endsWith('blackout') ? 0 : length)).toBeLessThanOrEqual(5000);
-        expect(JSON.stringify(targetsOf(step))).not.toContain(String(clientAddress(2)));
+      expect(JSON.stringify(targetsOf(step))).not.toContain(String(clientAddress(2)));
     }
   }
 });

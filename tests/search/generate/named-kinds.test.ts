@@ -70,13 +70,16 @@ test('a declaration replaces the default, and named kinds replace both', () => {
   expect(() => withStore(['partitions' as FaultKindName])).toThrow('tolerates: unknown fault kind');
 });
 
-test.each(FAULT_KINDS.filter((kind) => kind !== 'reset'))('%s alone generates valid faults for a production cluster', (kind) => {
-  const runs = SEEDS.slice(0, 8).map(
-    (seed) => generate(PRODUCTION, seed, { kinds: [kind] }).scenario,
-  );
-  for (const run of runs) validateScenario(run);
-  expect(runs.some(({ faults }) => faults.length > 0)).toBe(true);
-});
+test.each(FAULT_KINDS.filter((kind) => kind !== 'reset'))(
+  '%s alone generates valid faults for a production cluster',
+  (kind) => {
+    const runs = SEEDS.slice(0, 8).map(
+      (seed) => generate(PRODUCTION, seed, { kinds: [kind] }).scenario,
+    );
+    for (const run of runs) validateScenario(run);
+    expect(runs.some(({ faults }) => faults.length > 0)).toBe(true);
+  },
+);
 
 test('the faults of a production cluster change only together with the generator version', () => {
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));

@@ -4,6 +4,7 @@ import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../hist
 import { isInternalClient } from '../../../history/internal-client';
 import type { DropReason } from '../../../node/base/events';
 import type { DiskOperation } from '../../../node/host/host';
+import { describeAppEvent, isAppEvent } from '../apps/describe-app-event';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../trace/fault-steps';
@@ -32,6 +33,10 @@ export function formatStepSuffix(event: SimulationEvent, plan: TimedPlan): strin
 /** Describes an event without its time or id: `n5 removed n6`. */
 export function describeEvent(event: SimulationEvent, plan: TimedPlan): string {
   const actor = event.node ?? 'the scenario';
+  if (isAppEvent(event)) {
+    const source = 'source' in event && event.source !== '' ? ` (${event.source})` : '';
+    return `${actor} ${describeAppEvent(event, plan)}${source}`;
+  }
   switch (event.kind) {
     case 'clientStarted':
     case 'started':

@@ -31,7 +31,9 @@ export function injectedKinds({ faults, events }: Coverage): FaultKindName[] | u
 
 /** Returns the names by which users select some generated faults. */
 function namesOf(faults: readonly KindCount[]): FaultKindName[] {
-  const needed = faults.flatMap(({ kind }) => GENERATED_KINDS[kind]?.needs ?? APP_KINDS[kind]?.name ?? []);
+  const needed = faults.flatMap(
+    ({ kind }) => GENERATED_KINDS[kind]?.needs ?? APP_KINDS[kind]?.name ?? [],
+  );
   return FAULT_KINDS.filter((name) => needed.includes(name));
 }
 

@@ -1,0 +1,124 @@
+/** Explains an event of a user's program by its calls and the faults, without the cluster's messages. */
+
+import { escapeControlCharacters } from '../../../common/input-error';
+import { wordsOf, wrapWords } from '../../../common/word-wrap';
+import type { SimulationEvent } from '../../../history/event';
+import { nodeName } from '../../../node/base/address';
+import { appMachines, type Scenario } from '../../../scenario/model/scenario';
+import { formatHeadline } from '../format/describe-event';
+import { type TimedPlan, timeOf } from '../format/times';
+import { WIDTH, wrapLine } from '../format/wrap-line';
+import type { Passes } from '../passes';
+import type { AppStory, Picture, RenderedExplanation, StoryStep } from '../types';
+import { isFailure, selectSteps, tellSteps } from './story';
+import { StoryRecorder } from './story-recorder';
+
+/** The headline lists the faults if there are at most this many. */
+const NAMED_FAULTS_MAX = 2;
+const SOURCE_WIDTH_MAX = 24;
+
+/** @param isEvidence whether `appsPass` cites the event, perhaps as the last of a stuck program */
+export function* explainAppEvent(
+  scenario: Scenario,
+  id: number,
+  isEvidence = false,
+): Passes<RenderedExplanation> {
+  const recorder = new StoryRecorder(id, (event) => !isEvidence || isFailure(event));
+  const run = yield { sinks: [recorder], isEnough: () => recorder.isOver };
+  const subject = recorder.subject!;
+  const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros };
+  const all = tellSteps(recorder.steps(), subject, plan);
+  const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];
+  const steps = selectSteps(all, [id, ...conflict]).map((step) => {
+    return { ...step, source: fileName(step.source) };
+  });
+  const programs = Object.fromEntries(
+    appMachines(scenario).map(({ address, app }) => [nodeName(address), fileName(app.run)]),
+  );
+  const headline = recorder.isOver
+    ? formatHeadline(subject, plan)
+    : describeStuck(subject, programs[subject.node!]!, plan);
+  const title = `${headline} ${describeFaults(all, id, plan)}`.trimEnd();
+  const outages = recorder.disruptions.outagesSince(0);
+  const story = { title, event: id, programs, steps, outages };
+  const lines = [...wrapLine(escapeControlCharacters(title)), '', ...formatSteps(story, plan)];
+  return { lines, story, picture: pictureOf(story, plan) };
+}
+
+function describeStuck({ node, time }: SimulationEvent, file: string, plan: TimedPlan): string {
+  return `${node} (${file}) had not finished when the run ended. It was last active at ${timeOf(time, plan)}.`;
+}
+
+/** States the faults as facts. Only shrinking shows that the failure needs them. */
+function describeFaults(steps: readonly StoryStep[], id: number, plan: TimedPlan): string {
+  const faults = steps.filter((step) => step.role === 'fault' && step.id !== id);
+  if (faults.length === 0) return 'No fault came before that.';
+  if (faults.length > NAMED_FAULTS_MAX)
+    return `${faults.length} faults came before that; shrink removes those that do not matter.`;
+  return faults
+    .map(({ time, host, text, source }) => {
+      const what = host === '' ? `a fault began: ${text}` : `${host} ${text}`;
+      return `At ${timeOf(time, plan)}, ${what}${source === '' ? '' : ` (${fileName(source)})`}.`;
+    })
+    .join(' ');
+}
+
+/** Formats a table with the time, the process, the source line and the step. */
+function formatSteps({ steps, programs }: AppStory, plan: TimedPlan): string[] {
+  const widthOf = (cell: (step: StoryStep) => string) =>
+    Math.max(...steps.map((step) => cell(step).length));
+  const timeWidth = widthOf(({ time }) => timeOf(time, plan));
+  const hostWidth = widthOf(({ host }) => host);
+  const sourceWidth = Math.min(
+    SOURCE_WIDTH_MAX,
+    widthOf(({ source }) => source),
+  );
+  const rows = steps.flatMap(({ time, host, source, role, text, result, omitted = 0 }) => {
+    const mark = { fault: '!', failure: 'X', call: ' ', note: ' ', recovery: ' ' }[role];
+    const place = escapeControlCharacters(source).slice(-sourceWidth).padEnd(sourceWidth);
+    const head = `${mark} ${timeOf(time, plan).padStart(timeWidth)}  ${host.padEnd(hostWidth)}  ${place}  `;
+    const what = escapeControlCharacters(result === undefined ? text : `${text} -> ${result}`);
+    const indent = ' '.repeat(head.length + 2);
+    const [first, ...rest] = wordsOf(what);
+    return [
+      ...(omitted === 0 ? [] : [`  ... ${omitted} step${omitted === 1 ? '' : 's'} omitted`]),
+      ...wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true }),
+    ];
+  });
+  const hosts = Object.keys(programs).filter((name) => steps.some(({ host }) => host === name));
+  const cast = hosts.map((name) => `${name} runs ${programs[name]!}`).join(', ');
+  const legend = `${cast}. ! marks a fault, X a failure.`;
+  return [
+    'Calls and faults, in the order in which they took effect:',
+    ...rows,
+    ...wrapLine(escapeControlCharacters(legend)),
+  ];
+}
+
+function pictureOf(story: AppStory, plan: TimedPlan): Picture {
+  const { title, steps, outages } = story;
+  const placed = steps.filter(({ host }) => host !== '');
+  const lines = steps.map(({ time, host, source, text, result }) =>
+    [timeOf(time, plan), host, source, text, result && `-> ${result}`].filter(Boolean).join(' '),
+  );
+  return {
+    title,
+    parts: [{ title: 'Calls and faults:', lines }],
+    tickMicros: plan.tickMicros,
+    nodes: [...new Set(placed.map(({ host }) => host))],
+    marks: placed.flatMap(({ time, host: node, role, text }) => {
+      const label = role === 'call' ? text.split(' ')[0]! : role.toUpperCase();
+      return role === 'note' || role === 'recovery' ? [] : { time, node, text: label, weight: 3 };
+    }),
+    stateAt: (node, time) => {
+      const outage = outages.find(({ start, end }) => {
+        return start.node === node && start.time <= time && time < (end?.time ?? Infinity);
+      });
+      return outage === undefined ? '|' : outage.start.kind === 'paused' ? ':' : '';
+    },
+  };
+}
+
+function fileName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}

@@ -1,0 +1,110 @@
+/** Turns a run's events into the steps of a story: what the programs did, and the faults. */
+
+import {
+  type AppCalledEvent,
+  type AppEvent,
+  type SimulationEvent,
+  toSimulationEvent,
+} from '../../../history/event';
+import type { EventSink, EventView } from '../../../node/base/events';
+import { appEvents } from '../../../scenario/model/app-events';
+import { DisruptionLog } from '../disruptions/disruption-log';
+import { isAppEvent } from './describe-app-event';
+
+/** A call with what became of it, or any other event. */
+export interface RecordedStep {
+  /** For a call, the event at which it took effect, because that order explains the replies. */
+  event: SimulationEvent;
+  /** The call that the step is, or that its fault hit. */
+  readonly call?: AppCalledEvent | undefined;
+  reply?: string;
+  isReceived?: true;
+}
+
+/** Maximum number of steps kept. The oldest half is discarded when the limit is reached. */
+const STEPS_MAX = 200_000;
+const FAULT_EVENTS = ['crashed', 'stopped', 'clientCrashed', 'paused', 'changed'];
+export const RECOVERIES = ['started', 'clientStarted', 'resumed'];
+
+export class StoryRecorder implements EventSink {
+  readonly kinds = [...appEvents.kinds().map(({ name }) => name), ...FAULT_EVENTS, ...RECOVERIES];
+  readonly disruptions = new DisruptionLog();
+  /** The event to explain. */
+  subject: SimulationEvent | undefined;
+  isOver = false;
+  private readonly all = new Set<RecordedStep>();
+  private readonly calls = new Map<number, RecordedStep>();
+  private latestInterrupt: SimulationEvent | undefined;
+
+  /** @param endsStory whether the story ends with the event `id`, instead of with the run */
+  constructor(
+    private readonly id: number,
+    private readonly endsStory: (subject: SimulationEvent) => boolean,
+  ) {}
+
+  on(view: EventView): void {
+    if (this.isOver) return;
+    this.disruptions.on(view);
+    const event = toSimulationEvent(view);
+    if (isAppEvent(event) && 'call' in event) this.onCallEvent(event);
+    else if (view.id === this.id || this.isNews(event)) this.all.add({ event });
+    if (this.all.size > STEPS_MAX) this.discardOldest();
+    if (view.id !== this.id) return;
+    this.subject = event;
+    this.isOver = this.endsStory(event);
+  }
+
+  /** Returns the steps, oldest first. */
+  steps(): RecordedStep[] {
+    return [...this.all].sort((a, b) => a.event.id - b.event.id);
+  }
+
+  private onCallEvent(event: Extract<AppEvent, { readonly call: number }>): void {
+    if (event.kind === 'appCalled') {
+      const step = { event, call: event };
+      this.calls.set(event.call, step);
+      this.all.add(step);
+      return;
+    }
+    const step = this.calls.get(event.call);
+    if (event.kind === 'appInterrupted') {
+      this.latestInterrupt = event;
+      this.all.add({ event, call: step?.call });
+      // The call is part of the story only if it is sent after all.
+      if (step !== undefined && event.before === 'send') this.all.delete(step);
+    } else if (step !== undefined) {
+      if (step.reply === undefined) step.event = event;
+      step.reply = event.reply;
+      if (event.kind === 'appReplied') step.isReceived = true;
+      this.all.add(step);
+    }
+  }
+
+  /** Whether an event is neither routine nor the direct effect of an interrupt. */
+  private isNews(event: SimulationEvent): boolean {
+    const { node, time } = this.latestInterrupt ?? {};
+    const isEffect = FAULT_EVENTS.includes(event.kind) || event.kind === 'appDisconnected';
+    if (isEffect && event.node === node && event.time === time) return false;
+    switch (event.kind) {
+      case 'started':
+      case 'clientStarted':
+        return event.boot > 1;
+      case 'appStarted':
+      case 'appConnected':
+        return false;
+      case 'appDisconnected':
+        return event.reason !== 'closed';
+      case 'appAsserted':
+        return event.assertion !== 'sometimes' && !(event.assertion === 'always' && event.holds);
+      default:
+        return true;
+    }
+  }
+
+  private discardOldest(): void {
+    for (const step of [...this.all].slice(0, STEPS_MAX / 2)) {
+      this.all.delete(step);
+      if (step.call !== undefined) this.calls.delete(step.call.call);
+    }
+  }
+}
