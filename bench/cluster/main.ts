@@ -14,6 +14,8 @@ const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
   GET: { reads: 1 },
   CAS: { reads: 0, write: 'cas' },
   'hot INCR': { reads: 0, write: 'incr' },
+  DELIFEQ: { reads: 0, write: 'delifeq' },
+  'unlock script': { reads: 0, write: 'script' },
 };
 const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
   [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
@@ -48,7 +50,7 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
   const order = [...clusters];
   for (const { name, ...load } of WORKLOADS) {
     const isCapable = ({ system }: Cluster) =>
-      load.write === undefined || system.lacks !== load.write;
+      load.write === undefined || system.lacks?.includes(load.write) !== true;
     const results = new Map(
       clusters.filter(isCapable).map(({ system }) => [system.name, new Array<Measurement>()]),
     );

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { RespClient } from '../../src/server/client/resp-client';
 import { freePorts, listens, type Processes, until } from './processes';
 
-export type AtomicWrite = 'cas' | 'incr';
+export type AtomicWrite = 'cas' | 'incr' | 'delifeq' | 'script';
 
 export interface System {
   readonly name: string;
   readonly protocol: 'resp' | 'resp-wait' | 'etcd';
-  /** The write for which the system has no single command. */
-  readonly lacks?: AtomicWrite;
+  /** The writes that are not measured for the system. */
+  readonly lacks?: readonly AtomicWrite[];
   readonly needs?: { readonly program: string; readonly debianPackage: string };
   /** Resolves to the client ports. */
   start(processes: Processes): Promise<number[]>;
@@ -81,7 +81,7 @@ export const SYSTEMS: readonly System[] = [
   {
     name: 'etcd',
     protocol: 'etcd',
-    lacks: 'incr',
+    lacks: ['incr', 'delifeq', 'script'],
     needs: { program: 'etcd', debianPackage: 'etcd-server' },
     start: startEtcd,
   },
@@ -93,7 +93,7 @@ export const SYSTEMS: readonly System[] = [
   {
     name: 'Redis',
     protocol: 'resp-wait',
-    lacks: 'cas',
+    lacks: ['cas', 'delifeq'],
     needs: { program: 'redis-server', debianPackage: 'redis-server' },
     start: startRedis,
   },

@@ -19,9 +19,13 @@ type client interface {
 	// compareAndSet returns errMismatch if the key does not have the expected value.
 	compareAndSet(key, expected, value string) error
 	increment(key string) error
+	// unlock returns errMismatch if the key does not hold the token.
+	unlock(key, token string, usesScript bool) error
 }
 
-var errMismatch = errors.New("compare-and-set found an unexpected value")
+var errMismatch = errors.New("a conditional write found an unexpected value")
+
+const unlockScript = `if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) else return 0 end`
 
 func connect(protocol, address string) (client, error) {
 	if protocol == "etcd" {
@@ -62,6 +66,8 @@ func (c etcdClient) compareAndSet(key, expected, value string) error {
 
 func (c etcdClient) increment(string) error { return errors.New("etcd has no increment") }
 
+func (c etcdClient) unlock(string, string, bool) error { return errors.New("etcd has no scripts") }
+
 type respClient struct {
 	stream *bufio.ReadWriter
 	// Pipelines a WAIT behind each write.
@@ -88,6 +94,18 @@ func (c respClient) compareAndSet(key, expected, value string) error {
 
 func (c respClient) increment(key string) error {
 	_, err := c.write("INCR", key)
+	return err
+}
+
+func (c respClient) unlock(key, token string, usesScript bool) error {
+	words := []string{"DELIFEQ", key, token}
+	if usesScript {
+		words = []string{"EVAL", unlockScript, "1", key, token}
+	}
+	reply, err := c.write(words...)
+	if err == nil && reply != ":1" {
+		return errMismatch
+	}
 	return err
 }
 

@@ -20,13 +20,16 @@ import (
 
 const keys = 10_000
 
+// The unlock loads acquire this many locks first, and end early if they release them all.
+const locks = 4096
+
 var (
 	value = strings.Repeat("x", 100)
 
 	protocol    = flag.String("protocol", "resp", "resp, resp-wait or etcd")
 	clientCount = flag.Int("clients", 16, "number of clients, spread evenly over the nodes")
 	readShare   = flag.Float64("reads", 0, "share of operations that are reads")
-	write       = flag.String("write", "put", "put, cas (one key per client) or incr (one key in all)")
+	write       = flag.String("write", "put", "put, cas (one key per client), incr (one key in all), delifeq or script")
 	duration    = flag.Duration("duration", time.Second, "time to measure for")
 	fill        = flag.Bool("fill", false, "write every key first")
 )
@@ -52,6 +55,9 @@ func prepare(i int) client {
 	if *write == "cas" {
 		must(c.put(ownKeyName(i), numbered(0)))
 	}
+	for n := 0; isUnlocking() && n < locks / *clientCount; n++ {
+		must(c.put(lockName(i, n), value))
+	}
 	return c
 }
 
@@ -62,6 +68,9 @@ func measure(clients []client) map[string]float64 {
 	concurrently(func(i int) {
 		random := rand.New(rand.NewSource(int64(i)))
 		for sent := time.Now(); sent.Sub(start) < *duration; sent = time.Now() {
+			if isUnlocking() && len(perClient[i]) == locks / *clientCount {
+				break
+			}
 			if err := operate(clients[i], i, len(perClient[i]), random); err == nil {
 				perClient[i] = append(perClient[i], time.Since(sent).Seconds()*1000)
 			} else if atomic.AddInt64(&failures, 1) == 1 {
@@ -97,6 +106,8 @@ func operate(c client, i, successes int, random *rand.Rand) error {
 			return c.compareAndSet(ownKeyName(i), numbered(successes), numbered(successes+1))
 		case "incr":
 			return c.increment("counter")
+		case "delifeq", "script":
+			return c.unlock(lockName(i, successes), value, *write == "script")
 		default:
 			return c.put(key, value)
 		}
@@ -111,6 +122,10 @@ func operate(c client, i, successes int, random *rand.Rand) error {
 func keyName(key int) string { return "key:" + strconv.Itoa(key) }
 
 func ownKeyName(client int) string { return "client:" + strconv.Itoa(client) }
+
+func lockName(client, n int) string { return fmt.Sprintf("lock:%d:%d", client, n) }
+
+func isUnlocking() bool { return *write == "delifeq" || *write == "script" }
 
 // numbered returns a value of the usual length that differs for each n.
 func numbered(n int) string { return fmt.Sprintf("%0*d", len(value), n) }
