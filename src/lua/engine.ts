@@ -90,17 +90,23 @@ const shared: { interpreter?: Interpreter } = {};
 
 function isolate<T>(use: (interpreter: Interpreter) => T): T | LimitError {
   const interpreter = (shared.interpreter ??= new Interpreter());
-  try {
-    return interpreter.vm.isolate(() => use(interpreter));
-  } catch (error) {
-    if (error instanceof LimitError) return error;
-    throw error;
-  }
+  return interpreter.vm.isolate(() => use(interpreter));
 }
 
 export const luaEngine: LuaEngine = {
   run(script, call) {
-    const result = isolate((interpreter) => interpreter.run(script, call));
+    // Any other exception is a failure of the script, which must not take down its node.
+    const thrownByCall: unknown[] = [];
+    const watchedCall: ScriptCall = (argv, protocol) => {
+      try {
+        return call(argv, protocol);
+      } catch (error) {
+        thrownByCall.push(error);
+        throw error;
+      }
+    };
+    const result = isolate((interpreter) => interpreter.run(script, watchedCall));
+    if (thrownByCall.length > 0) throw thrownByCall[0];
     if (typeof result === 'string') return { reply: result, aborted: false };
     return { reply: errorReply(`ERR ${result.message}`), aborted: true };
   },

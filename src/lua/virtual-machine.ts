@@ -17,7 +17,6 @@ import { COST, LimitError, MEMORY_BYTES, STACK_BYTES, STEPS_MAX } from './limits
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object, imports: object) => { readonly exports: unknown };
-  readonly RuntimeError: new () => Error;
 };
 
 interface Exports extends CApi, Record<'fuel' | 'stack' | 'lowestStack', { value: number }> {
@@ -42,6 +41,7 @@ export type HostFunction = (L: State) => number;
 const HEAP_BYTES = MEMORY_BYTES - STACK_BYTES;
 /** A function allocates its frame after the stack is checked. No frame is larger than this. */
 const FRAME_BYTES_MAX = 10_240;
+const STACK_LIMIT = HEAP_BYTES + FRAME_BYTES_MAX;
 const PAGE_BYTES = 65_536;
 /** Emscripten implements `longjmp`, and thus Lua errors, by throwing through JavaScript. */
 const LONG_JUMP = new Error('longjmp');
@@ -60,7 +60,7 @@ export class VirtualMachine {
   constructor(binary: Uint8Array) {
     const metered = instrument(binary, {
       heapPages: HEAP_BYTES / PAGE_BYTES,
-      stackLimit: HEAP_BYTES + FRAME_BYTES_MAX,
+      stackLimit: STACK_LIMIT,
       functions: FUNCTION_INDEXES,
     });
     const imports = this.imports();
@@ -92,20 +92,16 @@ export class VirtualMachine {
     this.restore();
   }
 
-  /**
-   * Calls a function that uses the machine, and then erases every trace of the call.
-   * @throws LimitError if the call exceeds a limit
-   */
-  isolate<T>(use: () => T): T {
+  /** Calls a function that uses the machine, and then erases every trace of the call. */
+  isolate<T>(use: () => T): T | LimitError {
     try {
       return use();
     } catch (error) {
+      if (error instanceof LimitError) return error;
+      if (this.exports.fuel.value < 0) return new LimitError('steps');
       // The native stack overflows first only if the thread's stack is unusually small.
-      if (error instanceof RangeError) throw new LimitError('stack');
-      if (!(error instanceof WebAssembly.RuntimeError)) throw error;
-      if (this.exports.fuel.value < 0) throw new LimitError('steps');
-      const isTooDeep = this.exports.lowestStack.value < HEAP_BYTES + FRAME_BYTES_MAX;
-      throw new LimitError(isTooDeep ? 'stack' : 'fault');
+      const isTooDeep = this.exports.lowestStack.value < STACK_LIMIT || error instanceof RangeError;
+      return new LimitError(isTooDeep ? 'stack' : 'fault');
     } finally {
       this.restore();
     }
@@ -136,14 +132,14 @@ export class VirtualMachine {
     return this.read(address, this.word(this.scratch));
   }
 
-  /** Pushes a field of the table on top of the stack, ignoring metamethods. Returns its type. */
+  /** Pushes a field of a table (by default, the top value), ignoring metamethods. Returns its type. */
   getField(L: State, name: string, table = -2): number {
     this.pushString(L, name);
     this.api.lua_rawget(L, table);
     return this.api.lua_type(L, -1);
   }
 
-  /** Pops a value, and stores it in the table below it. */
+  /** Pops a value, and stores it in a table (by default, the one below it). */
   setField(L: State, name: string, table = -3): void {
     this.pushString(L, name);
     this.api.lua_insert(L, -2);

@@ -124,6 +124,10 @@ describe('limits', () => {
   test.each([
     ['local n = 0 for i = 1, 1e6 do n = n + 1 end return n', 1e6],
     ["local n for i = 1, 1000 do n = redis.call(':' .. i, KEYS[1], i) end return n", 1000],
+    [
+      "local t = {} for i = 1, 9000 do t[i] = {id = i, n = 'abcdef'} end return #cjson.decode(cjson.encode(t))",
+      9000,
+    ],
     ["return #redis.call('echo', ('x'):rep(1024):rep(1024))", 1 << 20],
     ['local t = {} for i = 1, 999 do t = {t} end return #cjson.decode(cjson.encode(t))', 1],
   ])('allow %s', (source, result) => {
