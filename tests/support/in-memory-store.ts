@@ -1,11 +1,21 @@
-import { applyChange, type Entry } from '../../src/node/data/apply-change';
+import { type AppliedChange, applyChange, type Entry } from '../../src/node/data/apply-change';
+import { luaEngine } from '../../src/lua/engine';
+import { isProgram } from '../../src/node/data/program';
+import { evaluateProgram } from '../../src/node/redis/commands/program';
 import { NO_VERSION } from '../../src/node/data/record';
-import { type Command, type Done, readCommand, success } from '../../src/node/requests/command';
+import {
+  APPLIED,
+  type Command,
+  type Done,
+  readCommand,
+  success,
+} from '../../src/node/requests/command';
 import type { KeyPage, KeyValueStore } from '../../src/node/redis/key-value-store';
 
 /** An in-memory store that responds in a microtask and never fails. */
 export class InMemoryStore implements KeyValueStore {
   private readonly kept = new Map<string, Entry>();
+  private readonly writes = new Map<string, number>();
 
   submit(command: Command, done: Done): undefined {
     if (command.operation === 'read') this.read(command.key, done);
@@ -38,13 +48,34 @@ export class InMemoryStore implements KeyValueStore {
     return { Store: { keys: this.kept.size } };
   }
 
-  private apply({ key, change }: Command, done: Done): void {
-    const { entry, result } = applyChange(change, this.find(key), Date.now());
+  private apply(command: Command, done: Done): void {
+    const { key, change, operation } = command;
+    const { entry, result } = isProgram(change)
+      ? this.run(command)
+      : applyChange(change, this.find(key), Date.now());
+    if (operation !== 'read' && result.status === 'applied')
+      this.writes.set(key, (this.writes.get(key) ?? 0) + 1);
     if (entry === undefined) this.kept.delete(key);
     else this.kept.set(key, entry);
     queueMicrotask(() => {
       done(success(result, NO_VERSION, entry?.expiresAt));
     });
+  }
+
+  private run({ key, change }: Command): AppliedChange {
+    const entry = this.find(key);
+    const number = `${this.writes.get(key) ?? 0} ${Number(entry !== undefined)}`;
+    const unmet = { ...APPLIED, status: 'unmet', number } as const;
+    if (change.action === 'watch' || ![number, ''].includes(change.expected))
+      return { entry, result: unmet };
+    const output = evaluateProgram(
+      { program: change.operand, key, entry, now: Date.now() },
+      () => luaEngine,
+    );
+    const previous = output.reply;
+    if (output.status !== 'written') return { entry, result: { ...unmet, previous } };
+    if (change.action === 'query') throw new Error('a read-only program wrote its key');
+    return { entry: output.entry, result: { ...APPLIED, previous } };
   }
 
   private find(key: string): Entry | undefined {

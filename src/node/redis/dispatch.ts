@@ -2,6 +2,7 @@
 
 import {
   type CommandCall,
+  type RespCommand,
   CommandError,
   arityError,
   errorReplyOf,
@@ -12,7 +13,7 @@ import {
 import { COMMANDS } from './commands/command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
-import { transactionReply } from './commands/transactions';
+import { DISCARDED, queueInTransaction } from './commands/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
@@ -28,20 +29,31 @@ export function dispatchRequest(call: CommandCall, rejection: string | undefined
     respond(error('NOAUTH Authentication required.'));
     return;
   }
-  const reply = transactionReply(name, session);
-  if (reply !== undefined) {
-    respond(reply);
+  // As in Redis, a command that cannot be queued aborts its transaction; one that runs at once does not.
+  let command;
+  try {
+    command = findCommand(call, rejection);
+    if (queueInTransaction(call)) return;
+  } catch (problem) {
+    reject(call, errorReplyOf(problem));
     return;
   }
   try {
-    if (rejection !== undefined) throw new CommandError(`ERR ${rejection}`);
-    run(call);
+    command.run(call);
   } catch (problem) {
     respond(errorReplyOf(problem));
   }
 }
 
-function run(call: CommandCall): void {
+function reject({ name, args, session, respond }: CommandCall, reply: string): void {
+  if (session.transaction !== undefined) session.transaction.hasFailed = true;
+  else if (name === 'watch' && args.length > 1) session.watch = 'failed';
+  if (name === 'exec') session.endTransaction();
+  respond(name === 'exec' ? reply.replace(/^-ERR/, `-${DISCARDED}:`) : reply);
+}
+
+function findCommand(call: CommandCall, rejection: string | undefined): RespCommand {
+  if (rejection !== undefined) throw new CommandError(`ERR ${rejection}`);
   const { name, args, session } = call;
   const command = COMMANDS.get(name);
   if (command === undefined)
@@ -53,7 +65,7 @@ function run(call: CommandCall): void {
   if (session.hasFailedSelect && group !== 'connection' && group !== 'server') {
     throw new CommandError(NO_DATABASE);
   }
-  command.run(call);
+  return command;
 }
 
 function unknownCommandError([name, ...rest]: readonly string[]): string {

@@ -27,8 +27,8 @@ export class OrderedStore extends KeyAccess implements CommandStore {
    * tries to continue it. It is called whenever an operation on a key finishes.
    */
   private resume: (() => void) | undefined;
-  /** Whether `scanAll` is in progress, which blocks later commands even between its pages. */
-  private isScanning = false;
+  /** Whether `scanAll` or `submitBlocking` is in progress, which blocks later commands. */
+  private isBlocked = false;
 
   constructor(
     private readonly store: KeyValueStore,
@@ -39,7 +39,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
   }
 
   get isFull(): boolean {
-    return this.resume !== undefined || this.isScanning || !this.queue.hasCapacity;
+    return this.resume !== undefined || this.isBlocked || !this.queue.hasCapacity;
   }
 
   submit(command: Command, done: Done<Result>): void {
@@ -49,13 +49,21 @@ export class OrderedStore extends KeyAccess implements CommandStore {
     );
   }
 
+  submitBlocking(command: Command, done: Done<Result>): void {
+    this.isBlocked = true;
+    this.submit(command, (result) => {
+      this.isBlocked = false;
+      done(result);
+    });
+  }
+
   scanAll(
     count: number,
     visit: (keys: readonly string[], proceed: Done<boolean>) => void,
     done: Done<ScanEnd>,
   ): void {
     const end = (how: ScanEnd) => {
-      this.isScanning = false;
+      this.isBlocked = false;
       done(how);
     };
     const onPage = (page: KeyPage | undefined) => {
@@ -69,7 +77,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
         else this.scan(page.next, count, onPage);
       });
     };
-    this.isScanning = true;
+    this.isBlocked = true;
     this.scan(0, count, onPage);
   }
 

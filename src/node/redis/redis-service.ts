@@ -7,6 +7,7 @@ import { ClientSession, type PasswordCheck } from './commands/client-session';
 import type { LibraryHandler } from './commands/command-store';
 import { type Info, mergeInfo } from './commands/info';
 import type { RingControl } from './commands/ring-control';
+import { ScriptCache } from './commands/script-cache';
 import { REDIS_VERSION, type ServerContext } from './commands/server-context';
 import { Connection, type ConnectionContext } from './connection';
 import type { ByteStream, RedisClock, StreamListener } from './environment';
@@ -16,7 +17,14 @@ import { error } from './protocol/reply';
 import { VALUE_BYTES_MAX } from './protocol/request-parser';
 import { RateCounter } from './rate-counter';
 
-export interface RedisOptions {
+export interface RedisSettings {
+  /** Whether clients may run Lua scripts; true by default. */
+  readonly scripting?: boolean | undefined;
+  /** Whether a transaction may have several keys, with atomicity per key only; false by default. */
+  readonly multiKeyTransactions?: boolean | undefined;
+}
+
+export interface RedisOptions extends RedisSettings {
   /** If omitted, clients need not authenticate. */
   readonly checkPassword?: PasswordCheck | undefined;
   /** Maximum number of concurrent clients; 10,000 by default. */
@@ -64,6 +72,8 @@ export class RedisService {
     const server: ServerContext = {
       info: () => this.info(),
       settings: () => this.settings(),
+      scripts: options.scripting === false ? undefined : new ScriptCache(),
+      multiKeyTransactions: options.multiKeyTransactions ?? false,
       ring,
       library,
     };

@@ -61,7 +61,7 @@ describe('ioredis', () => {
     });
   });
 
-  test('applies no part of a transaction', async () => {
+  test('applies no part of a transaction on several keys', async () => {
     await withIoredis(async (client) => {
       await expect(client.multi().set('a', 1).set('b', 1).exec()).rejects.toThrow('EXECABORT');
       expect(await client.exists('a', 'b')).toBe(0);
@@ -96,7 +96,7 @@ describe.each([2, 3] as const)('node-redis with protocol %i', (RESP) => {
           const found: string[] = [];
           for await (const keys of client.scanIterator({ COUNT: 2 })) found.push(...keys);
           expect(found).toEqual(['a', 'b', 'c']);
-          await expect(client.multi().set('d', '1').exec()).rejects.toThrow();
+          await expect(client.multi().set('d', '1').set('e', '1').exec()).rejects.toThrow();
           expect(await client.exists('d')).toBe(0);
           expect(await client.incr('b')).toBe(2);
         } finally {

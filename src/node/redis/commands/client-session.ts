@@ -3,16 +3,26 @@ import type { RespVersion } from '../protocol/reply';
 /** Whether a byte string is the server's password. */
 export type PasswordCheck = (given: string) => boolean;
 
+export interface Transaction {
+  readonly commands: (readonly string[])[];
+  /** Approximate memory of the commands. */
+  bytes: number;
+  /** Whether a command was rejected instead of queued, which aborts the EXEC. */
+  hasFailed: boolean;
+}
+
+/** The watched key and its state at the time, or `failed` after a WATCH that got an error. */
+export type Watch = { readonly key: string; readonly token: string } | 'failed';
+
 /** The per-connection state that commands read and change. */
 export class ClientSession {
   protocol: RespVersion = 2;
   name = '';
   libraryName = '';
   libraryVersion = '';
-  /**
-   * Whether the client has sent MULTI, which is unsupported, and has not yet sent EXEC or DISCARD.
-   */
-  isWithinTransaction = false;
+  /** Set from MULTI until EXEC or DISCARD. */
+  transaction: Transaction | undefined;
+  watch: Watch | undefined;
   /**
    * Whether the client failed to SELECT another database. Key commands are then rejected, because
    * some clients ignore the error and would use database 0 by mistake.
@@ -37,16 +47,22 @@ export class ClientSession {
     this.isAuthenticated = checkPassword === undefined;
   }
 
-  /** The memory used by the client's name, library name and library version. */
+  /** The memory used by the client's names and queued commands. */
   get heldBytes(): number {
-    return this.name.length + this.libraryName.length + this.libraryVersion.length;
+    const names = this.name.length + this.libraryName.length + this.libraryVersion.length;
+    return names + (this.transaction?.bytes ?? 0);
+  }
+
+  endTransaction(): void {
+    this.transaction = undefined;
+    this.watch = undefined;
   }
 
   /** Implements the RESET command. */
   reset(): void {
     this.protocol = 2;
     this.name = '';
-    this.isWithinTransaction = false;
+    this.endTransaction();
     this.hasFailedSelect = false;
     this.isAuthenticated = this.checkPassword === undefined;
   }

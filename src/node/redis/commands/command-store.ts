@@ -62,6 +62,8 @@ export abstract class KeyAccess {
 
 /** One connection's view of the whole store. */
 export interface CommandStore extends KeyAccess {
+  /** Like `submit`, but the connection's later commands wait for the result. */
+  submitBlocking(command: Command, done: Done<Result>): void;
   /**
    * Scans all keys in pages of about `count` keys.
    * @param visit handles a page, and then calls `proceed` with whether to continue

@@ -45,7 +45,7 @@ export interface RespCommand<Call = CommandCall> {
   /** Number of arguments, including the command name. As in Redis, -N means at least N. */
   readonly arity: number;
   readonly summary: string;
-  readonly group: 'string' | 'generic' | 'connection' | 'server';
+  readonly group: 'string' | 'generic' | 'scripting' | 'transactions' | 'connection' | 'server';
   readonly isWrite?: true;
   /** Whether the reply is sent as soon as it is ready, instead of in request order. */
   readonly isUnordered?: true;

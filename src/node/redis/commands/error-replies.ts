@@ -3,6 +3,7 @@
  */
 
 import type { Outcome } from '../../messages/store-messages';
+import { VALUE_BYTES_MAX } from '../../data/record';
 import { error } from '../protocol/reply';
 
 /** The part of a `Result` that errors report. The Redis layer has further reasons of its own. */
@@ -39,6 +40,10 @@ const NAMED_KEYS_MAX = 1_000;
 export const SCAN_FAILED = 'too few nodes responded to cover the whole key space';
 export const KEYS_UNKNOWN = error(`UNAVAILABLE ${SCAN_FAILED}`);
 
+export const REPLY_TOO_LARGE = error(
+  `ERR the script or transaction had no effect, because its reply exceeds ${VALUE_BYTES_MAX} bytes`,
+);
+
 export function withAdvice(reason: string): string {
   if (reason === '') return 'no node responded';
   const advice = ADVICE[reason];
@@ -60,7 +65,8 @@ export function lacksAtomic(reason: string): boolean {
  * nothing was changed.
  */
 function failureCode(reason: string): string {
-  if (isPreconditionFailure(reason)) return 'ERR';
+  // A reason that is itself an error reply comes from a script or transaction that was aborted.
+  if (isPreconditionFailure(reason) || reason.startsWith('ERR ')) return 'ERR';
   return reason === OUT_OF_MEMORY ? 'OOM' : 'UNAVAILABLE';
 }
 
@@ -88,6 +94,13 @@ export function writeError(answer: Ending): string | undefined {
         `UNKNOWN the write may or may not have taken effect: ${withAdvice(answer.reason)}`,
       );
   }
+}
+
+/** Like `writeError`, for a script, transaction or WATCH. */
+export function programError(answer: Ending, isReadOnly: boolean): string | undefined {
+  const { outcome, reason } = answer;
+  if (outcome === 'ok' || !isReadOnly) return writeError(answer);
+  return error(`${failureCode(reason)} the key could not be read: ${withAdvice(reason)}`);
 }
 
 /**

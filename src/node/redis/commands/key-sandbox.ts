@@ -6,18 +6,31 @@ import { type Command, failure, type Result, success } from '../../requests/comm
 import { error, type RespVersion } from '../protocol/reply';
 import { errorReplyOf, hasArity, parseKeyword } from './command';
 import { type Done, KeyAccess } from './command-store';
-import { COMMANDS, DATA_COMMANDS } from './command-table';
+import { COMMANDS } from './command-table';
+import { DATA_COMMANDS } from './data-commands';
 import { unsupportedCommandError } from './unsupported-commands';
 
 const UNDECLARED_KEY = error(
   'ERR the script had no effect, because it accessed a key that is not in KEYS; a script can access only the one key that it declares',
 );
 
+/**
+ * The work that one sandbox may do, in bytes of values accessed. The Lua engine's limits do not cover
+ * it. A command also has a fixed cost, which is high for the exact arithmetic of INCRBYFLOAT.
+ */
+const WORK_MAX = 67_108_864;
+const COMMAND_WORK = 8_192;
+const FLOAT_WORK = 262_144;
+const TOO_MUCH_WORK = error(
+  'ERR the script or transaction had no effect, because it ran too many commands for the size of its value; split it',
+);
+
 export class KeySandbox extends KeyAccess {
   /** Whether a write was applied, even if it left the same value. */
   hasWritten = false;
-  /** Set once another key was accessed. The caller must discard `entry` and send this reply. */
+  /** The error reply once another key is accessed or a limit is exceeded. Discard `entry` then. */
   abort: string | undefined;
+  private work = 0;
 
   /**
    * @param key undefined if no key may be accessed
@@ -56,7 +69,10 @@ export class KeySandbox extends KeyAccess {
   }
 
   submit({ key, operation, change, context }: Command, done: Done<Result>): void {
-    if (key !== this.key) this.abort = UNDECLARED_KEY;
+    this.work += change.action === 'incrementFloat' ? FLOAT_WORK : COMMAND_WORK;
+    this.work += (this.entry?.value.length ?? 0) + change.offset;
+    if (key !== this.key) this.abort ??= UNDECLARED_KEY;
+    if (this.work > WORK_MAX) this.abort ??= TOO_MUCH_WORK;
     if (this.abort !== undefined) return;
     if (context !== undefined) {
       done(failure('fail', 'no vector clocks'));

@@ -1,35 +1,138 @@
-/**
- * Rejects MULTI and every command up to the next EXEC or DISCARD. Clients pipeline transactions, so
- * if only MULTI were rejected, the remaining commands would run non-atomically.
- */
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 
-import { error, OK } from '../protocol/reply';
-import type { ClientSession } from './client-session';
+import { WATCH } from '../../data/program';
+import { changeCommand } from '../../requests/command';
+import { array, nullArray, OK, simple } from '../protocol/reply';
+import { requestBytes } from '../protocol/request-parser';
+import type { Transaction, Watch } from './client-session';
+import {
+  type CommandCall,
+  CommandError,
+  parseKey,
+  parseKeyword,
+  type RespCommand,
+} from './command';
+import { keysOf } from './command-keys';
+import { DATA_COMMANDS } from './data-commands';
+import { programError } from './error-replies';
+import { execPerKey } from './per-key-transaction';
+import type { Program, Words } from './program-encoding';
+import { isScriptCall } from './script-call';
+import { scriptKeyOf, scriptsOf, withSource } from './script-commands';
+import { programCommand, programReply, requireSmallProgram } from './submit-program';
 
-const MULTI_UNSUPPORTED =
-  'ERR MULTI is not supported: keys are stored on different replicas, so transactions cannot be atomic. ' +
-  'Commands are rejected until DISCARD or EXEC';
-const IN_REJECTED_TRANSACTION =
-  'ERR command not executed because MULTI was rejected; send DISCARD or EXEC to end the transaction';
-const ABORTED = 'EXECABORT Transaction discarded because of previous errors.';
-const ALWAYS_SERVED = ['quit', 'reset'];
+const QUEUE_BYTES_MAX = 16_777_216;
+const NEVER_QUEUED = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
+export const DISCARDED = 'EXECABORT Transaction discarded because of';
+const SEVERAL_KEYS =
+  `${DISCARDED} several keys: a transaction is atomic on only one key. To allow atomicity per key, ` +
+  'set cluster.redis.multiKeyTransactions, or start the proxy with --multi-key-transactions';
+const ONE_WATCHED_KEY =
+  'ERR WATCH supports only one key at a time, because different keys are stored on different replicas';
 
-/**
- * Returns the reply to a command that starts, ends or is part of a transaction, and otherwise
- * undefined.
- */
-export function transactionReply(name: string, session: ClientSession): string | undefined {
-  const { isWithinTransaction } = session;
-  if (name === 'multi') {
-    session.isWithinTransaction = true;
-    return error(MULTI_UNSUPPORTED);
+/** Within a transaction, queues the command and returns true, unless it must run at once. */
+export function queueInTransaction({ name, args, session, server, respond }: CommandCall): boolean {
+  const { transaction } = session;
+  if (transaction === undefined || NEVER_QUEUED.includes(name)) return false;
+  const keys = keysOf(args);
+  keys.forEach(parseKey);
+  if (isScriptCall(args)) {
+    scriptsOf(server);
+    scriptKeyOf(keys);
+  } else if (!DATA_COMMANDS.has(name) && name !== 'unwatch') {
+    throw new CommandError(`ERR ${name.toUpperCase()} is not allowed inside a transaction`);
   }
-  if (name === 'exec' || name === 'discard') {
-    session.isWithinTransaction = false;
-    if (!isWithinTransaction) return error(`ERR ${name.toUpperCase()} without MULTI`);
-    return name === 'exec' ? error(ABORTED) : OK;
-  }
-  return isWithinTransaction && !ALWAYS_SERVED.includes(name)
-    ? error(IN_REJECTED_TRANSACTION)
-    : undefined;
+  const bytes = transaction.bytes + requestBytes({ args });
+  if (bytes > QUEUE_BYTES_MAX)
+    throw new CommandError(`ERR the transaction exceeds ${QUEUE_BYTES_MAX} bytes; split it`);
+  transaction.bytes = bytes;
+  transaction.commands.push(args);
+  respond(simple('QUEUED'));
+  return true;
 }
+
+function multi({ session, respond }: CommandCall): void {
+  if (session.transaction !== undefined)
+    throw new CommandError('ERR MULTI calls can not be nested');
+  session.transaction = { commands: [], bytes: 0, hasFailed: false };
+  respond(OK);
+}
+
+function endTransaction({ name, session }: CommandCall): [Transaction, Watch | undefined] {
+  const { transaction, watch } = session;
+  if (transaction === undefined) throw new CommandError(`ERR ${name.toUpperCase()} without MULTI`);
+  session.endTransaction();
+  return [transaction, watch];
+}
+
+function discard(call: CommandCall): void {
+  endTransaction(call);
+  call.respond(OK);
+}
+
+function exec(call: CommandCall): void {
+  const { protocol, server, store, hold, respond } = call;
+  const [transaction, watch] = endTransaction(call);
+  if (transaction.hasFailed) throw new CommandError(`${DISCARDED} previous errors.`);
+  if (watch === 'failed') throw new CommandError(`${DISCARDED} a failed WATCH.`);
+  const keys = new Set(transaction.commands.flatMap(keysOf).map(parseKey));
+  if (watch !== undefined && keys.add(watch.key).size > 1)
+    throw new CommandError(`${DISCARDED} a key other than the watched one: WATCH guards one key`);
+  if (keys.size > 1 && !server.multiKeyTransactions) throw new CommandError(SEVERAL_KEYS);
+  if (transaction.commands.length === 0 && watch === undefined) {
+    respond(array([]));
+    return;
+  }
+  const commands = transaction.commands.map((words) => resolveScript(words, call));
+  hold(transaction.bytes);
+  if (keys.size > 1) {
+    execPerKey(commands, call);
+    return;
+  }
+  const program: Program = { kind: 'transaction', protocol, commands };
+  requireSmallProgram(program);
+  const command = programCommand([...keys][0], program, watch?.token);
+  store.submit(command, (result) => {
+    respond(programReply(command, result) || nullArray(protocol));
+  });
+}
+
+function resolveScript(words: Words, { server }: CommandCall): Words {
+  if (!isScriptCall(words)) return words;
+  if (!parseKeyword(words[0]).includes('sha')) scriptsOf(server).add(words[1]!);
+  return withSource(words, scriptsOf(server));
+}
+
+/** A WATCH that fails aborts the next EXEC, because the client may have pipelined that already. */
+function watch({ args, session, store, respond }: CommandCall): void {
+  if (session.transaction !== undefined)
+    throw new CommandError('ERR WATCH inside MULTI is not allowed');
+  const earlier = session.watch;
+  session.watch = 'failed';
+  const keys = new Set(args.slice(1).map(parseKey));
+  if (typeof earlier === 'object') keys.add(earlier.key);
+  if (keys.size > 1) throw new CommandError(ONE_WATCHED_KEY);
+  if (earlier !== undefined) {
+    session.watch = earlier;
+    respond(OK);
+    return;
+  }
+  const [key = ''] = keys;
+  store.submitBlocking(changeCommand(key, WATCH), (result) => {
+    if (result.outcome === 'ok') session.watch = { key, token: result.number };
+    respond(programError(result, true) ?? OK);
+  });
+}
+
+function unwatch({ session, respond }: CommandCall): void {
+  session.watch = undefined;
+  respond(OK);
+}
+
+export const TRANSACTION_COMMANDS: readonly RespCommand[] = [
+  { name: 'multi', arity: 1, summary: 'Starts a transaction.', run: multi },
+  { name: 'exec', arity: 1, summary: 'Runs the queued commands atomically on one key.', run: exec },
+  { name: 'discard', arity: 1, summary: 'Discards the queued commands.', run: discard },
+  { name: 'watch', arity: -2, summary: 'Makes the next EXEC fail if a key changes.', run: watch },
+  { name: 'unwatch', arity: 1, summary: 'Stops watching the key.', run: unwatch },
+].map((command) => ({ ...command, group: 'transactions' }));

@@ -4,14 +4,11 @@ const MULTI_KEY_ATOMICITY =
   'keys are stored on different replicas, so multi-key operations cannot be atomic';
 const ONLY_STRINGS = 'only string values are stored, not lists, hashes, sets or streams';
 const CHANNELS = 'this server does not implement Pub/Sub';
-const SCRIPTS =
-  'this server has no Lua interpreter; for atomic updates of one key, use SET with NX or IFEQ, DELIFEQ or INCR';
 const ADMINISTRATION = 'Redis administration commands do not apply to this server';
 
 /** Lowercase command names, grouped by reason. A subcommand is written `command|subcommand`. */
 const UNSUPPORTED: readonly (readonly [string, string])[] = [
   [MULTI_KEY_ATOMICITY, 'copy msetex msetnx rename renamenx'],
-  ['there are no transactions; use SET with IFEQ for compare-and-set', 'watch unwatch'],
   ['only database 0 exists', 'move swapdb'],
   ['use DEL, or DELIFEQ to compare the value first', 'delex'],
   [
@@ -20,7 +17,11 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
   ],
   ['this server does not implement HyperLogLog', 'pfadd pfcount pfdebug pfmerge pfselftest'],
   ['this server does not use the serialization format of Redis; use GET and SET', 'dump restore'],
-  [SCRIPTS, 'eval eval_ro evalsha evalsha_ro fcall fcall_ro function script'],
+  ['send the Lua code with EVAL instead', 'fcall fcall_ro function'],
+  [
+    'scripts cannot be debugged, and one that runs too long stops by itself',
+    'script|debug script|kill',
+  ],
   [
     ONLY_STRINGS,
     'blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin geoadd geodist geohash geopos georadius ' +
@@ -60,7 +61,7 @@ const UNSUPPORTED: readonly (readonly [string, string])[] = [
   ['replies cannot be disabled, because clients need them to detect failed writes', 'client|reply'],
   [
     'use COMMAND INFO or COMMAND DOCS',
-    'client|help command|getkeys command|getkeysandflags command|help command|list config|help',
+    'client|help command|getkeys command|getkeysandflags command|help command|list config|help script|help',
   ],
   ['INFO shows the version', 'lolwut'],
 ];

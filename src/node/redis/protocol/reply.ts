@@ -41,6 +41,10 @@ export function nullReply(protocol: RespVersion): string {
   return protocol === 3 ? '_\r\n' : '$-1\r\n';
 }
 
+export function nullArray(protocol: RespVersion): string {
+  return protocol === 3 ? '_\r\n' : '*-1\r\n';
+}
+
 /** Encodes a map of already encoded values. RESP2 has no maps, so it gets a flat array. */
 export function map(
   entries: readonly (readonly [string, string])[],

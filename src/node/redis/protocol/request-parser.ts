@@ -41,7 +41,7 @@ const CARRIAGE_RETURN = 0x0d;
 const LINE_FEED = 0x0a;
 
 /** Approximate memory of a parsed request. */
-export function requestBytes({ args }: RespRequest): number {
+export function requestBytes({ args }: Pick<RespRequest, 'args'>): number {
   return args.reduce((bytes, { length }) => bytes + length + ARG_OVERHEAD_BYTES, 0);
 }
 

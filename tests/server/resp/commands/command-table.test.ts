@@ -158,35 +158,22 @@ describe('unsupported commands are rejected without side effects', () => {
     );
   });
 
-  test('a pipelined transaction', async () => {
-    const lines = ['MULTI', 'SET a 1', 'EXEC', 'GET a', 'EXEC', 'MULTI', 'DISCARD', 'SET a 2'];
-    const replies = (await answers(lines)).split('\r\n');
-    expect(replies).toEqual([
-      expect.stringMatching('^-ERR MULTI is not supported: .* cannot be atomic'),
-      expect.stringMatching('^-ERR command not executed because MULTI was rejected'),
-      '-EXECABORT Transaction discarded because of previous errors.',
-      '$-1',
-      '-ERR EXEC without MULTI',
-      expect.stringMatching('^-ERR MULTI is not supported'),
-      '+OK',
-      '+OK',
-      '',
-    ]);
-  });
-
-  test('RESET discards a transaction', async () => {
-    expect(await answers(['MULTI', 'RESET', 'GET a'])).toMatch(/\r\n\+RESET\r\n\$-1\r\n$/);
-  });
-
   test('other commands, each with a reason', async () => {
-    const lines = ['EVAL x 0', 'LPUSH a b', 'SUBSCRIBE a', 'SAVE', 'WATCH a', 'CLIENT REPLY OFF'];
+    const lines = [
+      'FCALL x 0',
+      'LPUSH a b',
+      'SUBSCRIBE a',
+      'SAVE',
+      'SCRIPT KILL',
+      'CLIENT REPLY OFF',
+    ];
     const replies = (await answers(lines)).trimEnd().split('\r\n');
     expect(replies.map((reply) => /^-ERR (.*) is not supported: ./.exec(reply)?.[1])).toEqual([
-      'EVAL',
+      'FCALL',
       'LPUSH',
       'SUBSCRIBE',
       'SAVE',
-      'WATCH',
+      'SCRIPT KILL',
       'CLIENT REPLY',
     ]);
   });

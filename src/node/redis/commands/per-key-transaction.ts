@@ -1,0 +1,72 @@
+/** Runs a transaction on several keys as one independent transaction for each key. */
+
+import { textOf } from '../protocol/byte-string';
+import { array, integer } from '../protocol/reply';
+import { type CommandCall, parseKey, parseKeyword } from './command';
+import { keysOf } from './command-keys';
+import { type Ending, multiWriteError } from './error-replies';
+import { decodeList, type Program, type Words } from './program-encoding';
+import { isScriptCall } from './script-call';
+import { programCommand, programReply, requireSmallProgram } from './submit-program';
+
+/** One key's share of a command: the key, and the position among that key's commands. */
+type Share = readonly [key: string, index: number];
+
+export function execPerKey(commands: readonly Words[], call: CommandCall): void {
+  const { protocol, store, hold, respond } = call;
+  const byKey = new Map<string, Words[]>();
+  const [firstKey = ''] = commands.flatMap(keysOf);
+  const shares = commands.map((words) =>
+    split(words).map((part): Share => {
+      const key = parseKey(keysOf(part)[0] ?? firstKey);
+      const earlier = byKey.get(key) ?? [];
+      byKey.set(key, earlier);
+      return [key, earlier.push(part) - 1];
+    }),
+  );
+  const keys = [...byKey.keys()];
+  const programOf = (key: string): Program => ({
+    kind: 'part',
+    protocol,
+    commands: byKey.get(key)!,
+  });
+  keys.map(programOf).forEach(requireSmallProgram);
+  const replies = new Map<string, string[]>();
+  store.forEach<Ending>(
+    keys,
+    (key, done) => {
+      const command = programCommand(key, programOf(key));
+      store.submit(command, (result) => {
+        const reply = programReply(command, result);
+        hold(reply.length);
+        replies.set(key, decodeList(reply));
+        const wasAborted = result.outcome === 'ok' && reply.startsWith('-');
+        done(wasAborted ? { outcome: 'fail', reason: textOf(reply.slice(1, -2)) } : result);
+      });
+    },
+    (endings) => {
+      const replyTo = (words: Words, i: number) =>
+        merge(
+          words,
+          shares[i]!.map(([key, index]) => replies.get(key)![index]!),
+        );
+      respond(multiWriteError(keys, endings) ?? array(commands.map(replyTo)));
+    },
+  );
+}
+
+/** Splits a command such as MSET or DEL into one command for each key. */
+function split(words: Words): Words[] {
+  const keys = keysOf(words);
+  if (keys.length <= 1 || isScriptCall(words)) return [words];
+  const step = (words.length - 1) / keys.length;
+  return keys.map((_, i) => [words[0]!, ...words.slice(1 + i * step, 1 + (i + 1) * step)]);
+}
+
+/** Combines the replies to the parts of a command: arrays for MGET, OK for MSET, or counts. */
+function merge([command]: Words, replies: readonly string[]): string {
+  const name = parseKeyword(command);
+  if (replies.length === 1 || name === 'mset') return replies[0]!;
+  if (name === 'mget') return array(replies.map((reply) => reply.slice('*1\r\n'.length)));
+  return integer(replies.reduce((sum, reply) => sum + Number(reply.slice(1)), 0));
+}

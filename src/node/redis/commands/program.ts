@@ -1,0 +1,109 @@
+/** Evaluates a script or transaction against one key, as a pure function. */
+
+import type { ProgramInput, ProgramOutput } from '../../data/program';
+import { VALUE_BYTES_MAX } from '../../data/record';
+import type { LuaEngine } from '../../host/lua';
+import { array, error, OK, type RespVersion } from '../protocol/reply';
+import { errorReplyOf, parseKeyword } from './command';
+import { keysOf } from './command-keys';
+import { REPLY_TOO_LARGE } from './error-replies';
+import { KeySandbox } from './key-sandbox';
+import { decodeProgram, encodeList, type Words } from './program-encoding';
+import {
+  isReadOnlyScript,
+  isScriptCall,
+  parseScriptArguments,
+  parseShebang,
+  SCRIPTING_OFF,
+} from './script-call';
+
+/** Each script has its own time limit, so their number bounds the time of a transaction. */
+const SCRIPTS_MAX = 4;
+const TOO_MANY_SCRIPTS = error(
+  `ERR the transaction had no effect, because it runs more than ${SCRIPTS_MAX} scripts on one key; split it`,
+);
+
+/** Unwinds a program that must have no effect. */
+class Abort extends Error {
+  constructor(readonly reply: string) {
+    super(reply);
+  }
+}
+
+/** @param lua loads the engine; undefined if scripting is disabled */
+export function evaluateProgram(
+  { program: encoded, key, entry, now }: ProgramInput,
+  lua: (() => LuaEngine) | undefined,
+): ProgramOutput {
+  const stopped = (reply: string) => ({ status: 'stopped', entry: undefined, reply }) as const;
+  const program = decodeProgram(encoded);
+  if (program === undefined) return stopped(error('ERR invalid program; upgrade this node'));
+  const { kind, protocol, commands } = program;
+  if (commands.filter(isScriptCall).length > SCRIPTS_MAX) return stopped(TOO_MANY_SCRIPTS);
+  const hasKey = commands.some((words) => keysOf(words).length > 0);
+  const sandbox = new KeySandbox(hasKey ? key : undefined, entry, now);
+  const evaluation = new Evaluation(sandbox, protocol, lua);
+  try {
+    const replies = commands.map((words) => evaluation.run(words));
+    const reply =
+      kind === 'command' ? replies[0]! : (kind === 'part' ? encodeList : array)(replies);
+    if (!sandbox.hasWritten) return { status: 'unchanged', entry: undefined, reply };
+    return { status: 'written', entry: sandbox.entry, reply };
+  } catch (problem) {
+    if (problem instanceof Abort) return stopped(problem.reply);
+    throw problem;
+  }
+}
+
+class Evaluation {
+  private replyBytes = 0;
+
+  constructor(
+    private readonly sandbox: KeySandbox,
+    private readonly protocol: RespVersion,
+    private readonly lua: (() => LuaEngine) | undefined,
+  ) {}
+
+  run(words: Words): string {
+    let reply;
+    try {
+      reply = this.execute(words);
+    } catch (problem) {
+      reply = errorReplyOf(problem);
+    }
+    this.replyBytes += reply.length;
+    if (this.replyBytes > VALUE_BYTES_MAX) throw new Abort(REPLY_TOO_LARGE);
+    return reply;
+  }
+
+  private execute(words: Words): string {
+    if (isScriptCall(words)) return this.runScript(words);
+    const name = parseKeyword(words[0]);
+    if (name === 'unwatch') return OK;
+    if (name !== 'script') return this.call(words, this.protocol, false);
+    const [, , source = ''] = words;
+    parseShebang(source);
+    return this.engine().check(source) ?? OK;
+  }
+
+  private runScript(words: Words): string {
+    const script = { source: words[1]!, ...parseScriptArguments(words), protocol: this.protocol };
+    const isReadOnly = isReadOnlyScript(words);
+    const { reply, aborted } = this.engine().run(script, (argv, protocol) =>
+      this.call(argv, protocol, isReadOnly),
+    );
+    if (aborted) throw new Abort(reply);
+    return reply;
+  }
+
+  private call(words: Words, protocol: RespVersion, isReadOnly: boolean): string {
+    const reply = this.sandbox.call(words, protocol, isReadOnly);
+    if (this.sandbox.abort !== undefined) throw new Abort(this.sandbox.abort);
+    return reply;
+  }
+
+  private engine(): LuaEngine {
+    if (this.lua === undefined) throw new Abort(error(SCRIPTING_OFF));
+    return this.lua();
+  }
+}
