@@ -4,6 +4,8 @@ import '../../src/jest';
 import type { ClientReply } from '../../src/node/messages/client-messages';
 import * as batch from '../../src/node/requests/linearizable/batch';
 import { type Change, changeOf } from '../../src/node/data/change';
+import { programChange, WATCH } from '../../src/node/data/program';
+import { encodeScript } from '../../src/node/redis/commands/program-encoding';
 import type { KeyState } from '../../src/node/requests/linearizable/key-state';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
@@ -80,6 +82,35 @@ test('every kind of change is an operation with the values that it found and lef
   ]);
   expect(await check()).toMatchObject({ verdict: 'pass', operations: 9, unrecordedWrites: 0 });
   expect(run).acknowledgedWritesSurvive();
+});
+
+test('programs replay exactly, and are operations with the values that they found and left', async () => {
+  const cluster = atomicCluster();
+  const run = (node: number, source: string, isReadOnly = false, watch = '') =>
+    change(cluster, node, programChange(encodeScript(source, ['k'], []), isReadOnly, watch));
+  const append = "redis.call('APPEND', KEYS[1], 'x') return 'reply'";
+  const { number: watch } = change(cluster, 0, WATCH);
+  run(0, append);
+  run(1, append, false, watch);
+  run(2, "return redis.call('GET', KEYS[1])", true);
+  run(0, "return redis.call('PEXPIRE', KEYS[1], 1)");
+  // Only a round can read a value that has just expired.
+  run(1, 'return 1', true);
+  run(2, append);
+  cluster.get(0, 'k');
+  const replies = loadRecording(cluster.save(a.here.at('rec'))).events.where({ kind: 'answered' });
+  expect(replies.map(({ operation, outcome, change }) => [operation, outcome, change])).toEqual([
+    ['update', 'fail', { found: null }],
+    ['update', 'ok', { found: null, written: 'x' }],
+    ['update', 'fail', { found: 'x' }],
+    ['update', 'fail', { found: 'x' }],
+    ['update', 'ok', { found: 'x', written: 'x' }],
+    ['update', 'fail', { found: null }],
+    ['update', 'ok', { found: null, written: 'x' }],
+    ['read', 'ok', undefined],
+  ]);
+  expect(await check()).toMatchObject({ verdict: 'pass', unrecordedWrites: 0 });
+  expect(await cli('replay', 'rec')).toMatchObject({ code: 0 });
 });
 
 test('explain follows the reply to a change across the nodes', async () => {

@@ -5,6 +5,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runProgram } from '../../src/experiment/production/run-program';
 import { type NodeInput, NodeRequests } from '../../src/node/cluster/boundary';
 import { peerMessages } from '../../src/node/cluster/catalogs';
 import type { ClusterHost } from '../../src/node/cluster/cluster-host';
@@ -254,6 +255,7 @@ export class RecordedCluster {
         const count = ++counts.saves;
         later(50, () => ({ kind: 'saved', count }));
       },
+      runProgram,
       record: () => undefined,
       abort: fail,
       restart: fail,

@@ -9,6 +9,7 @@ import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
 import type { Contact } from '../../node/base/contact';
 import type { Host, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
+import { runProgram } from './run-program';
 import type { DataDirectory } from './data-directory';
 
 /**
@@ -146,6 +147,7 @@ export class SimulatedProcess {
       wallNow: machine.wallNow.bind(machine),
       cancel: machine.cancel.bind(machine),
       halt: environment.abort,
+      runProgram,
       greet: (contact, body) => {
         const to = parseAddress(environment.lookup?.(contact.host)[0] ?? contact.host);
         if (to !== undefined)

@@ -9,6 +9,9 @@ import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
 import type { Contact } from '../../node/base/contact';
 import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/host';
 import type { Message, RecordedEvent } from '../../node/base/message';
+import { luaEngine } from '../../lua/engine';
+import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
+import { evaluateProgram } from '../../node/redis/commands/program';
 import { FileDisk } from './file-disk';
 import type { RocksTable } from './rocks-table';
 import { IdentityWriter } from './identity-writer';
@@ -44,6 +47,8 @@ export interface MachineHostOptions {
   /** Called whenever the node's identity, which includes its peers, changes. */
   readonly onIdentity?: (identity: StoredIdentity) => void;
   readonly lookup?: LookupFunction | undefined;
+  /** Whether the node runs Lua scripts; true by default. */
+  readonly scripting?: boolean | undefined;
   readonly record: (event: RecordedEvent) => void;
   readonly exited: (exit: SessionExit) => void;
 }
@@ -127,6 +132,13 @@ export class MachineHost implements ClusterHost {
 
   wallNow(): number {
     return Date.now();
+  }
+
+  runProgram(input: ProgramInput): TimedProgramOutput {
+    const startedAt = performance.now();
+    const lua = this.options.scripting === false ? undefined : () => luaEngine;
+    const output = evaluateProgram(input, lua);
+    return { ...output, micros: Math.round(1000 * (performance.now() - startedAt)) };
   }
 
   greet(contact: Contact, greeting: Greeting): void {

@@ -3,6 +3,7 @@ import {
   type ClientRingMessage,
   type ClientStep,
   isCancellation,
+  PROGRAM_MARK,
   stepResult,
   type StepResult,
 } from '../../../src/node/messages/client-messages';
@@ -15,7 +16,8 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../../src/node/data/record';
 import { FakeHost } from '../../support/fake-host';
-import { deleteCommand, putCommand, readCommand } from '../../../src/node/requests/command';
+import { programChange } from '../../../src/node/data/program';
+import { changeCommand, deleteCommand, putCommand, readCommand } from '../../../src/node/requests/command';
 
 const SEED = 'seed:1';
 const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;
@@ -267,4 +269,17 @@ test('slow commits lengthen the wait before a failover', () => {
     return a.wait(1_200).answer(OK, commit).steps.length - commit;
   };
   expect(Array.from({ length: 8 }, attemptsOfPut)).toEqual([2, 2, 2, 2, 2, 2, 1, 1]);
+});
+
+test('sends a program only after a node has shown that it can decode one', () => {
+  const fixture = new Fixture();
+  const program = changeCommand(KEY, programChange('source'));
+  fixture.submit(program).answer(prepared(1));
+  expect(fixture.results).toMatchObject([{ outcome: 'fail', reason: 'upgrade pending' }]);
+  fixture.submit(program).answer({ ...prepared(2), number: PROGRAM_MARK });
+  expect(fixture.steps.map(({ step }) => step)).toMatchObject([
+    { kind: 'clientPrepare', ttlTicks: PROGRAM_MARK },
+    { kind: 'clientPrepare' },
+    { kind: 'clientCommit', change: program.change },
+  ]);
 });
