@@ -24,6 +24,7 @@ import type { ClientOperation } from '../../node/client/client-events';
 import type { Change } from '../../node/data/change';
 import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
+import { WATCH_COMMAND } from './programs';
 
 const RANDOM_RANGE = 0x1_0000_0000;
 const ATOMIC_KINDS = [...ATOMIC_OPERATIONS, ...COMMAND_KINDS];
@@ -40,6 +41,8 @@ class Client {
   readonly values = new Map<string, string>();
   /** The change by which the client acquired the lock, until it releases or loses the lock. */
   acquired: Change | undefined;
+  /** The key that the client has just watched, and what its WATCH returned. */
+  watched: { readonly key: string; readonly watch: string } | undefined;
   /** The next request number. */
   request = 1;
   /**
@@ -148,7 +151,9 @@ export class ClientRunner {
       value: this.valueOf(client, request),
       seen: client.values.get(key) ?? '',
       acquired: client.acquired,
+      watch: client.watched?.watch,
     });
+    client.watched = undefined;
     const { action, condition, returns, expiry, operand: value, time } = command.change;
     const common = { kind: 'operation', client: client.number, request, key, value } as const;
     // A SET that does not depend on the key is a put, which can avoid a round of consensus.
@@ -166,6 +171,7 @@ export class ClientRunner {
   }
 
   private choose(client: Client, request: number): { operation: Kind; key: string } {
+    if (client.watched !== undefined) return { operation: 'transaction', key: client.watched.key };
     const again = client.toCreate.shift();
     if (again !== undefined) return { operation: 'create', key: again };
     const number = this.drawKey(client, request);
@@ -204,13 +210,16 @@ export class ClientRunner {
     outcome,
     context,
     command,
+    result,
   }: StoreAnsweredEvent): void {
     if (isBurstRequest(request)) return;
     const client = this.clients[number - 1]!;
     if (context !== undefined) client.contexts.set(key, context);
-    const { compareAndSet = 0, change = 0 } = this.options.mix;
+    const { compareAndSet = 0, change = 0, script = 0 } = this.options.mix;
     const showsValue = outcome === 'ok' && (command?.change.action ?? 'set') === 'set';
-    if (showsValue && compareAndSet + change > 0) client.values.set(key, value);
+    if (showsValue && compareAndSet + change + script > 0) client.values.set(key, value);
+    if (command?.name === WATCH_COMMAND.name && result !== undefined)
+      client.watched = { key, watch: result.number };
     if (key === LOCK_KEY) {
       if (outcome === 'fail' || command?.name === 'unlock') client.acquired = undefined;
       else if (outcome === 'ok' && command?.name === 'lock') client.acquired = command.change;

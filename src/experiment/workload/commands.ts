@@ -1,9 +1,16 @@
-/** Generates the atomic commands of the mix entries `expire`, `persist`, `change` and `lock`. */
+/** Generates the atomic commands of the mix entries in `COMMAND_KINDS`. */
 
 import { extendLockChange, lockChange, unlockChange } from '../../node/data/atomic-changes';
 import { type Change, changeOf } from '../../node/data/change';
 import type { AtomicCommand } from '../../node/messages/store-events';
 import type { CommandKind } from '../../scenario/parts/clients';
+import {
+  commandOfTemplate,
+  type ProgramArguments,
+  SCRIPTS,
+  TRANSACTIONS,
+  WATCH_COMMAND,
+} from './programs';
 
 export const LOCK_KEY = 'lock';
 /** Short enough for many keys to expire in a run. The production preset has ticks of 1 ms. */
@@ -19,6 +26,8 @@ export interface CommandInput {
   readonly seen: string;
   /** The change by which the client acquired the lock, unless it has given the lock up. */
   readonly acquired: Change | undefined;
+  /** What the client's WATCH of the key returned, if that was its last operation. */
+  readonly watch?: string | undefined;
 }
 
 type Fields = (input: CommandInput) => Partial<Change>;
@@ -61,7 +70,18 @@ export function generateCommand(kind: CommandKind, input: CommandInput): AtomicC
     }
     case 'lock':
       return lockCommand(input);
+    case 'script':
+      return commandOfTemplate(pick(input, SCRIPTS), programArguments(input));
+    case 'transaction': {
+      const { watch, below } = input;
+      if (watch === undefined && below(2) === 0) return WATCH_COMMAND;
+      return { ...commandOfTemplate(pick(input, TRANSACTIONS), programArguments(input)), watch };
+    }
   }
+}
+
+function programArguments({ value, seen, below }: CommandInput): ProgramArguments {
+  return { value, seen, digits: String(1 + below(99)), ttlTicks: 1 + below(TTL_TICKS_MAX) };
 }
 
 function set(input: CommandInput): Partial<Change> {

@@ -1,6 +1,6 @@
 /** Events that the store records in a run's history. */
 
-import { address, counter, listOf, optional, struct, text, unsigned } from '../base/fields';
+import { address, counter, listOf, maybe, optional, struct, text, unsigned } from '../base/fields';
 import { Catalog } from '../base/message';
 import { type Change, changeField, type ChangeResult, changeResultField } from '../data/change';
 import {
@@ -37,7 +37,10 @@ interface OperationFields extends RequestId {
 export interface AtomicCommand {
   /** The name by which the history describes the command. */
   readonly name: string;
+  /** For a script or a transaction, the plain change that has the same effect. */
   readonly change: Change;
+  /** For a transaction that depends on a WATCH, the `number` in the result of that WATCH. */
+  readonly watch?: string | undefined;
 }
 
 /** A client began an operation. */
@@ -169,7 +172,9 @@ const siblingFields = {
   siblings: optional(listOf(valueField, 0xffff)),
   context: optional(recordField),
 };
-const commandField = optional(struct<AtomicCommand>({ name: text(32), change: changeField }));
+const commandField = optional(
+  struct<AtomicCommand>({ name: text(32), change: changeField, watch: maybe(text(128)) }),
+);
 const hintFields = { key: keyField, home: address };
 const outcomeFields = {
   outcome: outcomeField,

@@ -422,6 +422,16 @@ export interface WorkloadWords {
      * releases or abandons it. Needs `preset: production` with atomic operations. Default: 0%.
      */
     readonly lock?: Percentage;
+    /**
+     * Share of Lua scripts, like those of locks and rate limiters. Needs `preset: production` with
+     * atomic operations. Default: 0%.
+     */
+    readonly script?: Percentage;
+    /**
+     * Share of MULTI transactions. Half of them begin with WATCH, and are executed as the next
+     * operation of their client. Needs `preset: production` with atomic operations. Default: 0%.
+     */
+    readonly transaction?: Percentage;
   };
   /** Time to live of written values. Default: no expiry. */
   readonly ttl?: Duration;

@@ -116,6 +116,8 @@ export const clients: FieldsOf<Omit<ClientsOptions, 'loop' | 'intervalTicks'>> =
     persist: optional(between(0, 1)),
     change: optional(between(0, 1)),
     lock: optional(between(0, 1)),
+    script: optional(between(0, 1)),
+    transaction: optional(between(0, 1)),
   }),
   ttlTicks: optional(whole(1)),
   stamp: optional(oneOf('coordinator', 'client')),

@@ -11,7 +11,14 @@ import type { ClientCacheOptions } from './client-cache';
 export type CoordinatorRole = 'node' | 'client' | 'server';
 
 /** The entries of a mix that generate atomic commands instead of named operations. */
-export const COMMAND_KINDS = ['expire', 'persist', 'change', 'lock'] as const;
+export const COMMAND_KINDS = [
+  'expire',
+  'persist',
+  'change',
+  'lock',
+  'script',
+  'transaction',
+] as const;
 export type CommandKind = (typeof COMMAND_KINDS)[number];
 
 /** The client load of a run. Times are in ticks. */
@@ -58,6 +65,8 @@ export interface ClientsOptions {
     readonly persist?: number;
     readonly change?: number;
     readonly lock?: number;
+    readonly script?: number;
+    readonly transaction?: number;
   };
   /** Time to live of written values, at least 1. Default: no expiry. */
   readonly ttlTicks?: number;

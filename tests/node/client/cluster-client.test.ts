@@ -17,7 +17,12 @@ import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../../src/node/data/record';
 import { FakeHost } from '../../support/fake-host';
 import { programChange } from '../../../src/node/data/program';
-import { changeCommand, deleteCommand, putCommand, readCommand } from '../../../src/node/requests/command';
+import {
+  changeCommand,
+  deleteCommand,
+  putCommand,
+  readCommand,
+} from '../../../src/node/requests/command';
 
 const SEED = 'seed:1';
 const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;

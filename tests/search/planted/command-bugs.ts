@@ -1,4 +1,4 @@
-/** Bugs in expiry, locks and request IDs, which only some kinds of write commands reveal. */
+/** Bugs in expiry, locks, programs and request IDs, which only some kinds of write commands reveal. */
 
 import type { PlantedBug } from './planted-bug';
 
@@ -61,5 +61,21 @@ export const COMMAND_BUGS: readonly PlantedBug[] = [
     file: 'requests/eventual/planned-writes.ts',
     right: 'if (id === undefined) follow(own);',
     wrong: 'if (id !== null) follow(own);',
+  },
+  {
+    name: 'script applied twice',
+    effect: 'A retry runs a script or transaction again, although it has a receipt.',
+    scenario: 'testcases/scripts.yaml',
+    file: 'requests/linearizable/key-state.ts',
+    right: 'if (receipt !== undefined) return',
+    wrong: "if (receipt !== undefined && command.change.action !== 'run') return",
+  },
+  {
+    name: 'WATCH ignores its own batch',
+    effect: 'A transaction runs although an earlier command of the same round wrote its key.',
+    scenario: 'testcases/scripts.yaml',
+    file: 'requests/linearizable/batch.ts',
+    right: '(this.changes === 0 && ',
+    wrong: '(this.changes >= 0 && ',
   },
 ];

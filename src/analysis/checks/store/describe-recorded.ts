@@ -8,7 +8,8 @@ import type { RecordedOperation } from '../trackers/operation-recorder';
 export function describeRecorded(operation: RecordedOperation): string {
   const { input, output, ttlTicks, command, result } = operation;
   if (command !== undefined) {
-    const { name, change } = command;
+    const { change, watch } = command;
+    const name = watch === undefined ? command.name : `watched ${command.name}`;
     return [name, ...argumentsOf(change), ...(result ? resultOf(change, result) : [])].join(' ');
   }
   if (input.type === 'expire' && input.value === '') return 'expire';

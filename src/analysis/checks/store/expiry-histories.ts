@@ -4,12 +4,8 @@ import { type Change, changeOf } from '../../../node/data/change';
 import { isAtomicOperation, type OperationName } from '../../../node/messages/store-messages';
 import { EFFECTS } from '../../../node/requests/operations';
 import type { HistoryOperation } from '../../linearizability/model';
-import {
-  type ExpiringInput,
-  type ExpiringOutput,
-  NEVER,
-  type TimeRange,
-} from '../../linearizability/models/expiring';
+import { type ExpiringOutput, NEVER, type TimeRange } from '../../linearizability/models/expiring';
+import type { WatchedInput } from '../../linearizability/models/watched';
 import type { ClockBounds } from '../trackers/clock-bounds';
 import type { RecordedOperation } from '../trackers/operation-recorder';
 
@@ -22,7 +18,7 @@ export interface ExpiryRules {
   readonly lateTicks: number;
 }
 
-export interface ExpiringOperation extends HistoryOperation<ExpiringInput, ExpiringOutput> {
+export interface ExpiringOperation extends HistoryOperation<WatchedInput, ExpiringOutput> {
   /** The operation that describes this one in a conflict. */
   readonly source: RecordedOperation;
 }
@@ -69,6 +65,7 @@ export function expiringHistory(
   operations: readonly RecordedOperation[],
   { clocks, lastTick, earlyTicks, lateTicks }: ExpiryRules,
 ): ExpiringOperation[] {
+  const needed = new Set(operations.map((each) => watchName(each, each.command?.watch)));
   return operations.flatMap((source): ExpiringOperation[] => {
     const { key, invokedAt, completedAt, command } = source;
     const operation = source.input.type as OperationName;
@@ -80,6 +77,7 @@ export function expiringHistory(
     const expiry = { keep: undefined, never: NEVER, after: range, at: range }[change.expiry];
     const roundKey = command !== undefined || isAtomicOperation(operation) ? key : undefined;
     const mayBePast = change.expiry === 'at' && change.time <= clocks.highest(from, to);
+    const begun = watchName(source, command?.name === 'WATCH' ? source.result?.number : undefined);
     const input = {
       type: 'change',
       change,
@@ -87,6 +85,8 @@ export function expiringHistory(
       now: now - lateTicks,
       mayBePast,
       roundKey,
+      begins: needed.has(begun) ? begun : undefined,
+      needs: watchName(source, command?.watch),
     } as const;
     const output = outputOf(source);
     const own = { key, input, output, invokedAt, completedAt, source };
@@ -96,6 +96,10 @@ export function expiringHistory(
     const expired = expiryOf(source, change.operand, endsFrom);
     return [own, { key, input: { type: 'expire', expiry }, invokedAt: endsFrom, source: expired }];
   });
+}
+
+function watchName({ client }: RecordedOperation, watch: string | undefined): string | undefined {
+  return watch && `${client} ${watch}`;
 }
 
 function ticksOf(

@@ -16,6 +16,7 @@ import type { Conflict } from '../../linearizability/conflict';
 import { type ConflictTimeline, layOutConflict } from '../../linearizability/format-conflict';
 import { expiringModel } from '../../linearizability/models/expiring';
 import { storeModel } from '../../linearizability/models/store';
+import { withWatches } from '../../linearizability/models/watched';
 import {
   OperationRecorder,
   OPERATIONS_MAX,
@@ -130,7 +131,7 @@ export class LinearizableCheck {
     const plain = checkLinearizability(storeModel, history, { budget });
     if (plain.verdict === 'fail') return plain;
     const result = checkLinearizability(
-      expiringModel((key, before, after) => this.proposals.has(key, before, after)),
+      withWatches(expiringModel((key, before, after) => this.proposals.has(key, before, after))),
       expiringHistory(
         operations.filter(({ key }) => expiring.has(key)),
         rules,

@@ -72,6 +72,10 @@ const shares = map(
     lock: commandShare(
       'Share of operations on the key `lock`. A client tries to acquire it, and then extends, releases or abandons it.',
     ),
+    script: commandShare('Share of Lua scripts, like those of locks and rate limiters.'),
+    transaction: commandShare(
+      'Share of MULTI transactions. Half of them begin with WATCH, and are executed as the next operation of their client.',
+    ),
   },
   { builderDefault: '{ read: 50%, update: 50% }' },
 );

@@ -5,9 +5,19 @@ import { programChange, WATCH } from '../../../../src/node/data/program';
 import { NO_VERSION, VALUE_BYTES_MAX } from '../../../../src/node/data/record';
 import { PROGRAM_MARK } from '../../../../src/node/messages/client-messages';
 import * as evaluation from '../../../../src/node/redis/commands/program';
-import { encodeScript, encodeTransaction } from '../../../../src/node/redis/commands/program-encoding';
+import {
+  encodeScript,
+  encodeTransaction,
+} from '../../../../src/node/redis/commands/program-encoding';
 import { MemoryBudget } from '../../../../src/node/replica/memory-budget';
-import { APPLIED, changeCommand, type Command, putCommand, type Result, success } from '../../../../src/node/requests/command';
+import {
+  APPLIED,
+  changeCommand,
+  type Command,
+  putCommand,
+  type Result,
+  success,
+} from '../../../../src/node/requests/command';
 import { KeyState } from '../../../../src/node/requests/linearizable/key-state';
 import { Round } from '../../../../src/node/requests/linearizable/round';
 import { isUnchanged, watchOf } from '../../../../src/node/requests/linearizable/watch';
@@ -80,7 +90,9 @@ test('read-only programs, WATCH and repeated programs that write nothing need no
   expect(cluster.rounds).toHaveLength(0);
   for (let i = 0; i < 3; i++) cluster.execute(2, script(READ));
   expect(cluster.rounds).toHaveLength(1);
-  expect(cluster.execute(2, script("return redis.call('APPEND', KEYS[1], 'w')")).previous).toBe(':2\r\n');
+  expect(cluster.execute(2, script("return redis.call('APPEND', KEYS[1], 'w')")).previous).toBe(
+    ':2\r\n',
+  );
   expect(cluster.request(3, 'read', 'k')).toBe('vw');
 });
 
@@ -88,7 +100,12 @@ describe('a runaway script', () => {
   test('has no effect, and does not fail the rest of its batch', () => {
     const cluster = new Cluster();
     const loop = script("redis.call('SET', KEYS[1], 'lost') while true do end");
-    const results = cluster.all(1, [script(COUNT), loop, script(COUNT), commandOf('increment', 'k', '1')]);
+    const results = cluster.all(1, [
+      script(COUNT),
+      loop,
+      script(COUNT),
+      commandOf('increment', 'k', '1'),
+    ]);
     expect(results.map(({ status }) => status)).toEqual(['applied', 'unmet', 'applied', 'applied']);
     expect(results[1]!.previous).toMatch(/^-ERR .*limit/);
     expect(cluster.request(2, 'read', 'k')).toBe('3');
@@ -97,12 +114,16 @@ describe('a runaway script', () => {
   test('does not run again when its round is repeated', () => {
     const cluster = new Cluster();
     let refusals = 2;
-    patchMethod(Round, 'onReply', (original) =>
-      function (from: number, reply: { kind: string }) {
-        const refusal = { ...reply, kind: 'keyRefusal', refused: 'keyAccept', reason: 'stale' };
-        if (reply.kind !== 'keyAccepted' || refusals-- <= 0) original.call(this, from, reply);
-        else original.call(this, from, refusal);
-      });
+    patchMethod(
+      Round,
+      'onReply',
+      (original) =>
+        function (from: number, reply: { kind: string }) {
+          const refusal = { ...reply, kind: 'keyRefusal', refused: 'keyAccept', reason: 'stale' };
+          if (reply.kind !== 'keyAccepted' || refusals-- <= 0) original.call(this, from, reply);
+          else original.call(this, from, refusal);
+        },
+    );
     // As if no replica had accepted the earlier rounds.
     patchMethod(KeyState, 'find', () => () => 'new');
     expect(cluster.execute(1, script(RUNAWAY)).previous).toMatch(/^-ERR/);
@@ -116,11 +137,14 @@ describe('a runaway script', () => {
   ])('in a flood on %s is paced, runs on one node, and lets other commands pass', (_, keyOf) => {
     const cluster = new Cluster();
     const [, sender] = cluster.replicas;
-    const flood = Array.from({ length: 120 }, (_, i) => script(`${RUNAWAY} -- ${i}`, false, keyOf(i)));
+    const flood = Array.from({ length: 120 }, (_, i) =>
+      script(`${RUNAWAY} -- ${i}`, false, keyOf(i)),
+    );
     const results: Result[] = [];
     const startedAt = cluster.application.now;
     cluster.await((done) => {
-      for (const command of flood) cluster.submit(sender, command, (result) => results.push(result));
+      for (const command of flood)
+        cluster.submit(sender, command, (result) => results.push(result));
       cluster.submit(sender, commandOf('increment', 'k', '1'), done);
     });
     expect(cluster.application.now - startedAt).toBeLessThan(300);
@@ -138,7 +162,9 @@ describe('a runaway script', () => {
 test('a reply that exceeds the size of a value discards the writes', () => {
   const cluster = new Cluster();
   const reply = 'x'.repeat(VALUE_BYTES_MAX + 1);
-  jest.mocked(evaluation.evaluateProgram).mockReturnValue({ status: 'written', entry: { value: 'v' }, reply });
+  jest
+    .mocked(evaluation.evaluateProgram)
+    .mockReturnValue({ status: 'written', entry: { value: 'v' }, reply });
   expect(cluster.execute(1, script(COUNT))).toMatchObject({ outcome: 'ok', status: 'too large' });
   expect(cluster.request(1, 'read', 'k')).toBe('no such key');
 });
@@ -147,7 +173,10 @@ test('at the memory limit, a script can delete a value but not add one', () => {
   const cluster = new Cluster();
   cluster.request(1, 'put', 'k', '9');
   patchMethod(MemoryBudget, 'admitsWrite', () => () => false);
-  expect(cluster.execute(1, script(COUNT))).toMatchObject({ outcome: 'fail', reason: 'out of memory' });
+  expect(cluster.execute(1, script(COUNT))).toMatchObject({
+    outcome: 'fail',
+    reason: 'out of memory',
+  });
   expect(cluster.execute(1, script("return redis.call('DEL', KEYS[1])")).previous).toBe(':1\r\n');
 });
 
@@ -155,7 +184,11 @@ describe('a watched transaction', () => {
   test.each<[string, Command[], Command[]]>([
     ['a value is restored', [putCommand('k', 'a')], [putCommand('k', 'b'), putCommand('k', 'a')]],
     ['a key comes and goes', [], [script(COUNT), commandOf('delete', 'k')]],
-    ['a script writes the same value', [putCommand('k', 'a')], [script("redis.call('SET', KEYS[1], 'a')")]],
+    [
+      'a script writes the same value',
+      [putCommand('k', 'a')],
+      [script("redis.call('SET', KEYS[1], 'a')")],
+    ],
     ['the key expires', [putCommand('k', 'a', 500, 'after')], []],
   ])('aborts if %s', (_, before, between) => {
     const cluster = new Cluster();
@@ -175,7 +208,11 @@ describe('a watched transaction', () => {
     for (let i = 0; i < 3; i++) cluster.execute(2, exec(outdated, 'DEL', 'k'));
     expect(cluster.rounds).toHaveLength(3);
     const noOp = changeCommand('k', changeOf({ condition: 'absent' }), 'id');
-    const results = cluster.all(3, [noOp, exec(watch, 'APPEND', 'k', 'b'), exec(watch, 'APPEND', 'k', 'b')]);
+    const results = cluster.all(3, [
+      noOp,
+      exec(watch, 'APPEND', 'k', 'b'),
+      exec(watch, 'APPEND', 'k', 'b'),
+    ]);
     expect(results.map(({ previous }) => previous)).toEqual(['', '*1\r\n:2\r\n', '']);
   });
 
@@ -187,24 +224,42 @@ describe('a watched transaction', () => {
   });
 });
 
-test.each([{ clock: 'vector' }, { atomic: false }] as const)('programs fail with %j', (replication) => {
-  const cluster = new Cluster({ replication });
-  for (const command of [script(COUNT), script(READ, true), changeCommand('k', WATCH)])
-    expect(cluster.execute(1, command)).toMatchObject({ outcome: 'fail', reason: 'not atomic' });
-});
+test.each([{ clock: 'vector' }, { atomic: false }] as const)(
+  'programs fail with %j',
+  (replication) => {
+    const cluster = new Cluster({ replication });
+    for (const command of [script(COUNT), script(READ, true), changeCommand('k', WATCH)])
+      expect(cluster.execute(1, command)).toMatchObject({ outcome: 'fail', reason: 'not atomic' });
+  },
+);
 
 test('programs fail until every node has announced that it supports them', () => {
-  patchMethod(NodeSession, 'profile', (original) =>
-    function (storageId: number) {
-      const profile = original.call(this, storageId) as Profile;
-      return profile.id === 'n3' ? { ...profile, protocol: undefined } : profile;
-    });
+  patchMethod(
+    NodeSession,
+    'profile',
+    (original) =>
+      function (storageId: number) {
+        const profile = original.call(this, storageId) as Profile;
+        return profile.id === 'n3' ? { ...profile, protocol: undefined } : profile;
+      },
+  );
   const cluster = new Cluster();
   const pending = { outcome: 'fail', reason: 'upgrade pending' };
   expect(cluster.execute(1, script(COUNT))).toMatchObject(pending);
   expect(cluster.request(1, 'increment', 'k', '1')).toBe('1');
-  const prepare = { kind: 'clientPrepare', cluster: 0, client: 1, request: 1, operation: 'change', key: 'k', ttlTicks: PROGRAM_MARK, expiresAt: 0 } as const;
-  expect(cluster.await((done) => cluster.active(1)!.clients.onRequest(prepare, done))).toMatchObject({ ...pending, outcome: 'failed' });
+  const prepare = {
+    kind: 'clientPrepare',
+    cluster: 0,
+    client: 1,
+    request: 1,
+    operation: 'change',
+    key: 'k',
+    ttlTicks: PROGRAM_MARK,
+    expiresAt: 0,
+  } as const;
+  expect(
+    cluster.await((done) => cluster.active(1)!.clients.onRequest(prepare, done)),
+  ).toMatchObject({ ...pending, outcome: 'failed' });
   jest.restoreAllMocks();
   cluster.inject({ crash: { nodes: [3] }, restartAfter: 100 }).wait(3);
   expect(cluster.execute(1, script(COUNT)).previous).toBe(':2\r\n');
