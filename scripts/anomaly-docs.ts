@@ -33,7 +33,7 @@ and the \`.cure.yaml\` scenario passes:
 
 \`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram shows the events for
 one key. If the key is written more than once, the diagram omits the initial write of the value \`v0\`.
-The diagrams use this notation:
+Similar events within 20 ms share a row.
 
 | Mark | Meaning |
 | --- | --- |
@@ -73,7 +73,7 @@ function formatSection({ name, fault, cure }: Anomaly): string {
     '',
     '```text',
     ...listFaults(run, scenario.tickMicros),
-    ...(diagram.lines() ?? verdict.reason.split('; ', 1)),
+    ...(diagram.lines() ?? verdict.reason.replace(/(\\u0000){2,}/, '$1...').split('; ', 1)),
     '```',
     '',
     `**Fix:** change \`${path}\` from \`${values[0]}\` to \`${values[1]}\`.`,

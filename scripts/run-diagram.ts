@@ -62,13 +62,15 @@ const KEY_LABELS: Readonly<Record<string, (data: EventData, named: () => string)
 };
 const NODE_LABELS: Readonly<Record<string, (data: EventData) => string>> = {
   ringChanged: ({ epoch }) => `ring ${epoch}`,
-  rebuilt: () => 'rebuilt',
   tornTail: () => 'torn tail',
   storageDamaged: () => 'damaged',
   snapshotBegun: () => 'snapshot',
 };
 /** Message types whose loss is drawn. */
 const DRAWN_MESSAGE_TYPES = ['replicaRequest', 'replicaReply'];
+
+/** The longest time that one row can span. */
+const ROW_TICKS = 20;
 
 export class RunDiagram implements EventSink {
   readonly kinds = [
@@ -116,7 +118,7 @@ export class RunDiagram implements EventSink {
 
   /**
    * Renders the diagram without a legend. Call this after the run has ended.
-   * @returns undefined if the failure does not concern a key
+   * @returns undefined if the failure does not concern a key, or its history does not fit
    */
   lines(): string[] | undefined {
     const shown = this.evidence.slice(0, 2);
@@ -135,13 +137,12 @@ export class RunDiagram implements EventSink {
       .filter(({ weight }) => weight > 1);
     const [header = '', ...rows] = renderDiagram({
       nodes: [...new Set(marks.map(({ node }) => node))],
-      marks,
+      marks: shareRows(marks),
       stateAt: (node, time) => this.columnAt(node, time),
       tickMicros: this.tickMicros,
     });
     const timed = rows.filter((row) => /^[\d.]+ m?s /.test(row));
-    const omitted = /\d+ rows? omitted/.exec(rows.at(-1) ?? '') ?? [];
-    return [header, ...timed, ...omitted];
+    return rows.at(-1)!.includes('omitted') ? undefined : [header, ...timed];
   }
 
   private onOperation(event: EventView, data: EventData): void {
@@ -209,6 +210,22 @@ export class RunDiagram implements EventSink {
     if (state === undefined || state === 'crashed' || state === 'stopped') return '';
     return state === 'paused' ? ':' : '|';
   }
+}
+
+/** Puts consecutive marks of one kind, such as the replies of several replicas, in one row. */
+function shareRows(marks: readonly DiagramMark[]): DiagramMark[] {
+  const kindOf = ({ text }: DiagramMark) => text.split(' ')[0];
+  let row: DiagramMark[] = [];
+  return marks.map((mark) => {
+    // A dropped reply stays next to the event that sent it.
+    const isSameCell = row.some(({ node, time }) => node === mark.node && time === mark.time);
+    const fits = (other: DiagramMark) =>
+      other.node !== mark.node &&
+      kindOf(other) === kindOf(mark) &&
+      mark.time - other.time <= ROW_TICKS;
+    if (!isSameCell) row = row.every(fits) ? [...row, mark] : [mark];
+    return { ...mark, time: row[0]!.time };
+  });
 }
 
 /** Returns whether a mark belongs to one of the operations that show the failure. */

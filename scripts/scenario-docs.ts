@@ -25,17 +25,14 @@ const KINDS = nodeMessages
 
 const HEAD = `# Scenario files
 
-A scenario file describes a cluster, its workload, the faults to inject and the checks to run. The first line of this
-example enables completion and validation in editors. \`make schema\` generates this page.
+The first line of this example enables completion and validation in editors. \`make schema\` generates this page.
 
 \`\`\`yaml
 # yaml-language-server: $schema=../scenario.schema.json
 name: a minority is cut off and heals
 duration: 60s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
-# A range is sampled once per run. To vary latency per message, use a distribution:
-# latency: { distribution: uniform, min: 1ms, max: 20ms }
-network: { latency: 1ms..20ms, loss: 1% }
+network: { latency: { distribution: uniform, min: 1ms, max: 20ms }, loss: 1% }
 workload: { clients: 3, ratePerClient: 50/s, keys: 20 }
 faults:
   - { at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 15s } }
@@ -50,11 +47,9 @@ expect:
 - **Times** need a unit: \`100us\`, \`2.5ms\`, \`15s\`, \`5min\`, \`1h\` or \`7 ticks\`. A time must be a multiple of \`tick\`;
   default values are rounded up to the next multiple.
 - **Rates** look like \`50/s\` or \`1/20ms\`, **sizes** like \`1400B\`, \`4KiB\` or \`1MB\`, and **percentages** like \`2.5%\`.
-- **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run, based on the
-  seed, and \`run\` reports the sampled value (\`drawn\` in the JSON output). Ranges in a repeating step are sampled on
+- **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
+  independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Random streams** are separate for each setting, step, operation and check, so adding one of these to a file does not
-  change the values sampled for the others.
 - **Step ids** default to the action and trigger, as in \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give
   duplicate steps an explicit \`id\`, so that reordering them does not change their random choices.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
@@ -63,8 +58,7 @@ expect:
 - **Limits**: a scenario file can have up to ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps)
   and about 30 levels of nesting.
 
-Each scenario in \`testcases/twins/\` is a copy of the scenario with the same name in \`testcases/\`, with one setting
-changed so that a check fails. The copy lists that check under \`expectFailure\`.
+Each scenario in \`testcases/twins/\` differs from its namesake in \`testcases/\` in one setting, so that a check fails.
 
 In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\` is at least one tick unless stated otherwise.
 `;
@@ -89,6 +83,8 @@ const MEMBERSHIP = 'cluster.membership';
 const MEMBERSHIP_KEYS = ['protocol', 'preset', 'introducers'];
 const MEMBERSHIP_LINK = 'See [Membership protocols](membership.md) for the protocol parameters.\n';
 
+type Row = readonly [key: string, description: string, value: string, defaultValue: string];
+
 /** Returns the text of the scenario reference page. */
 export function scenarioDocs(schema: Schema): string {
   const link = mapIn(itemOf(schema.properties!['faults']!))!.properties!['link']!;
@@ -100,7 +96,7 @@ export function scenarioDocs(schema: Schema): string {
       : Object.keys(map.properties!).filter(
           (key) => !selectsNodes(map) || !selectors.includes(key),
         );
-  const rowsOf = (path: string, map: Schema, prefix = ''): string[] =>
+  const rowsOf = (path: string, map: Schema, prefix = ''): Row[] =>
     keysOf(path, map).flatMap((key) => {
       const child = SECTION_PARENTS.includes(path) ? undefined : childOf(path, map, key);
       const nested = child ? rowsOf(child.path, child.map, `${prefix}${child.segment}.`) : [];
@@ -150,15 +146,22 @@ function mapIn(schema: Schema): Schema | undefined {
   return schema.anyOf?.map(mapIn).find((found) => found !== undefined);
 }
 
-function keyRow({ properties, required = [] }: Schema, key: string, prefix = ''): string {
+function keyRow({ properties, required = [] }: Schema, key: string, prefix = ''): Row {
   const field = properties![key]!;
   const defaultValue = field['x-default'] ?? (required.includes(key) ? 'required' : '');
-  return row([`\`${prefix}${key}\``, field['x-is'] ?? '', valueOf(field), defaultValue]);
+  return [`\`${prefix}${key}\``, field['x-is'] ?? '', valueOf(field), defaultValue];
 }
 
-function tableOf(rows: readonly string[]): string {
+/** Keys that are documented identically share the row of the first one. */
+function tableOf(rows: readonly Row[]): string {
+  const keysByText = new Map<string, string[]>();
+  for (const [key, ...cells] of rows) {
+    const text = cells.join(' | ');
+    keysByText.set(text, [...(keysByText.get(text) ?? []), key]);
+  }
   const head = row(['Key', 'Description', 'Value', 'Default']);
-  return [head, '|---|---|---|---|', ...rows, ''].join('\n');
+  const body = [...keysByText].map(([text, keys]) => row([keys.join(', '), text]));
+  return [head, '|---|---|---|---|', ...body, ''].join('\n');
 }
 
 function row(cells: readonly string[]): string {

@@ -45,12 +45,18 @@ export function withTypes(document: string, root: string): string {
     },
   );
   return fields.replace(EVENTS, (_, begin: string, end: string) => {
-    return `${begin}\n${table(eventRows(typesIn('src/history/event.ts')))}\n${end}`;
+    const rows = eventRows(typesIn('src/history/event.ts'));
+    const tables = Object.keys(EVENT_LEVELS).map((level) => {
+      const own = rows.filter(([of]) => of === level).map((row) => row.slice(1));
+      return `### Level \`${level}\`\n\n${table([['Kind', 'Description', 'Fields'], ...own])}`;
+    });
+    return `${begin}\n${tables.join('\n')}\n${end}`;
   });
 }
 
+/** Returns the level, kinds, description and fields of each event type. */
 function eventRows(types: ReadonlyMap<string, Declared>): string[][] {
-  const rows = [...types].flatMap(([name, type]) => {
+  return [...types].flatMap(([name, type]) => {
     const fields = fieldsOf(name, types);
     const kinds = [
       ...(fields.find((field) => field.name === 'kind')?.type ?? '').matchAll(/'(\w+)'/g),
@@ -62,9 +68,8 @@ function eventRows(types: ReadonlyMap<string, Declared>): string[][] {
     const others = fields
       .filter((field) => field.name !== 'kind')
       .map((field) => `\`${field.name}\``);
-    return [[kinds.map((kind) => `\`${kind}\``).join(', '), level, docOf(type), others.join(', ')]];
+    return [[level, kinds.map((kind) => `\`${kind}\``).join(', '), docOf(type), others.join(', ')]];
   });
-  return [['Kind', 'Level', 'Description', 'Fields'], ...rows];
 }
 
 function declaredIn(file: string): ReadonlyMap<string, Declared> {

@@ -70,7 +70,7 @@ export class Run implements Observation {
   }
 
   /**
-   * A digest of all events, as 16 hexadecimal digits. Runs with the same fingerprint are identical.
+   * A digest of all events, as 16 hexadecimal digits.
    */
   get fingerprint(): string {
     return this.plain.fingerprint;

@@ -34,8 +34,7 @@ export interface NodeEvent extends EventBase {
 }
 
 /**
- * A node started, crashed, shut down gracefully (`stopped`), was paused or resumed, or a client
- * started or crashed. `boot` counts starts, beginning at 1.
+ * A node or client changed its state; `stopped` is a graceful shutdown. `boot` counts starts, beginning at 1.
  */
 export interface LifecycleEvent extends NodeEvent {
   readonly kind:
@@ -90,7 +89,7 @@ export interface ChangedEvent extends EventBase {
   readonly text: string;
 }
 
-/** A timer fired. `number` is the numeric argument that the node passed when it set the timer. */
+/** A timer fired. `number` is the argument with which it was set. */
 export interface TimerEvent extends NodeEvent {
   readonly kind: 'timer';
   readonly timer: string;
@@ -147,20 +146,19 @@ export interface EventOnMember extends NodeEvent {
   readonly node: MemberName;
 }
 
-/** A seed node (introducer) started and formed a new membership group. */
+/** An introducer formed a new membership group. */
 export interface GroupStartedEvent extends EventOnMember {
   readonly kind: 'groupStarted';
 }
 
-/** A node started and sent its first join request to a seed node (introducer). */
+/** A node sent its first join request. */
 export interface JoinTriedEvent extends EventOnMember {
   readonly kind: 'joinTried';
   readonly introducer: MemberName;
 }
 
 /**
- * A node started with a preloaded membership list instead of joining. The list contains every node
- * that emits this event.
+ * A node started with a preloaded list of all the nodes that emit this event.
  */
 export interface KnewAllEvent extends EventOnMember {
   readonly kind: 'knewAll';
@@ -335,8 +333,7 @@ export interface MemoryFullEvent extends NodeEvent {
 }
 
 /**
- * A replica evicted a reply from its deduplication cache. If the same request arrives again, the
- * replica will apply it a second time.
+ * A replica evicted a cached reply, so it would apply a retry again.
  */
 export interface ReplyForgottenEvent extends NodeEvent {
   readonly kind: 'replyForgotten';
@@ -422,7 +419,7 @@ export interface SyncedEvent extends NodeEvent {
   readonly differing: number;
 }
 
-/** `node` finished restoring its lost data from other replicas, so redundancy is back to normal. */
+/** `node` finished restoring its lost data from other replicas. */
 export interface RebuiltEvent extends NodeEvent {
   readonly kind: 'rebuilt';
 }
@@ -519,8 +516,7 @@ export interface MoveRefusedEvent extends NodeEvent {
 }
 
 /**
- * `node` replayed its WAL at startup. `records` is the number of records recovered, and one
- * `recalled` event follows for each.
+ * `node` replayed its WAL at startup. One `recalled` event follows for each record.
  */
 export interface RecoveredEvent extends NodeEvent {
   readonly kind: 'recovered';
@@ -528,7 +524,7 @@ export interface RecoveredEvent extends NodeEvent {
 }
 
 /**
- * A record that `node` recovered from its WAL at startup. These events directly follow `recovered`.
+ * A record that `node` recovered from its WAL.
  */
 export interface RecalledEvent extends NodeEvent {
   readonly kind: 'recalled';
@@ -589,8 +585,7 @@ export interface DiskFailedEvent extends NodeEvent {
 }
 
 /**
- * `node` began or finished writing a snapshot that replaces its WAL. `records` is the number of
- * records in the snapshot.
+ * `node` began or finished writing a snapshot that replaces its WAL.
  */
 export interface SnapshotEvent extends NodeEvent {
   readonly kind: 'snapshotBegun' | 'snapshotTaken';

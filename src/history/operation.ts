@@ -12,7 +12,7 @@ import type { History } from './history';
 /** An operation issued by a scenario step, by library code, or by a workload client. */
 export interface ClientOperation {
   /**
-   * Identifies the operation. Examples: `T1` in a course test, `step 1` for an operation issued
+   * For example, `T1` in a course test, `step 1` for an operation issued
    * from code, and `client 3, request 7` for a workload client.
    */
   readonly id: string;

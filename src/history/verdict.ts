@@ -3,13 +3,13 @@ import { convertTicks, formatRunLength } from '../common/time-format';
 
 /** The result of a check. */
 export interface Verdict {
-  /** The name of the check that produced this verdict. */
+  /** The name of the check. */
   readonly check: string;
   /**
-   * The result. `unknown` means undecided: the run ended too early, or there was nothing to check.
+   * The result; `unknown` means undecided.
    */
   readonly verdict: 'pass' | 'fail' | 'unknown';
-  /** A human-readable description of what the check found. */
+  /** What the check found. */
   readonly reason: string;
   /** IDs of up to ten events that support the verdict. */
   readonly evidence: readonly number[];

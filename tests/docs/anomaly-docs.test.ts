@@ -16,8 +16,8 @@ test('each section names the failed check, shows the failure and gives the fix',
   for (const section of sections) {
     expect(section).toMatch(/^`testcases\/\S+\.fault\.yaml` fails `\w+`:\n\n```text\n\w/m);
     expect(section).toMatch(/^\*\*Fix:\*\* change `\S+` from `.+` to `.+`\.\n\w/m);
-    // Membership failures show the check's message instead of a diagram.
-    if (/fails `(viewsAgree|noFalseRemovals)`/.test(section)) continue;
+    // Membership failures, and the ten crashes of the torn log, show the check's message instead.
+    if (/fails `(viewsAgree|noFalseRemovals|readsWereWritten)`/.test(section)) continue;
     const [, diagram] = /(^time +[cn]\d.*?)\n```$/ms.exec(section)!;
     expect(diagram!.split('\n').length).toBeLessThanOrEqual(DIAGRAM_LINES_MAX);
   }

@@ -13,11 +13,11 @@ test('the generated tables match the types', () => {
 });
 
 test('the event table lists every event kind with its level', () => {
-  const rows = [
-    ...shipped.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| (outcomes|protocol|messages) \|/gm),
-  ];
-  const documented = rows.flatMap(([, kinds, level]) =>
-    [...kinds!.matchAll(/\w+/g)].map(([kind]) => [kind, level] as const),
+  const documented = [...shipped.matchAll(/^### Level `(\w+)`\n\n((?:\|.*\n)+)/gm)].flatMap(
+    ([, level, table]) =>
+      [...table!.matchAll(/^\| (`[^|]+)/gm)]
+        .flatMap(([, kinds]) => kinds!.match(/\w+/g)!)
+        .map((kind) => [kind, level] as const),
   );
   const levels = Object.entries(EVENT_LEVELS).reverse();
   const known = levels.flatMap(([level, kinds]) => kinds.map((kind) => [kind, level] as const));

@@ -65,7 +65,7 @@ describe('event filters', () => {
 
   test('accept every documented field', () => {
     const page = readFileSync(join(ROOT, 'docs/reference/results.md'), 'utf8');
-    const rows = /<!-- events -->([^]*?)<!-- end -->/.exec(page)![1]!.trim().split('\n').slice(2);
+    const rows = /<!-- events -->([^]*?)<!-- end -->/.exec(page)![1]!.match(/^\| `.*/gm)!;
     const namesIn = (cell = '') => [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name!);
     const missing = rows.flatMap((row) => {
       const cells = row.split('|');

@@ -6,10 +6,7 @@
 import type { MembershipWords, MembershipWordsOf } from '../parts/membership-input-types';
 import type { Count, Duration, LatencyWords, NoWords, NodeWord, Percentage, RangeText, Rate, Size, TargetMap, TargetWords } from '../parts/value-input-types';
 
-/**
- * Enables and configures the key-value store. If this section is omitted, nodes run only the
- * membership protocol.
- */
+/** The key-value store. Without it, nodes run only the membership protocol. */
 export interface ReplicationWords {
   /** Replicas per key. Default: 3. */
   readonly n?: Count;
@@ -17,18 +14,14 @@ export interface ReplicationWords {
   readonly r?: Count;
   /** Write quorum, at most `n`. Default: 2. */
   readonly w?: Count;
-  /** How long a coordinator waits for a quorum before the operation times out. Default: 500ms. */
+  /** How long a coordinator waits for a quorum. Default: 500ms. */
   readonly timeout?: Duration;
-  /**
-   * How long a node waits before it resends unacknowledged re-replication messages and hints.
-   * Default: 200ms.
-   */
+  /** Delay before unacknowledged re-replication messages and hints are resent. Default: 200ms. */
   readonly offerRetry?: Duration;
   /**
-   * Which nodes count toward a quorum. `strict` counts only the key's replicas and requires `r +
-   * w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a
-   * replica that is down and stores its writes as hints. Default: replicas only, any `r` and
-   * `w`.
+   * `strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which
+   * requires `hints`, the next node on the ring substitutes for a replica that is down. Default:
+   * replicas only, any `r` and `w`.
    */
   readonly quorum?: 'strict' | 'sloppy';
   /**
@@ -37,69 +30,59 @@ export interface ReplicationWords {
    */
   readonly startsSmall?: boolean;
   /**
-   * Whether a read repairs the stale replicas that it finds: in the background (`async`), before
-   * the read returns (`blocking`), or not at all (`none`). Default: none.
+   * Whether a read repairs stale replicas in the background (`async`) or before it returns
+   * (`blocking`). Default: none.
    */
   readonly readRepair?: 'none' | 'async' | 'blocking';
   /**
-   * Whether a read is sent to all replicas or only to a quorum. With `quorum`, the remaining
-   * replicas are queried only if the first ones are slow or reject the read. Default: all.
+   * Replicas that receive a read. With `quorum`, the others are queried only if the first ones
+   * are slow or reject it. Default: all.
    */
   readonly readFrom?: 'all' | 'quorum';
   /**
    * Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later.
-   * `none` turns it off. Default: none.
+   * Default: none.
    */
   readonly hints?: 'none' | {
     /**
-     * How long a replica can be down before other nodes stop storing new hints for it. Stored
-     * hints expire after `tombstoneGrace`. Default: 10s.
+     * How long a replica can be down and still get new hints. Stored hints expire after
+     * `tombstoneGrace`. Default: 10s.
      */
     readonly window?: Duration;
-    /**
-     * Count a stored hint as an acknowledgment toward the write quorum. This setting is unsafe;
-     * see S11 in the anomalies guide. Default: false.
-     */
+    /** Count hints toward the write quorum, which causes anomaly S11. Default: false. */
     readonly countTowardW?: boolean;
   };
   /**
-   * Background repair: replicas compare their shared keys and exchange newer versions. `none`
-   * turns it off. Default: none.
+   * Background repair: replicas compare their shared keys and exchange newer versions. Default:
+   * none.
    */
   readonly antiEntropy?: 'none' | {
     /**
-     * How replicas find differences: by comparing complete lists of keys and versions (`full`) or
-     * Merkle trees (`merkle`). Default: merkle.
+     * Whether replicas compare complete lists of keys and versions, or Merkle trees. Default:
+     * merkle.
      */
     readonly kind?: 'full' | 'merkle';
-    /**
-     * Interval between anti-entropy rounds. In each round, a node compares its data with one peer,
-     * in round-robin order. Default: 1s.
-     */
+    /** Interval at which a node compares its data with the next peer in turn. Default: 1s. */
     readonly every?: Duration;
   };
   /**
-   * Clock for version timestamps. With a hybrid logical clock, a write is newer than any version
-   * that its coordinator has seen. With `wall` and `hybrid`, the last write wins. With `vector`,
-   * concurrent writes are kept as siblings. Default: wall.
+   * Clock for versions. With `wall` and `hybrid`, the last write wins; a hybrid clock stays
+   * ahead of every version that it has seen. With `vector`, concurrent writes are kept as
+   * siblings. Default: wall.
    */
   readonly clock?: 'wall' | 'hybrid' | 'vector';
   /**
-   * Make every operation linearizable by running consensus on a key when needed, and allow
-   * `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock:
-   * hybrid`, and the `ring` settings of the production preset. Default: false, but with `serve`
-   * or the production preset, true if the other settings allow it.
+   * Make every operation linearizable, and allow `setIfAbsent`, `compareAndSet` and `increment`.
+   * Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the
+   * production preset. Default: false, but with `serve` or the production preset, true if the
+   * other settings allow it.
    */
   readonly atomic?: boolean;
-  /**
-   * With `clock: vector`, a write fails with `too many siblings` if it would leave its key with
-   * more siblings than this. Default: 32.
-   */
+  /** With `clock: vector`, the most siblings that a write may leave. Default: 32. */
   readonly maxSiblings?: Count;
   /**
-   * Maximum amount by which the timestamp of a write may be ahead of the clock of a replica.
-   * Replicas reject writes beyond this limit, so that a node with a fast clock cannot block
-   * later writes. Default: no limit.
+   * Replicas reject a write that is further ahead of their clocks, so that a fast clock cannot
+   * block later writes. Default: no limit.
    */
   readonly maxClockOffset?: Duration;
   /**
@@ -108,36 +91,30 @@ export interface ReplicationWords {
    */
   readonly clockGuard?: boolean;
   /**
-   * How to order writes that have equal timestamps. `actor` compares the ids of the writers, so
-   * all replicas choose the same write. `arrival` keeps the write that arrives last, so replicas
-   * can diverge; see S05 in the anomalies guide. Default: actor.
+   * Order of writes with equal timestamps: by writer ID (`actor`), or by `arrival`, which causes
+   * anomaly S05. Default: actor.
    */
   readonly ties?: 'actor' | 'arrival';
   /**
-   * How long to keep tombstones and expired values, measured from the time they were written. A
-   * tombstone is purged only after this period has passed and every replica has stored it.
+   * Minimum time to keep tombstones and expired values, measured from when they were written.
    * Default: never purge.
    */
   readonly tombstoneGrace?: Duration;
   /**
-   * Memory limit for a node's records. Writes fail with `out of memory` once the estimated size
-   * of the records exceeds the limit. In `serve`, the default is derived from the heap limit.
-   * Default: no limit.
+   * Estimated size of a node's records at which writes fail with `out of memory`. `serve`
+   * derives its default from the heap limit. Default: no limit.
    */
   readonly maxMemory?: Size;
   /**
-   * Purge tombstones without waiting for every replica to store them. This setting is unsafe;
-   * see S08 in the anomalies guide. Default: false.
+   * Purge tombstones before every replica has stored them, which causes anomaly S08. Default:
+   * false.
    */
   readonly forgetUnheard?: boolean;
-  /**
-   * Apply a retried request only once. Disabling this setting is unsafe; see S15 in the
-   * anomalies guide. Default: true.
-   */
+  /** Apply a retried request only once. Disabling this causes anomaly S15. Default: true. */
   readonly dedupe?: boolean;
   /**
-   * Copy keys to their new replicas when the ring changes. Disabling this setting is unsafe; see
-   * S23 in the anomalies guide. Default: true.
+   * Copy keys to their new replicas when the ring changes. Disabling this causes anomaly S23.
+   * Default: true.
    */
   readonly rebalance?: boolean;
 }
@@ -145,9 +122,8 @@ export interface ReplicationWords {
 /** Storage engine. */
 export interface StorageWords {
   /**
-   * Type of storage engine. `memory` is an idealized store that never loses an acknowledged
-   * write, `log` keeps all records in memory and has a write-ahead log (WAL) with snapshots, and
-   * `lsm` keeps them on disk in a log-structured merge tree behind a WAL.
+   * `memory` is an idealized store that never loses a write. `log` keeps records in memory and
+   * `lsm` on disk, each behind a write-ahead log (WAL).
    */
   readonly kind: 'memory' | 'log' | 'lsm';
   /**
@@ -156,77 +132,59 @@ export interface StorageWords {
    * always.
    */
   readonly fsync?: 'always' | 'batch' | 'never';
-  /**
-   * Maximum time that a change waits for an fsync. Applies only with `fsync: batch`. Default:
-   * 10ms.
-   */
+  /** With `fsync: batch`, the longest that a change waits for an fsync. Default: 10ms. */
   readonly batchTime?: Duration;
-  /**
-   * Number of unsynced changes that triggers an fsync. Applies only with `fsync: batch`.
-   * Default: 100.
-   */
+  /** With `fsync: batch`, the number of changes that triggers an fsync. Default: 100. */
   readonly batchRecords?: Count;
   /** Verify checksums during WAL replay. Default: true. */
   readonly checksum?: boolean;
-  /**
-   * Minimum number of changes between snapshots. With `kind: log`, a node also waits until the
-   * number of changes reaches half the number of stored records. Default: 10000.
-   */
+  /** Minimum number of changes between snapshots. Default: 10000. */
   readonly snapshotEvery?: Count;
   /**
-   * Rename a new snapshot into place before truncating the WAL. With `false`, the WAL is
-   * truncated first, and a crash between the two steps loses data. Default: true.
+   * Rename a new snapshot into place before truncating the WAL. Disabling this causes anomaly
+   * S17. Default: true.
    */
   readonly renameBeforeTruncate?: boolean;
 }
 
-/**
- * How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring
- * settings.
- */
+/** How keys are assigned to nodes: a `policy`, or a map of ring settings. */
 export interface RingWords {
   /**
-   * Named set of defaults for the other ring settings. `dstore` is a minimal unreplicated ring:
-   * it uses the `murmur3` hash, one token per node and the `operator` policy, and sets `n`, `r`
-   * and `w` to 1. Default: course.
+   * Defaults for the other ring settings. `dstore` uses `murmur3`, one token per node and the
+   * `operator` policy, and sets `n`, `r` and `w` to 1. Default: course.
    */
   readonly preset?: 'course' | 'dstore';
   /**
-   * How the nodes that own the ring are chosen. With `operator`, the ring consists of the
-   * initial nodes, even if they are down, and changes only through steps such as `addOwner` and
-   * `removeOwner`. With `auto`, each node builds its own ring from its membership view, so
-   * quorums may not intersect while views differ. Default: operator (auto with `tick: course`).
+   * With `operator`, the ring consists of the initial nodes, even if they are down, and changes
+   * only through steps such as `addOwner` and `removeOwner`. With `auto`, each node builds a
+   * ring from its view, so quorums may not intersect. Default: operator (auto with `tick:
+   * course`).
    */
   readonly policy?: 'operator' | 'auto';
   /**
-   * Hash function that places keys and nodes on the ring: `course` has 512 slots, and `murmur3`
-   * is 32-bit MurmurHash3. Default: course.
+   * Hash function of the ring: `course` has 512 slots, and `murmur3` is 32-bit MurmurHash3.
+   * Default: course.
    */
   readonly hash?: 'course' | 'murmur3';
   /** Tokens per node; must be 1 with the `course` hash. Default: 150 with murmur3, 1 with course. */
   readonly tokens?: Count;
   /**
-   * How to order nodes that have the same token. `address` puts the lowest address first.
-   * `arrival` uses the order in which each node learned of them, which is unsafe because nodes
-   * can disagree. Default: address.
+   * Order of nodes with the same token: lowest `address` first, or by `arrival`, which causes
+   * anomaly S24. Default: address.
    */
   readonly ties?: 'address' | 'arrival';
   /**
-   * How quorums treat a pending replica, which is a node that is still receiving a token range.
-   * `none` ignores pending replicas. `inflate` includes them and requires one more
-   * acknowledgment for each. `slot` counts a pending replica and the replica that it replaces as
-   * one, and requires both to acknowledge. Default: none.
+   * How quorums treat a replica that is still receiving a token range. `none` ignores it, and
+   * `inflate` requires one more acknowledgment. `slot` counts it and the replica that it
+   * replaces as one, if both acknowledge. Default: none.
    */
   readonly pending?: 'none' | 'inflate' | 'slot';
   /**
-   * Where a new replica streams its data from: any existing replica (`any`), or the replica that
-   * it replaces (`replaced`). Default: any.
+   * Whether a new replica streams from any replica, or from the one that it replaces. Default:
+   * any.
    */
   readonly streamFrom?: 'any' | 'replaced';
-  /**
-   * Whether replicas reject requests from a coordinator that uses a different version (epoch) of
-   * the ring. Default: off.
-   */
+  /** Whether replicas reject requests that use a different ring epoch. Default: off. */
   readonly epochCheck?: 'on' | 'off';
 }
 
@@ -245,26 +203,16 @@ export interface NetworkWords {
   };
   /** Probability that a message is duplicated. Default: 0%. */
   readonly duplicate?: Percentage;
-  /**
-   * Probability that a message gets an extra delay, so that later messages can overtake it.
-   * Default: 0%.
-   */
+  /** Probability that a message is delayed enough to be overtaken. Default: 0%. */
   readonly reorder?: Percentage;
-  /**
-   * Maximum number of messages in flight on each link. Further messages are dropped. Default: no
-   * limit.
-   */
+  /** Messages in flight on each link, beyond which messages are dropped. Default: no limit. */
   readonly linkCapacity?: Count;
   /**
-   * Maximum size of a message. A larger message is dropped, unless it carries a stored value, in
-   * which case it is split into fragments. Losing any fragment loses the whole message. Default:
-   * 3983B.
+   * A larger message is dropped or, if it carries a stored value, split into fragments that must
+   * all arrive. Default: 3983B.
    */
   readonly maxMessageSize?: Size;
-  /**
-   * Maximum number of messages in flight in the whole network. Further messages are dropped.
-   * Default: 30000.
-   */
+  /** Messages in flight in the whole network, beyond which messages are dropped. Default: 30000. */
   readonly maxInFlight?: Count;
 }
 
@@ -274,10 +222,7 @@ export interface DiskWords {
   readonly latency?: Duration;
   /** Time that an fsync takes in addition to `latency`. Default: 0s. */
   readonly fsync?: Duration;
-  /**
-   * Maximum number of records that the disk can hold. Writes beyond this limit fail. Default:
-   * 10000000.
-   */
+  /** Capacity of the disk, in records. Default: 10000000. */
   readonly maxRecords?: Count;
 }
 
@@ -286,10 +231,9 @@ export interface OperationWords {
   /** Time at which the operation starts. */
   readonly at: Duration;
   /**
-   * Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if
-   * the key does not exist. `put` creates or updates the key. Do not use `create` as a lock,
-   * because concurrent creates of one key can overwrite each other. `setIfAbsent`,
-   * `compareAndSet` and `increment` are atomic, and need `replication.atomic`.
+   * `create` fails if the key exists, but is not a lock. `read`, `update` and `delete` fail if
+   * it does not. `put` creates or updates. `setIfAbsent`, `compareAndSet` and `increment` are
+   * atomic, and need `replication.atomic`.
    */
   readonly operation: 'create' | 'read' | 'update' | 'delete' | 'put' | 'setIfAbsent' | 'compareAndSet' | 'increment';
   /** Key, 1 to 1024 bytes of UTF-8. */
@@ -343,45 +287,36 @@ export interface WorkloadWords {
   /** Read cache of each of the `libraryClients`. Default: no cache. */
   readonly cache?: {
     /**
-     * How entries are kept fresh. `ttl` uses an entry until it times out, `invalidate` also drops
-     * it when a node reports a change, and `validate` checks its version on every read. With
-     * `mixed`, the clients use these three in turn. `none` only measures the reads, as a baseline.
+     * How entries are kept fresh: `ttl`, `invalidate` or `validate`. With `mixed`, the clients use
+     * these three in turn. `none` only measures the reads.
      */
     readonly policy: 'none' | 'ttl' | 'invalidate' | 'validate' | 'mixed';
     /** How long an entry may be used. `validate` ignores this limit. Default: 5s. */
     readonly ttl?: Duration;
-    /** Number of entries. The least recently used entry is evicted first. Default: 10000. */
+    /** Number of entries. Default: 10000. */
     readonly maxEntries?: Count;
-    /**
-     * Which keys to read ahead after a miss. `sequential` increments the number in the key, and
-     * `successor` takes the key that followed it last time. Default: none.
-     */
+    /** Which keys to read ahead after a miss. Default: none. */
     readonly prefetch?: 'none' | 'sequential' | 'successor';
     /** Number of keys to read ahead. Default: 4. */
     readonly prefetchDepth?: Count;
   };
   /** Rate at which each client sends requests, without waiting for responses (open loop). */
   readonly ratePerClient?: Rate;
-  /**
-   * Mean time that a client waits after a response before it sends its next request (closed
-   * loop).
-   */
+  /** Mean time between a response and the next request (closed loop). */
   readonly thinkTime?: Duration;
   /** Keys that clients use. Default: 20. */
   readonly keys?: Count | {
     /** Number of keys, named k1, k2 and so on. */
     readonly count: Count;
     /**
-     * How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the
-     * others. With `sequential`, each client scans the keys in order, again and again. `shuffled`
-     * does the same in a fixed random order. Default: uniform.
+     * How clients choose keys. `zipf` favors low numbers. `sequential` scans the keys repeatedly,
+     * and `shuffled` does so in a fixed random order. Default: uniform.
      */
     readonly distribution?: 'uniform' | 'zipf' | 'sequential' | 'shuffled';
   };
   /**
-   * Percentage of each operation type. The percentages must add up to 100%. With vector clocks,
-   * puts and deletes carry the context of the last read of the key by the same client. Default:
-   * { read: 50%, update: 50% }.
+   * Shares of the operations, adding up to 100%. With vector clocks, writes carry the context of
+   * the client's last read of the key. Default: { read: 50%, update: 50% }.
    */
   readonly mix?: {
     /** Share of reads. Default: 0%. */
@@ -436,26 +371,22 @@ export interface WorkloadWords {
   /** Time to live of written values. Default: no expiry. */
   readonly ttl?: Duration;
   /**
-   * Which side assigns the version of a write. With `coordinator`, each retry gets a new
-   * version. With `client`, all attempts use the same version. It has no effect with
-   * `replication.atomic`, where only library and gRPC clients retry writes. Default:
-   * `coordinator`, but `client` with vector clocks and retries.
+   * Whether each attempt of a write gets a new version (`coordinator`), or all share one
+   * (`client`). Ignored with `replication.atomic`, where only library and gRPC clients retry
+   * writes. Default: `coordinator`, but `client` with vector clocks and retries.
    */
   readonly stamp?: 'coordinator' | 'client';
   /** Client timeout per attempt. Default: 1s. */
   readonly timeout?: Duration;
-  /**
-   * Maximum number of retries per operation. Each retry goes to a different node if possible.
-   * Default: 3.
-   */
+  /** Retries per operation, each through a different node if possible. Default: 3. */
   readonly retries?: Count;
-  /** Delay before the first retry. The delay doubles with each further retry. Default: 100ms. */
+  /** Delay before the first retry; doubles with each retry. Default: 100ms. */
   readonly backoff?: Duration;
   /** Time when clients start. Default: 5s (0s in shorter runs). */
   readonly from?: Duration;
   /** Time after which clients start no new operations. Default: the end. */
   readonly to?: Duration;
-  /** Operations to run at fixed times, in addition to the load that `clients` generates. */
+  /** Operations to run at fixed times. */
   readonly operations?: readonly OperationWords[];
   /** Lines to print during the run. */
   readonly announcements?: readonly {
@@ -464,10 +395,7 @@ export interface WorkloadWords {
     /** Lines to print when this step runs. */
     readonly lines: readonly string[];
   }[];
-  /**
-   * Runs the workload of one of the course's tests. Cannot be combined with other `workload`
-   * keys.
-   */
+  /** Workload of a course test, in place of all other keys. */
   readonly course?: 'CREATE' | 'READ' | 'UPDATE' | 'DELETE';
 }
 
@@ -502,39 +430,34 @@ export interface ClusterWords {
   /** Membership protocol and its parameters. Default: heartbeat. */
   readonly membership?: keyof MembershipWordsOf | MembershipWords;
   /**
-   * With `production`, simulated nodes behave like nodes started with `serve`, including
-   * bootstrap, peer admission and request routing. The defaults of `serve` apply unless other
-   * keys override them. Default: none.
+   * With `production`, nodes behave as if started with `serve`, whose defaults apply. Default:
+   * none.
    */
   readonly preset?: 'production';
-  /**
-   * Enables and configures the key-value store. If this section is omitted, nodes run only the
-   * membership protocol.
-   */
+  /** The key-value store. Without it, nodes run only the membership protocol. */
   readonly replication?: ReplicationWords;
   /** Storage engine. Default: { kind: memory }. */
   readonly storage?: StorageWords;
   /**
-   * How the cluster forms. With `joining`, nodes join through an introducer. With `converged`
-   * (swim and lifeguard only), all nodes except those in `later` already know each other at
-   * startup. Default: joining.
+   * Whether the initial nodes join through an introducer, or already know each other
+   * (`converged`; swim and lifeguard only). Default: joining.
    */
   readonly start?: 'joining' | 'converged';
   /**
-   * Rate at which nodes start at the beginning of the run, in order from n1. Default: 4 per
-   * tick, or faster to finish in 40 ticks.
+   * Rate at which the initial nodes start, in order from n1. Default: 4 per tick, or faster to
+   * finish in 40 ticks.
    */
   readonly starts?: {
     /** Number of nodes to start in each interval. */
     readonly nodes: Count;
-    /** Length of the interval in which `starts.nodes` nodes start. */
+    /** Length of the interval. */
     readonly in: Duration;
   };
   /** Nodes that stay down until a `start` fault step starts them. */
   readonly later?: readonly NodeWord[];
   /**
-   * How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring
-   * settings. Default: operator (auto with `tick: course`).
+   * How keys are assigned to nodes: a `policy`, or a map of ring settings. Default: operator
+   * (auto with `tick: course`).
    */
   readonly ring?: 'operator' | 'auto' | RingWords;
   /**
@@ -543,8 +466,8 @@ export interface ClusterWords {
    */
   readonly coordinator?: 'node' | 'client' | 'server';
   /**
-   * Order in which nodes run within a tick: in the order that their events were scheduled
-   * (`arrival`), or by descending node number (`falling`). Default: arrival.
+   * Order of nodes within a tick: as their events were scheduled (`arrival`), or by descending
+   * number (`falling`). Default: arrival.
    */
   readonly order?: 'arrival' | 'falling';
 }
@@ -563,10 +486,7 @@ export interface EventPatternWords {
 
 /** The id of a fault step, and the lines that it prints. */
 export interface NamingWords {
-  /**
-   * Unique id of the step. The id also seeds the step's random choices. Default: action and
-   * trigger.
-   */
+  /** Unique id, which seeds the step's random choices. Default: action and trigger. */
   readonly id?: string;
   /** Lines to print when this step runs. */
   readonly announce?: readonly string[];
@@ -574,29 +494,17 @@ export interface NamingWords {
 
 /** Options of the `every` trigger. */
 export interface EveryWords {
-  /**
-   * Time at which an `every` step first runs, or a `when` step starts to match events. Default:
-   * one interval for `every`, the start for `when`.
-   */
+  /** Start of an `every` or `when` step. Default: one interval for `every`, the start for `when`. */
   readonly from?: Duration;
-  /**
-   * Time after which an `every` step stops running, or a `when` step stops matching events.
-   * Default: the end.
-   */
+  /** End of an `every` or `when` step. Default: the end. */
   readonly to?: Duration;
 }
 
 /** Options of the `when` trigger. */
 export interface WhenWords {
-  /**
-   * Time at which an `every` step first runs, or a `when` step starts to match events. Default:
-   * one interval for `every`, the start for `when`.
-   */
+  /** Start of an `every` or `when` step. Default: one interval for `every`, the start for `when`. */
   readonly from?: Duration;
-  /**
-   * Time after which an `every` step stops running, or a `when` step stops matching events.
-   * Default: the end.
-   */
+  /** End of an `every` or `when` step. Default: the end. */
   readonly to?: Duration;
   /** Delay between the `when` event and the step. Default: 1 tick. */
   readonly after?: Duration;
@@ -613,9 +521,8 @@ export interface ActionWords {
     /** Erase each node's disk before restarting the node. Default: false. */
     readonly wipe?: boolean;
     /**
-     * Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only
-     * a random prefix of that data (`torn`). By default, only the process crashes and unsynced
-     * data survives.
+     * Power failure: files lose their unsynced data (`lost`) or keep a random prefix of it
+     * (`torn`). By default, that data survives.
      */
     readonly unsynced?: 'lost' | 'torn';
   });
@@ -626,10 +533,7 @@ export interface ActionWords {
   });
   /** Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app. */
   readonly leave: TargetWords;
-  /**
-   * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
-   * connections and remains a cluster member. Needs `preset: production`.
-   */
+  /** Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`. */
   readonly stop: TargetWords | (TargetMap & {
     /** Delay between the exit of a node and its restart. */
     readonly restartAfter?: Duration;
@@ -649,17 +553,14 @@ export interface ActionWords {
   readonly resume: TargetWords;
   /** Drops all messages between groups of nodes. */
   readonly partition: {
-    /** Groups of nodes to separate from each other. Nodes that are in no group are unaffected. */
+    /** Groups to separate. Other nodes are unaffected. */
     readonly groups: readonly TargetWords[];
     /** Drop only messages from the first group to the others. Default: false. */
     readonly oneWay?: boolean;
     /** Duration of the fault. */
     readonly for?: Duration;
   };
-  /**
-   * Changes the behavior of network links. If several steps change the same setting of a link,
-   * the latest step takes precedence.
-   */
+  /** Changes network links. For each setting, the latest step takes precedence. */
   readonly link: {
     /** Change only links from these nodes. Default: all. */
     readonly from?: TargetWords;
@@ -675,15 +576,15 @@ export interface ActionWords {
     readonly loss?: Percentage;
     /** Probability that a message is duplicated. */
     readonly duplicate?: Percentage;
-    /** Probability that a message gets an extra delay, so that later messages can overtake it. */
+    /** Probability that a message is delayed enough to be overtaken. */
     readonly reorder?: Percentage;
-    /** Maximum number of messages in flight on each link. Further messages are dropped. */
+    /** Messages in flight on each link, beyond which messages are dropped. */
     readonly capacity?: Count;
     /** Drop all messages on the selected links. Default: false. */
     readonly cut?: boolean;
     /**
-     * Queue messages instead of delivering them. When the last `hold` on a link ends, the queued
-     * messages are delivered in order. Default: false.
+     * Queue messages until the last `hold` on the link ends, then deliver them in order. Default:
+     * false.
      */
     readonly hold?: boolean;
   };
@@ -720,43 +621,40 @@ export interface ActionWords {
      * only the new node receives data.
      */
     readonly replaces?: NodeWord;
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   };
   /** Removes an owner from the ring. */
   readonly removeOwner: NodeWord | {
     /** Node that joins or leaves the ring. */
     readonly node: NodeWord;
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   };
-  /**
-   * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
-   * stored only on the removed nodes are lost.
-   */
+  /** Removes dead owners without a majority. Writes stored only on them are lost. */
   readonly forceRemove: TargetWords | (TargetMap & {
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: NodeWord;
   });
   /** Injects disk faults. */
   readonly disk: TargetWords | (TargetMap & {
-    /** Extra latency of each disk operation. Set to `0s` to restore normal speed. */
+    /** Extra latency of each disk operation. `0s` ends it. */
     readonly slow?: Duration;
-    /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
+    /** Extra latency of each fsync. `0s` ends it. */
     readonly slowSync?: Duration;
     /**
      * Extra latency of each write to the table of `lsm` storage, as when compaction falls behind.
-     * Set to `0s` to restore normal speed.
+     * `0s` ends it.
      */
     readonly stall?: Duration;
     /**
-     * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
-     * failed write stores only part of its data. A node exits when a disk operation fails.
+     * Operations that fail, until a step sets `[]`. A failed write stores part of its data, and
+     * any failure makes the node exit.
      */
     readonly fails?: readonly ('write' | 'sync' | 'read')[];
-    /** Delay before restarting a node that exited because of a disk error injected by `fails`. */
+    /** Delay before restarting a node that exited because of `fails`. */
     readonly restartAfter?: Duration;
-    /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
+    /** Fill the disk, until a step sets `false`. Default: false. */
     readonly full?: boolean;
     /**
      * File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block
@@ -774,26 +672,14 @@ export interface ActionWords {
    * production`.
    */
   readonly backup: TargetWords;
-  /**
-   * Replaces the data directories of nodes with their backups. Nodes that are running are
-   * restarted. Nodes that have no backup are skipped.
-   */
+  /** Restores the nodes that have backups, restarting those that are running. */
   readonly restore: TargetWords | (TargetMap & {
-    /**
-     * Use a backup only if every other node can detect that it is outdated, because each has
-     * recorded a later boot or checkpoint of the backed-up node. Default: false.
-     */
+    /** Use a backup only if every other node can detect that it is outdated. Default: false. */
     readonly ifOutdated?: boolean;
   });
-  /**
-   * Starts a duplicate of each selected node from its backup, on a different port, while the
-   * original node keeps running.
-   */
+  /** Starts a duplicate of each node from its backup, on a different port. */
   readonly clone: TargetWords | (TargetMap & {
-    /**
-     * Use a backup only if every other node can detect that it is outdated, because each has
-     * recorded a later boot or checkpoint of the backed-up node. Default: false.
-     */
+    /** Use a backup only if every other node can detect that it is outdated. Default: false. */
     readonly ifOutdated?: boolean;
   });
   /**
@@ -802,8 +688,8 @@ export interface ActionWords {
    */
   readonly changeAddress: TargetWords;
   /**
-   * Makes clients send requests in addition to their workload, without waiting for responses.
-   * Needs `preset: production`.
+   * Makes clients send extra requests, without waiting for responses. Needs `preset:
+   * production`.
    */
   readonly burst: {
     /** Clients that send the requests. */
@@ -854,19 +740,19 @@ export interface ActionWords {
 export interface CheckWords {
   /** At the end of the run, every live node's membership view contains exactly the live nodes. */
   readonly viewsAgree: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
   /** Every live node removes the failed nodes from its membership view. */
   readonly failedRemoved: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
   };
-  /** No live node is removed from another node's membership view. */
+  /** No live node is removed from a view. */
   readonly noFalseRemovals: {
     /** Nodes whose removal does not fail the check. */
     readonly except?: readonly NodeWord[];
@@ -880,7 +766,7 @@ export interface CheckWords {
    * end of the run, and all live nodes have the newest ring.
    */
   readonly ringChangesFinish: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
@@ -896,13 +782,13 @@ export interface CheckWords {
    */
   readonly healthyQuorumServes: NoWords;
   /**
-   * At the end of the run, every acknowledged value is fully replicated. Stop clients early
-   * (`workload.to`) so that the last writes can replicate.
+   * At the end of the run, every acknowledged value is fully replicated. Stop clients early with
+   * `workload.to`.
    */
   readonly replicated: {
     /** Number of nodes that must store each key. Default: `replication.n`. */
     readonly copies?: Count;
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
@@ -932,7 +818,7 @@ export interface CheckWords {
    * the key.
    */
   readonly replicasAgree: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly within?: Duration;
     /** Event from which the `within` deadline is measured. Default: lastFault. */
     readonly after?: 'lastFault';
@@ -1008,16 +894,10 @@ export interface CheckWords {
     readonly first?: Duration;
     /** Maximum time from a crash until every node that stayed up has detected the crash. */
     readonly all?: Duration;
-    /**
-     * Whether a crash counts as detected when the crashed node is removed or when it is suspected.
-     * Default: removal.
-     */
+    /** The event that counts as detection. Default: removal. */
     readonly of?: 'removal' | 'suspicion';
   };
-  /**
-   * Limits how long it takes all nodes to remove a failed node once the first node has removed
-   * it.
-   */
+  /** Limits how long the removal of a failed node takes to spread. */
   readonly disseminationTime: {
     /** Maximum time between the first and the last node removing the failed node. */
     readonly atMost: Duration;
@@ -1036,10 +916,7 @@ export interface CheckWords {
     /** Value that the operation must have read or written. */
     readonly value?: string;
   };
-  /**
-   * The invariants that a custom store declares always hold. A scenario that runs such a store
-   * gets this check automatically.
-   */
+  /** The invariants of a custom store always hold. */
   readonly invariants: NoWords;
   /**
    * No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a
@@ -1047,10 +924,7 @@ export interface CheckWords {
    * automatically.
    */
   readonly appsPass: NoWords;
-  /**
-   * The given event occurs in at least one run of a `search`. This check never fails in an
-   * individual run.
-   */
+  /** The event occurs in at least one run of a `search`. */
   readonly sometimes: {
     /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
     readonly event: string;

@@ -163,9 +163,8 @@ export interface Faults {
     /** Erase each node's disk before restarting the node. Default: false. */
     readonly wipe?: boolean;
     /**
-     * Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only
-     * a random prefix of that data (`torn`). By default, only the process crashes and unsynced
-     * data survives.
+     * Power failure: files lose their unsynced data (`lost`) or keep a random prefix of it
+     * (`torn`). By default, that data survives.
      */
     readonly unsynced?: 'lost' | 'torn';
   };
@@ -181,15 +180,9 @@ export interface Faults {
     /** Stops nodes gracefully, notifying their peers. Sends SIGTERM to an app. */
     readonly leave: Target;
   };
-  /**
-   * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
-   * connections and remains a cluster member. Needs `preset: production`.
-   */
+  /** Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`. */
   readonly stop: {
-    /**
-     * Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its
-     * connections and remains a cluster member. Needs `preset: production`.
-     */
+    /** Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`. */
     readonly stop: Target;
     /** Delay between the exit of a node and its restart. */
     readonly restartAfter?: number;
@@ -220,22 +213,16 @@ export interface Faults {
   };
   /** Drops all messages between groups of nodes. */
   readonly partition: {
-    /** Groups of nodes to separate from each other. Nodes that are in no group are unaffected. */
+    /** Groups to separate. Other nodes are unaffected. */
     readonly partition: readonly Target[];
     /** Drop only messages from the first group to the others. Default: false. */
     readonly oneWay?: boolean;
     /** Duration of the fault. */
     readonly for?: number;
   };
-  /**
-   * Changes the behavior of network links. If several steps change the same setting of a link,
-   * the latest step takes precedence.
-   */
+  /** Changes network links. For each setting, the latest step takes precedence. */
   readonly link: {
-    /**
-     * Changes the behavior of network links. If several steps change the same setting of a link,
-     * the latest step takes precedence.
-     */
+    /** Changes network links. For each setting, the latest step takes precedence. */
     readonly link: {
       /** Message delay, in the format of `network.latency`. */
       readonly delay?: Delay;
@@ -243,18 +230,15 @@ export interface Faults {
       readonly loss?: number;
       /** Probability that a message is duplicated. A fraction from 0 to 1. */
       readonly duplicate?: number;
-      /**
-       * Probability that a message gets an extra delay, so that later messages can overtake it. A
-       * fraction from 0 to 1.
-       */
+      /** Probability that a message is delayed enough to be overtaken. A fraction from 0 to 1. */
       readonly reorder?: number;
-      /** Maximum number of messages in flight on each link. Further messages are dropped. */
+      /** Messages in flight on each link, beyond which messages are dropped. */
       readonly capacity?: number;
       /** Drop all messages on the selected links. Default: false. */
       readonly cut?: boolean;
       /**
-       * Queue messages instead of delivering them. When the last `hold` on a link ends, the queued
-       * messages are delivered in order. Default: false.
+       * Queue messages until the last `hold` on the link ends, then deliver them in order. Default:
+       * false.
        */
       readonly hold?: boolean;
     };
@@ -308,50 +292,44 @@ export interface Faults {
      * only the new node receives data.
      */
     readonly replaces?: Address;
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
   /** Removes an owner from the ring. */
   readonly removeOwner: {
     /** Node that joins or leaves the ring. */
     readonly removeOwner: Address;
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
-  /**
-   * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
-   * stored only on the removed nodes are lost.
-   */
+  /** Removes dead owners without a majority. Writes stored only on them are lost. */
   readonly forceRemove: {
-    /**
-     * Removes dead owners from the ring without the agreement of a majority of the owners. Writes
-     * stored only on the removed nodes are lost.
-     */
+    /** Removes dead owners without a majority. Writes stored only on them are lost. */
     readonly forceRemove: Target;
-    /** Node to which the ring change request is sent. Default: the lowest-numbered live owner. */
+    /** Node that receives the request. Default: the lowest-numbered live owner. */
     readonly by?: Address;
   };
   /** Injects disk faults. */
   readonly disk: {
     /** Injects disk faults. */
     readonly disk: Target;
-    /** Extra latency of each disk operation. Set to `0s` to restore normal speed. */
+    /** Extra latency of each disk operation. `0s` ends it. */
     readonly slowTicks?: number;
-    /** Extra latency of each fsync. Set to `0s` to restore normal speed. */
+    /** Extra latency of each fsync. `0s` ends it. */
     readonly slowSyncTicks?: number;
     /**
      * Extra latency of each write to the table of `lsm` storage, as when compaction falls behind.
-     * Set to `0s` to restore normal speed.
+     * `0s` ends it.
      */
     readonly stallTicks?: number;
     /**
-     * Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A
-     * failed write stores only part of its data. A node exits when a disk operation fails.
+     * Operations that fail, until a step sets `[]`. A failed write stores part of its data, and
+     * any failure makes the node exit.
      */
     readonly fails?: readonly ('write' | 'sync' | 'read')[];
-    /** Delay before restarting a node that exited because of a disk error injected by `fails`. */
+    /** Delay before restarting a node that exited because of `fails`. */
     readonly restartAfter?: number;
-    /** Simulate a full disk. Set to `false` to make space available again. Default: false. */
+    /** Fill the disk, until a step sets `false`. Default: false. */
     readonly full?: boolean;
     /**
      * File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block
@@ -375,36 +353,18 @@ export interface Faults {
      */
     readonly backup: Target;
   };
-  /**
-   * Replaces the data directories of nodes with their backups. Nodes that are running are
-   * restarted. Nodes that have no backup are skipped.
-   */
+  /** Restores the nodes that have backups, restarting those that are running. */
   readonly restore: {
-    /**
-     * Replaces the data directories of nodes with their backups. Nodes that are running are
-     * restarted. Nodes that have no backup are skipped.
-     */
+    /** Restores the nodes that have backups, restarting those that are running. */
     readonly restore: Target;
-    /**
-     * Use a backup only if every other node can detect that it is outdated, because each has
-     * recorded a later boot or checkpoint of the backed-up node. Default: false.
-     */
+    /** Use a backup only if every other node can detect that it is outdated. Default: false. */
     readonly ifOutdated?: boolean;
   };
-  /**
-   * Starts a duplicate of each selected node from its backup, on a different port, while the
-   * original node keeps running.
-   */
+  /** Starts a duplicate of each node from its backup, on a different port. */
   readonly clone: {
-    /**
-     * Starts a duplicate of each selected node from its backup, on a different port, while the
-     * original node keeps running.
-     */
+    /** Starts a duplicate of each node from its backup, on a different port. */
     readonly clone: Target;
-    /**
-     * Use a backup only if every other node can detect that it is outdated, because each has
-     * recorded a later boot or checkpoint of the backed-up node. Default: false.
-     */
+    /** Use a backup only if every other node can detect that it is outdated. Default: false. */
     readonly ifOutdated?: boolean;
   };
   /**
@@ -419,8 +379,8 @@ export interface Faults {
     readonly changeAddress: Target;
   };
   /**
-   * Makes clients send requests in addition to their workload, without waiting for responses.
-   * Needs `preset: production`.
+   * Makes clients send extra requests, without waiting for responses. Needs `preset:
+   * production`.
    */
   readonly burst: {
     /** Clients that send the requests. */
@@ -591,15 +551,15 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
 export interface CheckOptions {
   /** At the end of the run, every live node's membership view contains exactly the live nodes. */
   readonly viewsAgree: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly withinTicks?: number;
   };
   /** Every live node removes the failed nodes from its membership view. */
   readonly failedRemoved: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly withinTicks?: number;
   };
-  /** No live node is removed from another node's membership view. */
+  /** No live node is removed from a view. */
   readonly noFalseRemovals: {
     /** Nodes whose removal does not fail the check. */
     readonly except?: readonly Address[];
@@ -613,7 +573,7 @@ export interface CheckOptions {
    * end of the run, and all live nodes have the newest ring.
    */
   readonly ringChangesFinish: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly withinTicks?: number;
     /**
      * Ignore the nodes whose faults never end, and the ring changes that cannot finish without
@@ -627,13 +587,13 @@ export interface CheckOptions {
    */
   readonly healthyQuorumServes: object;
   /**
-   * At the end of the run, every acknowledged value is fully replicated. Stop clients early
-   * (`workload.to`) so that the last writes can replicate.
+   * At the end of the run, every acknowledged value is fully replicated. Stop clients early with
+   * `workload.to`.
    */
   readonly replicated: {
     /** Number of nodes that must store each key. Default: `replication.n`. */
     readonly copies?: number;
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly withinTicks?: number;
   };
   /**
@@ -661,7 +621,7 @@ export interface CheckOptions {
    * the key.
    */
   readonly replicasAgree: {
-    /** Maximum time after the last fault for the checked condition to become true. */
+    /** Deadline, measured from the last fault. */
     readonly withinTicks?: number;
   };
   /** Once a read has returned a version of a key, no later read returns an older version. */
@@ -735,16 +695,10 @@ export interface CheckOptions {
     readonly firstTicks?: number;
     /** Maximum time from a crash until every node that stayed up has detected the crash. */
     readonly allTicks?: number;
-    /**
-     * Whether a crash counts as detected when the crashed node is removed or when it is suspected.
-     * Default: removal.
-     */
+    /** The event that counts as detection. Default: removal. */
     readonly of?: 'removal' | 'suspicion';
   };
-  /**
-   * Limits how long it takes all nodes to remove a failed node once the first node has removed
-   * it.
-   */
+  /** Limits how long the removal of a failed node takes to spread. */
   readonly disseminationTime: {
     /** Maximum time between the first and the last node removing the failed node. */
     readonly atMostTicks: number;
@@ -763,10 +717,7 @@ export interface CheckOptions {
     /** Value that the operation must have read or written. */
     readonly value?: string;
   };
-  /**
-   * The invariants that a custom store declares always hold. A scenario that runs such a store
-   * gets this check automatically.
-   */
+  /** The invariants of a custom store always hold. */
   readonly invariants: object;
   /**
    * No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a
@@ -774,10 +725,7 @@ export interface CheckOptions {
    * automatically.
    */
   readonly appsPass: object;
-  /**
-   * The given event occurs in at least one run of a `search`. This check never fails in an
-   * individual run.
-   */
+  /** The event occurs in at least one run of a `search`. */
   readonly sometimes: {
     /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
     readonly kind: string;

@@ -16,7 +16,7 @@ export interface RunDocument {
    * field path.
    */
   readonly drawn: Readonly<Record<string, string>>;
-  /** The record of the run, with its scenario, seed, fault schedule, counters and event hashes. */
+  /** The result of `run.record()`. */
   readonly run: RunRecord;
   /** Count and latency of the operations for each outcome: `ok`, `fail` or `unknown`. */
   readonly operations: OperationCounts;

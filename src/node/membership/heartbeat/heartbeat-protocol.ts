@@ -33,7 +33,7 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
       inCourse: 20,
     },
     joinRetryTicks: {
-      what: 'How long a joining node waits for a reply before it resends its join request.',
+      what: 'Delay before a join request is resent.',
       kind: 'time',
       min: 1,
       default: '5s',

@@ -49,13 +49,13 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: 1000,
     },
     minDeviationTicks: {
-      what: 'Minimum standard deviation of heartbeat intervals. Applies only to the `normal` distribution.',
+      what: 'Minimum standard deviation of the `normal` distribution.',
       kind: 'time',
       min: 1,
       default: '100ms',
     },
     pauseTicks: {
-      what: 'Extra heartbeat delay to tolerate, in addition to the mean heartbeat interval. Applies only to the `normal` distribution.',
+      what: 'Extra heartbeat delay that the `normal` distribution tolerates.',
       kind: 'time',
       min: 0,
       default: '3s',
@@ -67,7 +67,7 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: '10s',
     },
     joinRetryTicks: {
-      what: 'How long a joining node waits for a reply before it resends its join request.',
+      what: 'Delay before a join request is resent.',
       kind: 'time',
       min: 1,
       default: '1s',

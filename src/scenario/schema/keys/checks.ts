@@ -60,7 +60,7 @@ function withTimeWindow(whole: CheckKind): CheckKind {
 }
 
 const deadlineKeys = {
-  within: duration('Maximum time after the last fault for the checked condition to become true.', {
+  within: duration('Deadline, measured from the last fault.', {
     min: 0,
     field: 'withinTicks',
   }),
@@ -109,7 +109,7 @@ export const CHECKS = {
   ),
   noFalseRemovals: check(
     'views',
-    "No live node is removed from another node's membership view.",
+    'No live node is removed from a view.',
     {},
     {
       except: list(
@@ -140,7 +140,7 @@ export const CHECKS = {
   ),
   replicated: check(
     'store',
-    'At the end of the run, every acknowledged value is fully replicated. Stop clients early (`workload.to`) so that the last writes can replicate.',
+    'At the end of the run, every acknowledged value is fully replicated. Stop clients early with `workload.to`.',
     {},
     {
       copies: nodeCount('Number of nodes that must store each key.', {
@@ -254,19 +254,15 @@ export const CHECKS = {
           field: 'allTicks',
         },
       ),
-      of: word(
-        'Whether a crash counts as detected when the crashed node is removed or when it is suspected.',
-        ['removal', 'suspicion'],
-        {
-          implicitDefault: 'removal',
-        },
-      ),
+      of: word('The event that counts as detection.', ['removal', 'suspicion'], {
+        implicitDefault: 'removal',
+      }),
     },
     ['first', 'all'],
   ),
   disseminationTime: check(
     'sums',
-    'Limits how long it takes all nodes to remove a failed node once the first node has removed it.',
+    'Limits how long the removal of a failed node takes to spread.',
     {
       atMost: duration(
         'Maximum time between the first and the last node removing the failed node.',
@@ -283,17 +279,14 @@ export const CHECKS = {
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
     { value: text('Value that the operation must have read or written.') },
   ),
-  invariants: check(
-    'sums',
-    'The invariants that a custom store declares always hold. A scenario that runs such a store gets this check automatically.',
-  ),
+  invariants: check('sums', 'The invariants of a custom store always hold.'),
   appsPass: check(
     'sums',
     'No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check automatically.',
   ),
   sometimes: check(
     'sums',
-    'The given event occurs in at least one run of a `search`. This check never fails in an individual run.',
+    'The event occurs in at least one run of a `search`.',
     { event },
     {
       node: node('Match only events that occur on this node.'),

@@ -13,22 +13,22 @@ const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: N
 
 const commonKeys = {
   preset: word(
-    'With `production`, simulated nodes behave like nodes started with `serve`, including bootstrap, peer admission and request routing. The defaults of `serve` apply unless other keys override them.',
+    'With `production`, nodes behave as if started with `serve`, whose defaults apply.',
     ['production'],
     { implicitDefault: 'none' },
   ),
   replication,
   storage,
   start: word(
-    'How the cluster forms. With `joining`, nodes join through an introducer. With `converged` (swim and lifeguard only), all nodes except those in `later` already know each other at startup.',
+    'Whether the initial nodes join through an introducer, or already know each other (`converged`; swim and lifeguard only).',
     ['joining', 'converged'],
     { builderDefault: 'joining' },
   ),
   starts: map(
-    'Rate at which nodes start at the beginning of the run, in order from n1.',
+    'Rate at which the initial nodes start, in order from n1.',
     {
       nodes: count('Number of nodes to start in each interval.', { min: 1, max: NODES_MAX }),
-      in: duration('Length of the interval in which `starts.nodes` nodes start.', {
+      in: duration('Length of the interval.', {
         field: 'ticks',
       }),
     },
@@ -46,7 +46,7 @@ const commonKeys = {
     { implicitDefault: 'node' },
   ),
   order: word(
-    'Order in which nodes run within a tick: in the order that their events were scheduled (`arrival`), or by descending node number (`falling`).',
+    'Order of nodes within a tick: as their events were scheduled (`arrival`), or by descending number (`falling`).',
     ['arrival', 'falling'],
     { builderDefault: 'arrival', field: 'nodeOrder' },
   ),

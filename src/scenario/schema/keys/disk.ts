@@ -19,12 +19,9 @@ export const disk = map(
       implicitDefault: '0s',
       field: 'fsyncTicks',
     }),
-    maxRecords: count(
-      'Maximum number of records that the disk can hold. Writes beyond this limit fail.',
-      {
-        max: RECORDS_MAX,
-        default: RECORDS_MAX,
-      },
-    ),
+    maxRecords: count('Capacity of the disk, in records.', {
+      max: RECORDS_MAX,
+      default: RECORDS_MAX,
+    }),
   },
 );

@@ -33,19 +33,17 @@ const BURST_MAX = 100_000;
 const faultDuration = duration('Duration of the fault.');
 const wipe = flag("Erase each node's disk before starting the node.");
 const changedOwner = node('Node that joins or leaves the ring.');
-const by = node('Node to which the ring change request is sent.', {
+const by = node('Node that receives the request.', {
   implicitDefault: 'the lowest-numbered live owner',
 });
-const ifOutdated = flag(
-  'Use a backup only if every other node can detect that it is outdated, because each has recorded a later boot or checkpoint of the backed-up node.',
-);
+const ifOutdated = flag('Use a backup only if every other node can detect that it is outdated.');
 
 export const FAULTS = {
   crash: nodeFault(target('Crashes nodes.'), {
     restartAfter: duration('Delay before the nodes restart.'),
     wipe: flag("Erase each node's disk before restarting the node."),
     unsynced: word(
-      'Simulate a power failure, in which files lose all their unsynced data (`lost`) or keep only a random prefix of that data (`torn`). By default, only the process crashes and unsynced data survives.',
+      'Power failure: files lose their unsynced data (`lost`) or keep a random prefix of it (`torn`). By default, that data survives.',
       ['lost', 'torn'],
     ),
   }),
@@ -60,7 +58,7 @@ export const FAULTS = {
   ),
   stop: nodeFault(
     nodeTarget(
-      'Stops nodes as SIGTERM stops `serve`. Each node finishes its requests, closes its connections and remains a cluster member. Needs `preset: production`.',
+      'Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`.',
     ),
     { restartAfter: duration('Delay between the exit of a node and its restart.') },
   ),
@@ -78,27 +76,22 @@ export const FAULTS = {
   partition: keyedFault(
     'Drops all messages between groups of nodes.',
     'groups',
-    groups(
-      'Groups of nodes to separate from each other. Nodes that are in no group are unaffected.',
-    ),
+    groups('Groups to separate. Other nodes are unaffected.'),
     { oneWay: flag('Drop only messages from the first group to the others.'), for: faultDuration },
   ),
   link: settingsFault(
-    'Changes the behavior of network links. If several steps change the same setting of a link, the latest step takes precedence.',
+    'Changes network links. For each setting, the latest step takes precedence.',
     {
       latency: latency('Message delay, in the format of `network.latency`.', { field: 'delay' }),
       loss: share('Probability that a message is lost.'),
       duplicate: share('Probability that a message is duplicated.'),
-      reorder: share(
-        'Probability that a message gets an extra delay, so that later messages can overtake it.',
-      ),
-      capacity: count(
-        'Maximum number of messages in flight on each link. Further messages are dropped.',
-        { min: 1 },
-      ),
+      reorder: share('Probability that a message is delayed enough to be overtaken.'),
+      capacity: count('Messages in flight on each link, beyond which messages are dropped.', {
+        min: 1,
+      }),
       cut: flag('Drop all messages on the selected links.'),
       hold: flag(
-        'Queue messages instead of delivering them. When the last `hold` on a link ends, the queued messages are delivered in order.',
+        'Queue messages until the last `hold` on the link ends, then deliver them in order.',
       ),
     },
     {
@@ -167,34 +160,30 @@ export const FAULTS = {
     by,
   }),
   forceRemove: nodeFault(
-    nodeTarget(
-      'Removes dead owners from the ring without the agreement of a majority of the owners. Writes stored only on the removed nodes are lost.',
-    ),
+    nodeTarget('Removes dead owners without a majority. Writes stored only on them are lost.'),
     { by },
   ),
   disk: nodeFault(
     nodeTarget('Injects disk faults.'),
     {
-      slow: duration('Extra latency of each disk operation. Set to `0s` to restore normal speed.', {
+      slow: duration('Extra latency of each disk operation. `0s` ends it.', {
         min: 0,
         field: 'slowTicks',
       }),
-      slowSync: duration('Extra latency of each fsync. Set to `0s` to restore normal speed.', {
+      slowSync: duration('Extra latency of each fsync. `0s` ends it.', {
         min: 0,
         field: 'slowSyncTicks',
       }),
       stall: duration(
-        'Extra latency of each write to the table of `lsm` storage, as when compaction falls behind. Set to `0s` to restore normal speed.',
+        'Extra latency of each write to the table of `lsm` storage, as when compaction falls behind. `0s` ends it.',
         { min: 0, field: 'stallTicks' },
       ),
       fails: list(
-        'Kinds of disk operation that fail from this step on. Set to `[]` to stop the failures. A failed write stores only part of its data. A node exits when a disk operation fails.',
+        'Operations that fail, until a step sets `[]`. A failed write stores part of its data, and any failure makes the node exit.',
         word('A disk operation.', DISK_ERRORS),
       ),
-      restartAfter: duration(
-        'Delay before restarting a node that exited because of a disk error injected by `fails`.',
-      ),
-      full: flag('Simulate a full disk. Set to `false` to make space available again.'),
+      restartAfter: duration('Delay before restarting a node that exited because of `fails`.'),
+      full: flag('Fill the disk, until a step sets `false`.'),
       rot: word(
         'File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block of rows.',
         FILES,
@@ -213,15 +202,11 @@ export const FAULTS = {
     ),
   ),
   restore: nodeFault(
-    nodeTarget(
-      'Replaces the data directories of nodes with their backups. Nodes that are running are restarted. Nodes that have no backup are skipped.',
-    ),
+    nodeTarget('Restores the nodes that have backups, restarting those that are running.'),
     { ifOutdated },
   ),
   clone: nodeFault(
-    nodeTarget(
-      'Starts a duplicate of each selected node from its backup, on a different port, while the original node keeps running.',
-    ),
+    nodeTarget('Starts a duplicate of each node from its backup, on a different port.'),
     {
       ifOutdated,
     },
@@ -232,7 +217,7 @@ export const FAULTS = {
     ),
   ),
   burst: keyedFault(
-    'Makes clients send requests in addition to their workload, without waiting for responses. Needs `preset: production`.',
+    'Makes clients send extra requests, without waiting for responses. Needs `preset: production`.',
     'clients',
     list('Clients that send the requests.', host('A client.')),
     {

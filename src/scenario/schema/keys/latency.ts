@@ -34,12 +34,11 @@ export const latencySchema = z.union([
       delay: duration('Delay of every message in the `constant` distribution.').schema,
       min: duration('Minimum delay in the `uniform` and `tail` distributions.').schema,
       max: duration(
-        'Maximum delay in the `uniform` distribution. In the `tail` distribution, the maximum delay of messages that are not slow.',
+        'Maximum delay in the `uniform` distribution, and of normal messages in `tail`.',
       ).schema,
       floor: duration('Minimum delay in the `exponential` distribution.').schema,
-      mean: duration(
-        'Mean delay in the `exponential` distribution. The mean does not have to be a whole number of ticks.',
-      ).schema,
+      mean: duration('Mean delay in the `exponential` distribution; may be a fraction of a tick.')
+        .schema,
       slowShare: share('Percentage of messages that are slow in the `tail` distribution.').schema,
       slow: duration('Maximum delay of slow messages in the `tail` distribution.').schema,
     },

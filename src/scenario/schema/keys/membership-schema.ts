@@ -21,7 +21,7 @@ export function membershipSchema(protocols: Protocols) {
       {
         protocol: word('Protocol name.', names, { default: 'heartbeat' }).schema,
         preset: word(
-          'Default parameters for the `lifeguard` protocol, taken from the LAN, WAN or local profile of Serf or memberlist.',
+          'Default parameters for `lifeguard`, from a profile of Serf or memberlist.',
           presets,
           { default: 'serf' },
         ).schema,

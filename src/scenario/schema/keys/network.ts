@@ -29,22 +29,16 @@ export const network = map(
       ),
     ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
-    reorder: share(
-      'Probability that a message gets an extra delay, so that later messages can overtake it.',
-      {
-        implicitDefault: '0%',
-      },
-    ),
-    linkCapacity: count(
-      'Maximum number of messages in flight on each link. Further messages are dropped.',
-      {
-        min: 1,
-        max: IN_FLIGHT_MAX,
-        implicitDefault: 'no limit',
-      },
-    ),
+    reorder: share('Probability that a message is delayed enough to be overtaken.', {
+      implicitDefault: '0%',
+    }),
+    linkCapacity: count('Messages in flight on each link, beyond which messages are dropped.', {
+      min: 1,
+      max: IN_FLIGHT_MAX,
+      implicitDefault: 'no limit',
+    }),
     maxMessageSize: size(
-      'Maximum size of a message. A larger message is dropped, unless it carries a stored value, in which case it is split into fragments. Losing any fragment loses the whole message.',
+      'A larger message is dropped or, if it carries a stored value, split into fragments that must all arrive.',
       {
         max: 1_000_000,
         builderDefault: '3983B',
@@ -52,7 +46,7 @@ export const network = map(
       },
     ),
     maxInFlight: count(
-      'Maximum number of messages in flight in the whole network. Further messages are dropped.',
+      'Messages in flight in the whole network, beyond which messages are dropped.',
       {
         min: 1,
         max: IN_FLIGHT_MAX,

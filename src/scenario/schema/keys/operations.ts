@@ -16,7 +16,7 @@ export const operation = map(
   {
     at: moment('Time at which the operation starts.'),
     operation: word(
-      'Type of operation. `create` fails if the key exists. `read`, `update` and `delete` fail if the key does not exist. `put` creates or updates the key. Do not use `create` as a lock, because concurrent creates of one key can overwrite each other. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
+      '`create` fails if the key exists, but is not a lock. `read`, `update` and `delete` fail if it does not. `put` creates or updates. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
       ALL_OPERATIONS,
     ),
     key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
@@ -48,10 +48,7 @@ export const operation = map(
   },
 );
 
-const operationList = list(
-  'Operations to run at fixed times, in addition to the load that `clients` generates.',
-  operation,
-);
+const operationList = list('Operations to run at fixed times.', operation);
 
 export const operations: typeof operationList = {
   ...operationList,

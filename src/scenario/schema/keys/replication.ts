@@ -20,47 +20,43 @@ function orNone<Read extends object>(key: keyof Read & string, full: ValueKind<R
 }
 
 const hints = map(
-  'Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later. `none` turns it off.',
+  'Hinted handoff: nodes keep writes for replicas that missed them, and deliver them later.',
   {},
   {
     window: duration(
-      'How long a replica can be down before other nodes stop storing new hints for it. Stored hints expire after `tombstoneGrace`.',
+      'How long a replica can be down and still get new hints. Stored hints expire after `tombstoneGrace`.',
       // With `tick: course`, the default is twice the time that the course allows for
       // re-replication.
       { default: '10s', inCourse: 100, field: 'windowTicks' },
     ),
-    countTowardW: flag(
-      'Count a stored hint as an acknowledgment toward the write quorum. This setting is unsafe; see S11 in the anomalies guide.',
-      { default: false },
-    ),
+    countTowardW: flag('Count hints toward the write quorum, which causes anomaly S11.', {
+      default: false,
+    }),
   },
   { implicitDefault: 'none' },
 );
 
 const antiEntropy = map(
-  'Background repair: replicas compare their shared keys and exchange newer versions. `none` turns it off.',
+  'Background repair: replicas compare their shared keys and exchange newer versions.',
   {},
   {
     kind: word(
-      'How replicas find differences: by comparing complete lists of keys and versions (`full`) or Merkle trees (`merkle`).',
+      'Whether replicas compare complete lists of keys and versions, or Merkle trees.',
       ['full', 'merkle'],
       { default: 'merkle' },
     ),
-    every: duration(
-      'Interval between anti-entropy rounds. In each round, a node compares its data with one peer, in round-robin order.',
-      {
-        default: '1s',
-        // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
-        inCourse: 20,
-        field: 'everyTicks',
-      },
-    ),
+    every: duration('Interval at which a node compares its data with the next peer in turn.', {
+      default: '1s',
+      // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
+      inCourse: 20,
+      field: 'everyTicks',
+    }),
   },
   { implicitDefault: 'none' },
 );
 
 const settings = map(
-  'Enables and configures the key-value store. If this section is omitted, nodes run only the membership protocol.',
+  'The key-value store. Without it, nodes run only the membership protocol.',
   {},
   {
     n: count('Replicas per key.', { ...REPLICAS, builderDefault: 3, field: 'replicas' }),
@@ -74,13 +70,13 @@ const settings = map(
       builderDefault: 2,
       field: 'writeQuorum',
     }),
-    timeout: duration('How long a coordinator waits for a quorum before the operation times out.', {
+    timeout: duration('How long a coordinator waits for a quorum.', {
       default: '500ms',
       inCourse: COURSE_STORE.operationTimeoutTicks,
       field: 'operationTimeoutTicks',
     }),
     offerRetry: duration(
-      'How long a node waits before it resends unacknowledged re-replication messages and hints.',
+      'Delay before unacknowledged re-replication messages and hints are resent.',
       {
         default: '200ms',
         inCourse: COURSE_STORE.offerRetryTicks,
@@ -88,7 +84,7 @@ const settings = map(
       },
     ),
     quorum: word(
-      "Which nodes count toward a quorum. `strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down and stores its writes as hints.",
+      "`strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down.",
       ['strict', 'sloppy'],
       { implicitDefault: 'replicas only, any `r` and `w`' },
     ),
@@ -97,35 +93,36 @@ const settings = map(
       { implicitDefault: false },
     ),
     readRepair: word(
-      'Whether a read repairs the stale replicas that it finds: in the background (`async`), before the read returns (`blocking`), or not at all (`none`).',
+      'Whether a read repairs stale replicas in the background (`async`) or before it returns (`blocking`).',
       ['none', 'async', 'blocking'],
       { implicitDefault: 'none' },
     ),
     readFrom: word(
-      'Whether a read is sent to all replicas or only to a quorum. With `quorum`, the remaining replicas are queried only if the first ones are slow or reject the read.',
+      'Replicas that receive a read. With `quorum`, the others are queried only if the first ones are slow or reject it.',
       ['all', 'quorum'],
       { implicitDefault: 'all' },
     ),
     hints: orNone('window', hints),
     antiEntropy: orNone('kind', antiEntropy),
     clock: word(
-      'Clock for version timestamps. With a hybrid logical clock, a write is newer than any version that its coordinator has seen. With `wall` and `hybrid`, the last write wins. With `vector`, concurrent writes are kept as siblings.',
+      'Clock for versions. With `wall` and `hybrid`, the last write wins; a hybrid clock stays ahead of every version that it has seen. With `vector`, concurrent writes are kept as siblings.',
       ['wall', 'hybrid', 'vector'],
       { implicitDefault: 'wall' },
     ),
     atomic: flag(
-      'Make every operation linearizable by running consensus on a key when needed, and allow `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
+      'Make every operation linearizable, and allow `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
       {
         implicitDefault:
           'false, but with `serve` or the production preset, true if the other settings allow it',
       },
     ),
-    maxSiblings: count(
-      'With `clock: vector`, a write fails with `too many siblings` if it would leave its key with more siblings than this.',
-      { min: 1, max: 256, implicitDefault: 32 },
-    ),
+    maxSiblings: count('With `clock: vector`, the most siblings that a write may leave.', {
+      min: 1,
+      max: 256,
+      implicitDefault: 32,
+    }),
     maxClockOffset: duration(
-      'Maximum amount by which the timestamp of a write may be ahead of the clock of a replica. Replicas reject writes beyond this limit, so that a node with a fast clock cannot block later writes.',
+      'Replicas reject a write that is further ahead of their clocks, so that a fast clock cannot block later writes.',
       { implicitDefault: 'no limit', field: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
@@ -133,34 +130,31 @@ const settings = map(
       { implicitDefault: false },
     ),
     ties: word(
-      'How to order writes that have equal timestamps. `actor` compares the ids of the writers, so all replicas choose the same write. `arrival` keeps the write that arrives last, so replicas can diverge; see S05 in the anomalies guide.',
+      'Order of writes with equal timestamps: by writer ID (`actor`), or by `arrival`, which causes anomaly S05.',
       ['actor', 'arrival'],
       { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
-      'How long to keep tombstones and expired values, measured from the time they were written. A tombstone is purged only after this period has passed and every replica has stored it.',
+      'Minimum time to keep tombstones and expired values, measured from when they were written.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     maxMemory: {
       ...size(
-        "Memory limit for a node's records. Writes fail with `out of memory` once the estimated size of the records exceeds the limit. In `serve`, the default is derived from the heap limit.",
+        "Estimated size of a node's records at which writes fail with `out of memory`. `serve` derives its default from the heap limit.",
         { max: MEMORY_BYTES_MAX, implicitDefault: 'no limit', field: 'maxMemoryBytes' },
       ),
       // Use a custom validator, because the default one accepts only 31-bit integers.
       form: { type: 'Size', shape: `whole(1, ${MEMORY_BYTES_MAX})` },
     },
     forgetUnheard: flag(
-      'Purge tombstones without waiting for every replica to store them. This setting is unsafe; see S08 in the anomalies guide.',
+      'Purge tombstones before every replica has stored them, which causes anomaly S08.',
       { implicitDefault: false },
     ),
-    dedupe: flag(
-      'Apply a retried request only once. Disabling this setting is unsafe; see S15 in the anomalies guide.',
-      {
-        implicitDefault: true,
-      },
-    ),
+    dedupe: flag('Apply a retried request only once. Disabling this causes anomaly S15.', {
+      implicitDefault: true,
+    }),
     rebalance: flag(
-      'Copy keys to their new replicas when the ring changes. Disabling this setting is unsafe; see S23 in the anomalies guide.',
+      'Copy keys to their new replicas when the ring changes. Disabling this causes anomaly S23.',
       { implicitDefault: true },
     ),
   },

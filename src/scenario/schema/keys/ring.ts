@@ -12,21 +12,21 @@ const settings = withShorthand(
   word('How the nodes that own the ring are chosen.', POLICIES),
   'policy',
   map(
-    'How keys are assigned to nodes. Give either the name of a ring `policy` or a map of ring settings.',
+    'How keys are assigned to nodes: a `policy`, or a map of ring settings.',
     {},
     {
       preset: word(
-        'Named set of defaults for the other ring settings. `dstore` is a minimal unreplicated ring: it uses the `murmur3` hash, one token per node and the `operator` policy, and sets `n`, `r` and `w` to 1.',
+        'Defaults for the other ring settings. `dstore` uses `murmur3`, one token per node and the `operator` policy, and sets `n`, `r` and `w` to 1.',
         RING_PRESETS,
         { implicitDefault: 'course' },
       ),
       policy: word(
-        'How the nodes that own the ring are chosen. With `operator`, the ring consists of the initial nodes, even if they are down, and changes only through steps such as `addOwner` and `removeOwner`. With `auto`, each node builds its own ring from its membership view, so quorums may not intersect while views differ.',
+        'With `operator`, the ring consists of the initial nodes, even if they are down, and changes only through steps such as `addOwner` and `removeOwner`. With `auto`, each node builds a ring from its view, so quorums may not intersect.',
         POLICIES,
         { builderDefault: 'operator (auto with `tick: course`)' },
       ),
       hash: word(
-        'Hash function that places keys and nodes on the ring: `course` has 512 slots, and `murmur3` is 32-bit MurmurHash3.',
+        'Hash function of the ring: `course` has 512 slots, and `murmur3` is 32-bit MurmurHash3.',
         ['course', 'murmur3'],
         { builderDefault: 'course' },
       ),
@@ -36,26 +36,23 @@ const settings = withShorthand(
         builderDefault: '150 with murmur3, 1 with course',
       }),
       ties: word(
-        'How to order nodes that have the same token. `address` puts the lowest address first. `arrival` uses the order in which each node learned of them, which is unsafe because nodes can disagree.',
+        'Order of nodes with the same token: lowest `address` first, or by `arrival`, which causes anomaly S24.',
         ['address', 'arrival'],
         { builderDefault: 'address' },
       ),
       pending: word(
-        'How quorums treat a pending replica, which is a node that is still receiving a token range. `none` ignores pending replicas. `inflate` includes them and requires one more acknowledgment for each. `slot` counts a pending replica and the replica that it replaces as one, and requires both to acknowledge.',
+        'How quorums treat a replica that is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. `slot` counts it and the replica that it replaces as one, if both acknowledge.',
         ['none', 'inflate', 'slot'],
         { builderDefault: 'none' },
       ),
       streamFrom: word(
-        'Where a new replica streams its data from: any existing replica (`any`), or the replica that it replaces (`replaced`).',
+        'Whether a new replica streams from any replica, or from the one that it replaces.',
         ['any', 'replaced'],
         { builderDefault: 'any' },
       ),
-      epochCheck: onOff(
-        'Whether replicas reject requests from a coordinator that uses a different version (epoch) of the ring.',
-        {
-          builderDefault: 'off',
-        },
-      ),
+      epochCheck: onOff('Whether replicas reject requests that use a different ring epoch.', {
+        builderDefault: 'off',
+      }),
     },
     { builderDefault: 'operator (auto with `tick: course`)' },
   ),

@@ -7,25 +7,19 @@ import { lines } from './operations';
 const OCCURRENCES_MAX = 100_000;
 
 export const namingKeys = {
-  id: text("Unique id of the step. The id also seeds the step's random choices.", {
+  id: text("Unique id, which seeds the step's random choices.", {
     implicitDefault: 'action and trigger',
   }),
   announce: lines,
 };
 
 export const windowKeys = {
-  from: moment(
-    'Time at which an `every` step first runs, or a `when` step starts to match events.',
-    {
-      implicitDefault: 'one interval for `every`, the start for `when`',
-    },
-  ),
-  to: moment(
-    'Time after which an `every` step stops running, or a `when` step stops matching events.',
-    {
-      implicitDefault: 'the end',
-    },
-  ),
+  from: moment('Start of an `every` or `when` step.', {
+    implicitDefault: 'one interval for `every`, the start for `when`',
+  }),
+  to: moment('End of an `every` or `when` step.', {
+    implicitDefault: 'the end',
+  }),
 };
 
 export const whenKeys = {

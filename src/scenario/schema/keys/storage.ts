@@ -14,7 +14,7 @@ const settings = map(
   'Storage engine.',
   {
     kind: word(
-      'Type of storage engine. `memory` is an idealized store that never loses an acknowledged write, `log` keeps all records in memory and has a write-ahead log (WAL) with snapshots, and `lsm` keeps them on disk in a log-structured merge tree behind a WAL.',
+      '`memory` is an idealized store that never loses a write. `log` keeps records in memory and `lsm` on disk, each behind a write-ahead log (WAL).',
       ['memory', 'log', 'lsm'],
     ),
   },
@@ -24,34 +24,25 @@ const settings = map(
       ['always', 'batch', 'never'],
       { builderDefault: fsync },
     ),
-    batchTime: duration(
-      'Maximum time that a change waits for an fsync. Applies only with `fsync: batch`.',
-      {
-        builderDefault: BATCH_TIME,
-        field: 'batchTicks',
-      },
-    ),
-    batchRecords: count(
-      'Number of unsynced changes that triggers an fsync. Applies only with `fsync: batch`.',
-      {
-        min: 1,
-        max: 100_000,
-        builderDefault: batchRecords,
-      },
-    ),
+    batchTime: duration('With `fsync: batch`, the longest that a change waits for an fsync.', {
+      builderDefault: BATCH_TIME,
+      field: 'batchTicks',
+    }),
+    batchRecords: count('With `fsync: batch`, the number of changes that triggers an fsync.', {
+      min: 1,
+      max: 100_000,
+      builderDefault: batchRecords,
+    }),
     checksum: flag('Verify checksums during WAL replay.', {
       builderDefault: checksum,
     }),
-    snapshotEvery: count(
-      'Minimum number of changes between snapshots. With `kind: log`, a node also waits until the number of changes reaches half the number of stored records.',
-      {
-        min: 1,
-        max: 10_000_000,
-        builderDefault: snapshotEvery,
-      },
-    ),
+    snapshotEvery: count('Minimum number of changes between snapshots.', {
+      min: 1,
+      max: 10_000_000,
+      builderDefault: snapshotEvery,
+    }),
     renameBeforeTruncate: flag(
-      'Rename a new snapshot into place before truncating the WAL. With `false`, the WAL is truncated first, and a crash between the two steps loses data.',
+      'Rename a new snapshot into place before truncating the WAL. Disabling this causes anomaly S17.',
       { builderDefault: renameBeforeTruncate },
     ),
   },

@@ -29,7 +29,7 @@ const keys = withShorthand(
     { count: count('Number of keys, named k1, k2 and so on.', { min: 1, max: KEYS_MAX }) },
     {
       distribution: word(
-        'How clients choose keys. With `zipf`, low-numbered keys are chosen more often than the others. With `sequential`, each client scans the keys in order, again and again. `shuffled` does the same in a fixed random order.',
+        'How clients choose keys. `zipf` favors low numbers. `sequential` scans the keys repeatedly, and `shuffled` does so in a fixed random order.',
         ['uniform', 'zipf', 'sequential', 'shuffled'],
         {
           default: 'uniform',
@@ -46,7 +46,7 @@ const commandShare = (description: string) =>
   });
 
 const shares = map(
-  'Percentage of each operation type. The percentages must add up to 100%. With vector clocks, puts and deletes carry the context of the last read of the key by the same client.',
+  "Shares of the operations, adding up to 100%. With vector clocks, writes carry the context of the client's last read of the key.",
   {},
   {
     read: share('Share of reads.', { default: '0%' }),
@@ -111,12 +111,9 @@ const clientKeys = {
       field: false,
     },
   ),
-  thinkTime: mean(
-    'Mean time that a client waits after a response before it sends its next request (closed loop).',
-    {
-      field: false,
-    },
-  ),
+  thinkTime: mean('Mean time between a response and the next request (closed loop).', {
+    field: false,
+  }),
   keys,
   mix,
   ttl: duration('Time to live of written values.', {
@@ -124,7 +121,7 @@ const clientKeys = {
     field: 'ttlTicks',
   }),
   stamp: word(
-    'Which side assigns the version of a write. With `coordinator`, each retry gets a new version. With `client`, all attempts use the same version. It has no effect with `replication.atomic`, where only library and gRPC clients retry writes.',
+    'Whether each attempt of a write gets a new version (`coordinator`), or all share one (`client`). Ignored with `replication.atomic`, where only library and gRPC clients retry writes.',
     ['coordinator', 'client'],
     { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
   ),
@@ -132,14 +129,11 @@ const clientKeys = {
     default: '1s',
     field: 'timeoutTicks',
   }),
-  retries: count(
-    'Maximum number of retries per operation. Each retry goes to a different node if possible.',
-    {
-      max: RETRIES_MAX,
-      default: 3,
-    },
-  ),
-  backoff: duration('Delay before the first retry. The delay doubles with each further retry.', {
+  retries: count('Retries per operation, each through a different node if possible.', {
+    max: RETRIES_MAX,
+    default: 3,
+  }),
+  backoff: duration('Delay before the first retry; doubles with each retry.', {
     min: 0,
     default: '100ms',
     field: 'backoffTicks',
@@ -170,10 +164,7 @@ const settings = map(
     ...clientKeys,
     operations,
     announcements,
-    course: word(
-      "Runs the workload of one of the course's tests. Cannot be combined with other `workload` keys.",
-      COURSE_TESTS,
-    ),
+    course: word('Workload of a course test, in place of all other keys.', COURSE_TESTS),
   },
   {},
   [{ what: 'pace', keys: ['ratePerClient', 'thinkTime'], atLeast: 0 }],

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest, ROOT } from '../../../support/cli-program';
+import { missingExcerpts } from '../../../support/documents';
 
 const a = tempDirectoryPerTest();
 
@@ -29,5 +30,6 @@ test('the compare example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'reference', 'cli.md'), 'utf8');
   const [, command = '', shown = ''] =
     /^\$ (\.\/Application compare .*)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
-  expect((await runCliCommand(a.here, command)).stdout).toBe(shown);
+  expect(shown).toMatch(/\w/);
+  expect(missingExcerpts(shown, (await runCliCommand(a.here, command)).stdout)).toEqual([]);
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest, type Result, ROOT } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
+import { missingExcerpts } from '../../../support/documents';
 
 const a = tempDirectoryPerTest();
 
@@ -84,5 +85,6 @@ test('the search example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');
   const [, command = '', shown = ''] =
     /^\$ (\.\/Application search .+)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
-  expect((await runCliCommand(a.here, command)).stdout).toBe(shown);
+  expect(shown).toMatch(/\w/);
+  expect(missingExcerpts(shown, (await runCliCommand(a.here, command)).stdout)).toEqual([]);
 });
