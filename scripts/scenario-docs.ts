@@ -73,7 +73,7 @@ const TOP_LEVEL = 'Top level';
 const ENUM_MAX = 4;
 
 /** Maps whose keys are documented in another section. */
-const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency'];
+const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency', 'expect[].sometimes'];
 
 /** Maps nested in these get their own section. All others are listed in their parent's table. */
 const SECTION_PARENTS = [TOP_LEVEL, 'cluster'];

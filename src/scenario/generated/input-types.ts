@@ -924,7 +924,7 @@ export interface CheckWords {
    * automatically.
    */
   readonly appsPass: NoWords;
-  /** The event occurs in at least one run of a `search`. */
+  /** An event, matched with the keys of `when`, occurs in at least one run of a `search`. */
   readonly sometimes: {
     /** Event kind, such as `removed`, `crashed` or an event of a custom store. */
     readonly event: string;

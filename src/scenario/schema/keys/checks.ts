@@ -286,7 +286,7 @@ export const CHECKS = {
   ),
   sometimes: check(
     'sums',
-    'The event occurs in at least one run of a `search`.',
+    'An event, matched with the keys of `when`, occurs in at least one run of a `search`.',
     { event },
     {
       node: node('Match only events that occur on this node.'),
