@@ -8,6 +8,7 @@ import type { ViewerRun } from '../page/worker/protocol';
 import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
+import { workloadClientsOf } from '../scenario/model/scenario';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
 import { compileModule } from './compile-module';
@@ -30,7 +31,7 @@ export function readViewerAsset(name: string): string {
  * @throws InputError if the viewer has not been built, or a plug-in cannot be compiled for it
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
-  return renderPage('page', { run: runs.map(withModules) }, '');
+  return renderPage('page', { run: runs.map(withModules) }, '', runs.some(mayRunScripts));
 }
 
 /**
@@ -40,6 +41,11 @@ export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
 export function recordedViewerRun(window: HistoryWindow, notes: readonly string[]): ViewerRun {
   const events = Buffer.from(window.events).toString('base64');
   return { scenario: window.scenario, seed: '', recorded: { events, notes } };
+}
+
+function mayRunScripts({ scenario }: ViewerRun): boolean {
+  const { script = 0, transaction = 0 } = workloadClientsOf(scenario)?.mix ?? {};
+  return script + transaction > 0 || scenario.apps !== undefined;
 }
 
 function withModules(run: ViewerRun): ViewerRun {
@@ -58,20 +64,26 @@ export function renderPlaygroundHtml(home?: string): string {
   const homeLink = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
   const reader = embedWorker('reader');
   const editor = [homeLink, readViewerAsset('playground.html'), reader].join('\n');
-  return renderPage('playground', { scenarios: readBundledScenarios() }, editor);
+  return renderPage('playground', { scenarios: readBundledScenarios() }, editor, true);
 }
 
 /**
  * Assembles an HTML page with its styles, scripts and data inlined.
  * @param data values to embed as JSON, keyed by element ID
+ * @param hasLua whether to embed the Lua engine, which adds 170 KB
  */
-function renderPage(name: string, data: Readonly<Record<string, unknown>>, editor: string): string {
+function renderPage(
+  name: string,
+  data: Readonly<Record<string, unknown>>,
+  editor: string,
+  hasLua: boolean,
+): string {
   const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
-    simulator: embedWorker('simulator', luaDefinition()),
+    simulator: embedWorker('simulator', hasLua ? luaDefinition() : ''),
     data: Object.entries(data)
       .map(([id, value]) => embedText(id, scriptSafeJson(value)))
       .join('\n'),

@@ -83,8 +83,8 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'templates/store/scenario.yaml',
     'templates/store/store.test.ts',
     'templates/store/store.ts',
-    'vendor/lua-redis-wasm/redis_lua.wasm',
     'testcases/histories/stale-read.edn',
+    'vendor/lua-redis-wasm/redis_lua.wasm',
   ]);
   expect(project.packed).toContain('types/index.d.ts');
   expect(project.packed).toContain('types/jest/index.d.ts');
@@ -147,6 +147,23 @@ test('require and import give the same library', () => {
   expect(common.stdout).toMatch(/^[0-9a-f]{16} ok\n$/);
   expect(project.mustRun(process.execPath, 'module.mjs').stdout).toBe(common.stdout);
 });
+
+test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () => {
+  const file = 'node_modules/ringsim/testcases/scripts.yaml';
+  const { fingerprint } = project.mustRun(PROGRAM, 'run', file, '--seed', '1', '--no-logs');
+  const check = `test('scripts', () => {
+    expect(runScenario(loadScenario('${file}'), { seed: '1' }).fingerprint).toBe('${fingerprint}');
+  });`;
+  const names = '{ loadScenario, runScenario }';
+  project.write('lua.test.cjs', `const ${names} = require('ringsim');${check}`);
+  project.write(
+    'lua.test.mjs',
+    `import { expect, test } from 'vitest'; import ${names} from 'ringsim';${check}`,
+  );
+  expect(project.runJest('lua.test.cjs', { transform: {} })).toMatchObject({ code: 0 });
+  expect(project.runVitest('lua.test.mjs')).toMatchObject({ code: 0 });
+  project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
+}, 180_000);
 
 test("the client library's example runs with import and require, without the simulator", async () => {
   const nodes = new RealNodes();

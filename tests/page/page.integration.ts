@@ -46,6 +46,13 @@ describeInBrowser('the viewer in a browser', () => {
     expect(stdout).toContain((await full.textContent())!);
   });
 
+  test('runs Lua scripts as the CLI does', async () => {
+    const args = ['testcases/scripts.yaml', '--seed', '1'];
+    await open(...args);
+    const { fingerprint } = await runCli(a.here, 'run', ...args, '--no-logs');
+    expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
+  });
+
   test('shows the failure, its reason and readable arrows on the first screen', async () => {
     const { page } = tab;
     await page.setViewportSize({ width: 1440, height: 900 });

@@ -1,6 +1,6 @@
 /** Sends the same random commands to redis-server, to a cluster and to its proxy, and compares the replies. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { ProxyServer } from '../../../src/server/proxy/proxy-server';
 import { RandomRoot } from '../../../src/simulation/random';
@@ -8,6 +8,7 @@ import { freePort } from '../../support/free-port';
 import { call } from '../../support/node-client';
 import { FAR_FUTURE_MS, RandomCommands, TTL_STEP_MS } from '../../support/random-commands';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
+import { startRedis } from '../../support/redis-server';
 import { exchange, request } from '../../support/resp-servers';
 import { scaledTrials } from '../../support/trials';
 
@@ -24,16 +25,6 @@ let redis: ChildProcess;
 let proxy: ProxyServer;
 let redisPort: number;
 let proxyPort: number;
-
-async function startRedis(port: number): Promise<ChildProcess> {
-  const server = spawn('redis-server', ['--bind', LOOPBACK, '--port', String(port), '--save', '']);
-  await once(server, 'spawn').catch(() => {
-    throw new Error('This test needs redis-server 7 on the PATH. Debian packages it.');
-  });
-  for await (const chunk of server.stdout.iterator({ destroyOnReturn: false }))
-    if (String(chunk).includes('Ready to accept')) return server;
-  throw new Error('redis-server exited');
-}
 
 beforeAll(async () => {
   redisPort = await freePort();

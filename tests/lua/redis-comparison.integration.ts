@@ -1,0 +1,51 @@
+/** Sends the same random scripts to redis-server and to a cluster, and compares the replies. */
+
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { RandomRoot } from '../../src/simulation/random';
+import { freePort } from '../support/free-port';
+import { randomScript } from '../support/random-scripts';
+import { RealNodes } from '../support/real-nodes';
+import { startRedis } from '../support/redis-server';
+import { exchange, request } from '../support/resp-servers';
+import { scaledTrials } from '../support/trials';
+
+const SCRIPTS_PER_SEED = 200;
+
+const nodes = new RealNodes();
+let redis: ChildProcess;
+let redisPort: number;
+
+beforeAll(async () => {
+  redisPort = await freePort();
+  redis = await startRedis(redisPort);
+  await nodes.startSettled(3);
+});
+
+afterAll(async () => {
+  redis.kill();
+  await Promise.all([once(redis, 'exit'), nodes.end()]);
+});
+
+/** Returns each script with its reply and with the key's state afterward. */
+async function transcript(port: number, protocol: number, scripts: string[]): Promise<string[][]> {
+  const commands = scripts.flatMap((script) => [
+    ['PING'],
+    ['EVAL', script, '1', 'k', 'aÿ', '10'],
+    ['GET', 'k'],
+    ['PEXPIRETIME', 'k'],
+  ]);
+  const sent = [['HELLO', String(protocol)], ['DEL', 'k'], ...commands];
+  const text = await exchange(port, Buffer.concat(sent.map((words) => request(...words))));
+  const replies = text.split('+PONG\r\n').slice(1);
+  return scripts.map((script, i) => [script, replies[i]!]);
+}
+
+test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i', async (seed) => {
+  const random = new RandomRoot(String(seed)).stream('scripts');
+  const scripts = Array.from({ length: SCRIPTS_PER_SEED }, () => randomScript(random));
+  const protocol = 2 + (seed % 2);
+  const expected = await transcript(redisPort, protocol, scripts);
+  const actual = await transcript(nodes.ports[seed % 3]!, protocol, scripts);
+  for (const [i, each] of expected.entries()) expect(actual[i]).toEqual(each);
+});
