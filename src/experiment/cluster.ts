@@ -53,6 +53,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
   tickMicros: true,
   ring: true,
   coordinator: true,
+  redis: true,
   later: true,
   expect: true,
   expectFailure: true,

@@ -61,6 +61,7 @@ export class ClientServices {
       },
     });
     this.resp = new RespServer(this.store, {
+      ...settings.redis,
       password,
       connectionsMax: maxClientConnections(),
       admission: { timeoutTicks: settings.store!.operationTimeoutTicks },

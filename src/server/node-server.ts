@@ -74,6 +74,7 @@ export class NodeServer {
       },
       onIdentity: (identity) => passwordKeys?.observe(identity),
       lookup: options.lookup,
+      scripting: settings.redis?.scripting,
       record: (event) => {
         this.onEvent(event);
       },

@@ -11,6 +11,7 @@ const split = (text: string) => text.split(' ');
 const INT64_LIMITS = split('9223372036854775807 -9223372036854775808');
 const MALFORMED = [...split('x 01 +1 -0 1.0 9223372036854775808'), '', ' 1', '1 '];
 const SMALL = split('0 1 2 3 7 -1 -2 -3 -20 20');
+const KEYS = split('a b c');
 // The precision of Redis's sums depends on the processor, and ringsim follows x86.
 const INEXACT = process.arch === 'x64' ? split('0.1 -3.3e-5 1e30 1e-20 1.1e4932 1e-4950') : [];
 const FLOATS = [
@@ -19,7 +20,7 @@ const FLOATS = [
 ];
 
 const WORDS: Readonly<Record<string, readonly string[]>> = {
-  key: split('a b c'),
+  key: KEYS,
   value: [...SMALL, ...SMALL, ...INT64_LIMITS, ...MALFORMED, ...FLOATS, 'héllo\r\n\0'],
   integer: [...SMALL, ...SMALL, ...INT64_LIMITS, ...MALFORMED],
   float: [...SMALL, ...FLOATS, ...MALFORMED],
@@ -27,6 +28,7 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
   offset: [...SMALL, ...SMALL, '536870913', ...MALFORMED],
   pattern: ['*', '[ab]', '[^a]', '?', 'a*', '??', ''],
   flag: split('NX xx GT lt XX LT other'),
+  count: split('0 1 2 -1 x'),
   mode: split('SYNC async other'),
 };
 
@@ -47,6 +49,16 @@ const TEMPLATES = [
   ...['SETEX <key> <s> <value>', 'KEYS <pattern>'],
 ];
 
+/** Redis 7.0 lacks IFEQ, and KEYS is not allowed in a transaction. */
+const QUEUED_TEMPLATES = [
+  ...TEMPLATES.filter((template) => !/IFEQ|KEYS/.test(template)),
+  ...['MSET <key> <value> <key> <value>', 'MSET <key> <value> <key>', 'ECHO <value>', 'UNWATCH'],
+  "EVAL return{redis.pcall('incrby',KEYS[1],ARGV[1]),redis.call('get',KEYS[1])} 1 <key> <integer>",
+  ...["EVAL_RO return(redis.call('strlen',KEYS[1])) 1 <key>", 'EVAL return(#ARGV) <count> <key>'],
+  `EVALSHA ${'0'.repeat(40)} 1 <key>`,
+];
+const MISPLACED = ['MULTI', 'WATCH a', 'NOSUCH', 'DISCARD x', 'EXEC x', 'WATCH'].map(split);
+
 export class RandomCommands {
   private ttls = 0;
 
@@ -54,6 +66,26 @@ export class RandomCommands {
 
   next(): string[] {
     return this.expand(this.random.below(100) === 0 ? 'FLUSHDB mode*' : this.pick(TEMPLATES));
+  }
+
+  /** A transaction, perhaps with a WATCH and commands between that and MULTI. */
+  transaction(isOnOneKey: boolean): string[][] {
+    const key = this.pick(KEYS);
+    const watches = isOnOneKey && this.random.below(2) === 0;
+    const some = (counts: number[]) =>
+      Array.from({ length: this.pick(counts) }, () => this.queued(isOnOneKey ? key : undefined));
+    return [
+      ...(watches ? [['WATCH', key], ...some([0, 1, 1, 2])] : []),
+      ['MULTI'],
+      ...some([0, 1, 2, 3, 4]),
+      ...(this.random.below(20) === 0 ? [this.pick(MISPLACED)] : []),
+      [this.random.below(10) === 0 ? 'DISCARD' : 'EXEC'],
+    ];
+  }
+
+  private queued(key: string | undefined): string[] {
+    const words = this.expand(this.pick(QUEUED_TEMPLATES));
+    return words.map((word) => (KEYS.includes(word) ? (key ?? word) : word));
   }
 
   private expand(template: string): string[] {

@@ -71,3 +71,23 @@ export function request(...words: readonly (string | Buffer)[]): Buffer {
   });
   return Buffer.concat([Buffer.from(`*${words.length}\r\n`), ...parts]);
 }
+
+/** Throws unless the text is a sequence of complete RESP replies. */
+export function splitReplies(text: string): string[] {
+  const header = /(?:[+-][^\r\n]+|:-?\d+|_|[$*]-1|([$=*~%])(\d+))\r\n/y;
+  const skipReply = () => {
+    const at = header.lastIndex;
+    const match = header.exec(text);
+    if (match === null) throw new Error(`malformed reply: ${text.slice(at, at + 80)}`);
+    const [, type, size = 0] = match;
+    if (type === '$' || type === '=') header.lastIndex += Number(size) + 2;
+    else for (let items = Number(size) * (type === '%' ? 2 : 1); items > 0; items--) skipReply();
+  };
+  const replies: string[] = [];
+  while (header.lastIndex !== text.length) {
+    const start = header.lastIndex;
+    skipReply();
+    replies.push(text.slice(start, header.lastIndex));
+  }
+  return replies;
+}

@@ -147,7 +147,7 @@ export class SimulatedProcess {
       wallNow: machine.wallNow.bind(machine),
       cancel: machine.cancel.bind(machine),
       halt: environment.abort,
-      runProgram,
+      runProgram: (input) => runProgram(input, this.options.settings.redis?.scripting),
       greet: (contact, body) => {
         const to = parseAddress(environment.lookup?.(contact.host)[0] ?? contact.host);
         if (to !== undefined)

@@ -3,10 +3,13 @@
  */
 
 import type { NodeOptions } from '../node';
+import type { RedisSettings } from '../redis/redis-settings';
 import type { RingSettings } from '../ring/placement/ring-settings';
 
 export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
   readonly ring: RingSettings;
+  /** Read by the node's host and its Redis layer. Nodes may differ in these settings. */
+  readonly redis?: RedisSettings;
 }
 
 /** Setting values, keyed by their names in the configuration file. */

@@ -16,13 +16,7 @@ import { OrderedStore } from './ordered-store';
 import { error } from './protocol/reply';
 import { VALUE_BYTES_MAX } from './protocol/request-parser';
 import { RateCounter } from './rate-counter';
-
-export interface RedisSettings {
-  /** Whether clients may run Lua scripts; true by default. */
-  readonly scripting?: boolean | undefined;
-  /** Whether a transaction may have several keys, with atomicity per key only; false by default. */
-  readonly multiKeyTransactions?: boolean | undefined;
-}
+import type { RedisSettings } from './redis-settings';
 
 export interface RedisOptions extends RedisSettings {
   /** If omitted, clients need not authenticate. */

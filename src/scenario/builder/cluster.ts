@@ -45,6 +45,7 @@ import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
 import { referenceTo } from '../../node/custom-store/attached-store';
 import { requireCustomStore } from '../validate/custom-store';
+import type { RedisSettings } from '../../node/redis/redis-settings';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -107,6 +108,8 @@ export interface ClusterOptions {
    * ring policy.
    */
   readonly coordinator?: CoordinatorRole;
+  /** Whether nodes accept Lua scripts, and transactions on several keys. */
+  readonly redis?: RedisSettings;
   /**
    * Nodes that do not start with the cluster. Each stays down until a `start` step in `faults`
    * starts it.
@@ -158,6 +161,7 @@ export function cluster(
       storage: storageOptions(options.storage),
       ring,
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
+      ...(options.redis === undefined ? {} : { redis: options.redis }),
     },
     network: {
       delay: { distribution: 'constant', ticks: 1 },

@@ -438,6 +438,16 @@ export interface ClusterWords {
   readonly replication?: ReplicationWords;
   /** Storage engine. Default: { kind: memory }. */
   readonly storage?: StorageWords;
+  /** Redis features of the nodes. */
+  readonly redis?: {
+    /** Whether nodes run Lua scripts. Default: true. */
+    readonly scripting?: boolean;
+    /**
+     * Whether a transaction may have several keys. It is then atomic for each key, but not as a
+     * whole. Default: false.
+     */
+    readonly multiKeyTransactions?: boolean;
+  };
   /**
    * Whether the initial nodes join through an introducer, or already know each other
    * (`converged`; swim and lifeguard only). Default: joining.

@@ -13,6 +13,7 @@ import type { CourseTest, Script } from '../parts/workload';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
 import type { StoreReference } from '../../node/custom-store/attached-store';
+import type { RedisSettings } from '../../node/redis/redis-settings';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */
 export type Rubric =
@@ -71,6 +72,7 @@ export interface Scenario {
     readonly ring: NamedRing;
     /** Where operations are coordinated. Default: `node`, the node that the client contacts. */
     readonly coordinator?: CoordinatorRole;
+    readonly redis?: RedisSettings;
     /** Set if the scenario only describes a real cluster, whose events come from recordings. */
     readonly recorded?: RecordedNodes;
   };

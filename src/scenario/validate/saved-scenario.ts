@@ -158,6 +158,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       customStore: optional(object({ name: text })),
       storage: optional(storage),
       coordinator: optional(oneOf('node', 'client', 'server')),
+      redis: optional(object({ scripting: optional(flag), multiKeyTransactions: optional(flag) })),
       ring: object(ring),
     }),
     network: object(network),

@@ -21,7 +21,7 @@ export function defaultSettings(): ClusterSettings {
   return readSettings('settings', new Uint8Array());
 }
 
-const CLUSTER_SECTIONS = new Set(['membership', 'storage', 'ring', 'replication']);
+const CLUSTER_SECTIONS = new Set(['membership', 'storage', 'ring', 'replication', 'redis']);
 
 /**
  * Whether a YAML file is meant as a config file: unlike a scenario, it has only `cluster`, without

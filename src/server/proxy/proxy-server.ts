@@ -10,12 +10,14 @@ import { RespServer } from '../resp/resp-server';
 import { CacheProbe } from './cache-probe';
 import { ProxyStore } from './proxy-store';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
+import type { RedisSettings } from '../../node/redis/redis-settings';
 
 /** The proxy requires `password` from its clients, and sends the same password to the nodes. */
 export interface ProxyOptions extends SocketHostOptions, Contact {
   /** The proxy's own TLS credentials. If they are set, its clients must use TLS. */
   readonly certificates?: Certificates | undefined;
   readonly version: string;
+  readonly redis?: RedisSettings;
   /** Called if the proxy has a cache that the cluster rejects. The proxy then stays unhealthy. */
   readonly onCacheRejected?: () => void;
 }
@@ -37,7 +39,12 @@ export class ProxyServer {
     this.store = new InstrumentedStore(new ProxyStore(this.host), info);
     // The client limits its calls for each replica. A shared limit would let one dead shard fill it.
     const admission = { timeoutTicks: CALL_TIMEOUT_TICKS, bytesMax: Infinity };
-    this.resp = new RespServer(this.store, { password, connectionsMax, admission });
+    this.resp = new RespServer(this.store, {
+      ...options.redis,
+      password,
+      connectionsMax,
+      admission,
+    });
     this.listener = new NodeListener({
       certificates,
       pendingMax: connectionsMax,

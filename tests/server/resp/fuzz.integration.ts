@@ -7,7 +7,7 @@ import type { RespCommand } from '../../../src/node/redis/commands/command';
 import { COMMANDS } from '../../../src/node/redis/commands/command-table';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
-import { exchange, request } from '../../support/resp-servers';
+import { exchange, request, splitReplies } from '../../support/resp-servers';
 import { scaledTrials } from '../../support/trials';
 
 type Word = string | Buffer;
@@ -31,6 +31,8 @@ const FUZZED = [...COMMANDS.values()].filter(({ name }) => !name.startsWith('flu
 /** Options and subcommands, which the command table does not describe. */
 const OPTIONS: Readonly<Record<string, readonly string[]>> = {
   set: ['k v EX 100', 'k v PX 1', 'k v EXAT 4102444800', 'k v PXAT 1', 'k v IFEQ v GET PX 100'],
+  eval: ['return{KEYS,ARGV} 1 k v', "return(redis.call('set',KEYS[1],ARGV[1])) 1 k v"],
+  script: ['LOAD return', 'EXISTS 1', 'FLUSH SYNC'],
   getex: ['1 EX 100'],
   mset: ['k v l w'],
   scan: ['0 MATCH * COUNT 10 TYPE string'],
@@ -76,22 +78,6 @@ function randomRequest(random: Stream): Word[] {
   return [command.name, ...words];
 }
 
-/** Throws unless the text is a sequence of complete RESP replies. */
-function countReplies(text: string): number {
-  const header = /(?:[+-][^\r\n]+|:-?\d+|_|\$-1|([$=*~%])(\d+))\r\n/y;
-  const skipReply = () => {
-    const at = header.lastIndex;
-    const match = header.exec(text);
-    if (match === null) throw new Error(`malformed reply: ${text.slice(at, at + 80)}`);
-    const [, type, size = 0] = match;
-    if (type === '$' || type === '=') header.lastIndex += Number(size) + 2;
-    else for (let items = Number(size) * (type === '%' ? 2 : 1); items > 0; items--) skipReply();
-  };
-  let count = 0;
-  for (; header.lastIndex !== text.length; count++) skipReply();
-  return count;
-}
-
 const cluster = new RealNodes();
 let connections = 0;
 
@@ -103,7 +89,7 @@ async function expectOneReplyEach(requests: readonly (readonly Word[])[]): Promi
   const quit = requests.findIndex(([name]) => name === 'quit');
   const sent = quit < 0 ? requests : requests.slice(0, quit + 1);
   const text = await send(Buffer.concat(sent.map((words) => request(...words))));
-  expect(countReplies(text)).toBe(sent.length);
+  expect(splitReplies(text)).toHaveLength(sent.length);
 }
 
 beforeAll(async () => {
@@ -131,6 +117,14 @@ test.each(FUZZED)('$name with every boundary in every position', async (command)
   }
 });
 
+test.each(FUZZED)('$name with every boundary inside a transaction', async (command) => {
+  for (const example of examplesOf(command)) {
+    const words: Word[] = [command.name, ...example];
+    const variants = example.flatMap((_, i) => BOUNDARIES.map((word) => words.with(i + 1, word)));
+    await expectOneReplyEach([words, ...variants].flatMap((each) => [['multi'], each, ['exec']]));
+  }
+});
+
 describe.each(Array.from({ length: scaledTrials(64) }, (_, seed) => seed))('seed %i', (seed) => {
   test('concurrent random pipelines', async () => {
     const random = new RandomRoot(String(seed)).stream('pipelines');
@@ -145,7 +139,7 @@ describe.each(Array.from({ length: scaledTrials(64) }, (_, seed) => seed))('seed
     for (let round = 0; round < scaledTrials(100); round++) {
       const bytes = request(...randomRequest(random)).subarray(0, random.integer(1, 200));
       bytes[random.below(bytes.length)] = pick([...Buffer.from('\0\r\n"$*-09é')], random);
-      countReplies(await send(bytes));
+      splitReplies(await send(bytes));
     }
   });
 });

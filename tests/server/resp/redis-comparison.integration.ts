@@ -9,10 +9,17 @@ import { call } from '../../support/node-client';
 import { FAR_FUTURE_MS, RandomCommands, TTL_STEP_MS } from '../../support/random-commands';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 import { startRedis } from '../../support/redis-server';
-import { exchange, request } from '../../support/resp-servers';
+import {
+  exchange,
+  openConnection,
+  readUntilClose,
+  request,
+  splitReplies,
+} from '../../support/resp-servers';
 import { scaledTrials } from '../../support/trials';
 
 const COMMANDS_PER_SEED = 400;
+const TRANSACTIONS_PER_SEED = 60;
 /** Redis 7.0 lacks IFEQ and DELIFEQ, so it runs these scripts, which follow Valkey's manual. */
 const DELIFEQ = `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0`;
 const SET_IFEQ = `
@@ -36,6 +43,7 @@ beforeAll(async () => {
     port: proxyPort,
     seeds: () => [`${LOOPBACK}:${nodes.ports[0]}`],
     version: '',
+    redis: { multiKeyTransactions: true },
     onNodeStatus: () => undefined,
   });
 });
@@ -61,14 +69,18 @@ function normalize([name]: readonly string[], reply: string): string {
 
 /** Pipelines the commands on an empty database, and returns a line for each command and its reply. */
 async function transcript(port: number, protocol: number, commands: string[][]): Promise<string[]> {
-  const sent = [['HELLO', String(protocol)], ['FLUSHALL'], ...commands];
+  const sent = [['HELLO', String(protocol)], ['FLUSHALL'], ...commands, ['QUIT']];
   const requests = sent.map((words) => request(...(port === redisPort ? forRedis(words) : words)));
-  const text = await exchange(port, Buffer.concat(requests.flatMap((r) => [r, request('PING')])));
-  const replies = text.split('+PONG\r\n').slice(2);
+  // Redis drops its unsent replies if the client half-closes the connection.
+  const socket = await openConnection(port);
+  socket.write(Buffer.concat(requests));
+  const replies = splitReplies(await readUntilClose(socket)).slice(2);
   return commands.map((words, i) => JSON.stringify([...words, normalize(words, replies[i]!)]));
 }
 
-test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i', async (seed) => {
+const SEEDS = Array.from({ length: scaledTrials(60) }, (_, seed) => seed);
+
+test.each(SEEDS)('commands, seed %i', async (seed) => {
   const random = new RandomCommands(new RandomRoot(String(seed)).stream('commands'));
   const commands = Array.from({ length: COMMANDS_PER_SEED }, () => random.next()).flatMap(
     (words) => {
@@ -76,14 +88,32 @@ test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i'
       return /^[abc]$/.test(key) ? [words, ['GET', key], ['PEXPIRETIME', key]] : [words];
     },
   );
+  await expectSameReplies(seed, commands);
+});
+
+test.each(SEEDS)('transactions, seed %i', async (seed) => {
+  const random = new RandomCommands(new RandomRoot(String(seed)).stream('transactions'));
+  // Only the proxy allows several keys.
+  const commands = Array.from({ length: TRANSACTIONS_PER_SEED }, (_, i) => [
+    ...random.transaction(portOf(seed) !== proxyPort || i % 2 === 0),
+    ['MGET', 'a', 'b', 'c'],
+    ...['a', 'b', 'c'].map((key) => ['PEXPIRETIME', key]),
+  ]).flat();
+  await expectSameReplies(seed, commands);
+});
+
+function portOf(seed: number): number {
+  return [proxyPort, ...nodes.ports][Math.floor(seed / 2) % 4]!;
+}
+
+async function expectSameReplies(seed: number, commands: string[][]): Promise<void> {
   const protocol = 2 + (seed % 2);
   const expected = await transcript(redisPort, protocol, commands);
-  const port = [proxyPort, ...nodes.ports][Math.floor(seed / 2) % 4]!;
-  const actual = await transcript(port, protocol, commands);
+  const actual = await transcript(portOf(seed), protocol, commands);
   // Every reply after the first difference may differ too.
   const end = actual.findIndex((line, i) => line !== expected[i]) + 1 || actual.length;
   expect(actual.slice(0, end).slice(-10)).toEqual(expected.slice(0, end).slice(-10));
-});
+}
 
 test('KEYS and FLUSHDB cover many pages', async () => {
   const keys = Array.from({ length: 2_500 }, (_, i) => `key:${i}`);

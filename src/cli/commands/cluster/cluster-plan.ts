@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { RecordFlags } from '../../flags/record-flags';
+import type { RedisSettings } from '../../../node/redis/redis-settings';
 
 export const HOST = 'localhost';
 /** Maximum size of a local cluster. It is low because each node is a separate process. */
@@ -76,8 +77,20 @@ export function serveArgs(node: PlannedNode): string[] {
 }
 
 /** The command line that runs a proxy for the planned nodes. */
-export function proxyArgs(port: number, plan: readonly PlannedNode[]): string[] {
-  return ['proxy', `--port=${port}`, joinFlag(plan.map((node) => node.port))];
+export interface PlannedProxy {
+  readonly port: number;
+  /** The settings of the nodes, which the proxy follows. */
+  readonly redis: RedisSettings | undefined;
+}
+
+export function proxyArgs({ port, redis }: PlannedProxy, plan: readonly PlannedNode[]): string[] {
+  return [
+    'proxy',
+    `--port=${port}`,
+    joinFlag(plan.map((node) => node.port)),
+    ...(redis?.scripting === false ? ['--no-scripting'] : []),
+    ...(redis?.multiKeyTransactions === true ? ['--multi-key-transactions'] : []),
+  ];
 }
 
 function joinFlag(ports: readonly number[]): string {

@@ -35,13 +35,17 @@ export const cluster = command({
     const plan = await planNodes(dataDir, count, first, { grpc, config, record });
     for (const each of plan.flatMap((node) => [node.port, node.grpcPort ?? []].flat()))
       await requireFreePort(each);
-    const proxyPort = proxy ? first - 1 : undefined;
-    if (proxyPort !== undefined) await requireFreePort(proxyPort);
+    const plannedProxy = proxy ? { port: first - 1, redis: settings.redis } : undefined;
+    if (plannedProxy !== undefined) await requireFreePort(plannedProxy.port);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(
       `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count, settings)}`,
     );
-    const areStopped = await new ClusterSupervisor(plan, proxyPort, await loadNodeColors()).run();
+    const areStopped = await new ClusterSupervisor(
+      plan,
+      plannedProxy,
+      await loadNodeColors(),
+    ).run();
     const restartCommand = [
       PROGRAM,
       'cluster',

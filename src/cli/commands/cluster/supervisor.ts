@@ -1,6 +1,6 @@
 /** Supervises the processes of `cluster`: relays their output and stops them on a signal. */
 
-import { HOST, type PlannedNode, proxyArgs, serveArgs } from './cluster-plan';
+import { HOST, type PlannedNode, type PlannedProxy, proxyArgs, serveArgs } from './cluster-plan';
 import { ServerProcess } from './server-process';
 import { PROGRAM } from '../../process/program-name';
 import { printLine } from '../../terminal/terminal';
@@ -13,12 +13,12 @@ export class ClusterSupervisor {
 
   /**
    * Creates a supervisor for the node processes.
-   * @param proxyPort undefined if no proxy is wanted
+   * @param proxy undefined if no proxy is wanted
    * @param colorize applies a node's color to its output prefix
    */
   constructor(
     private readonly plan: readonly PlannedNode[],
-    private readonly proxyPort: number | undefined,
+    private readonly proxy: PlannedProxy | undefined,
     private readonly colorize: (node: number, text: string) => string,
   ) {}
 
@@ -43,11 +43,8 @@ export class ClusterSupervisor {
 
   /** Starts the proxy, if there is one, and prints how to connect. */
   private async announce(node: PlannedNode): Promise<void> {
-    const { proxyPort, plan } = this;
     const proxy =
-      proxyPort === undefined
-        ? undefined
-        : this.start('proxy', proxyPort, proxyArgs(proxyPort, plan));
+      this.proxy && this.start('proxy', this.proxy.port, proxyArgs(this.proxy, this.plan));
     await proxy?.waitUntilReady();
     if (this.isStopping) return;
     const { port } = proxy?.isRunning === true ? proxy : node;

@@ -49,6 +49,7 @@ export const proxy = command({
       ...access,
       tls,
       cache,
+      redis: { scripting: !flags.noScripting, multiKeyTransactions: flags.multiKeyTransactions },
       seeds: () => nodes.seeds,
       version: VERSION,
       onCacheRejected: () => {
@@ -125,6 +126,16 @@ function proxyFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       describe: 'PEM file containing the private key for --tls-cert',
+    } as const)
+    .option('no-scripting', {
+      type: 'boolean',
+      default: false,
+      describe: 'Reject EVAL, EVALSHA and SCRIPT',
+    } as const)
+    .option('multi-key-transactions', {
+      type: 'boolean',
+      default: false,
+      describe: 'Allow transactions on several keys, which are atomic only for each key',
     } as const)
     .option('metrics-addr', {
       type: 'string',

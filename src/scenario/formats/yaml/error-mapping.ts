@@ -28,6 +28,7 @@ const CLUSTER_FIELDS = [
   'ring',
   'coordinator',
   'storage',
+  'redis',
 ];
 
 /**

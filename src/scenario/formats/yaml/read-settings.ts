@@ -10,6 +10,7 @@ import { InputError } from '../../../common/input-error';
 import { word } from '../../schema/core/scalar-kinds';
 import { map } from '../../schema/core/container-kinds';
 import { membership } from '../../schema/keys/membership';
+import { redis } from '../../schema/keys/redis';
 import { replication } from '../../schema/keys/replication';
 import { ring } from '../../schema/keys/ring';
 import { storage } from '../../schema/keys/storage';
@@ -31,7 +32,7 @@ import { LEAST, ValueResolver } from '../../schema/core/value-resolver';
 
 export type ClusterSettings = Pick<
   Scenario['cluster'],
-  'membership' | 'store' | 'storage' | 'ring'
+  'membership' | 'store' | 'storage' | 'ring' | 'redis'
 >;
 
 /** On a real node, a tick is one millisecond. */
@@ -56,6 +57,7 @@ const configFile = map(
         replication,
         storage,
         ring,
+        redis,
       },
     ),
   },
@@ -69,7 +71,7 @@ type ConfigDocument = Parameters<typeof configFile.build>[0];
  * fields that are still unset.
  */
 interface BuiltConfig {
-  readonly cluster: Pick<ClusterOptions, 'storage' | 'ring'> & {
+  readonly cluster: Pick<ClusterOptions, 'storage' | 'ring' | 'redis'> & {
     readonly membership: MembershipInput;
     readonly store: Partial<StoreOptions> &
       Pick<StoreOptions, 'replicas' | 'readQuorum' | 'writeQuorum'>;
@@ -130,6 +132,7 @@ function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
     store: atomicByDefault({ ...COURSE_STORE, ...cluster.store }, ring),
     storage: storageOptions(cluster.storage),
     ring,
+    ...(cluster.redis === undefined ? {} : { redis: cluster.redis }),
   };
   requireMembership(settings.membership, NODES_MAX, ROUND_TRIP_TICKS);
   requireStore(settings.store);

@@ -5,6 +5,7 @@ import { NODES_MAX } from '../../builder/cluster';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
 import { membership } from './membership';
+import { redis } from './redis';
 import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
@@ -19,6 +20,7 @@ const commonKeys = {
   ),
   replication,
   storage,
+  redis,
   start: word(
     'Whether the initial nodes join through an introducer, or already know each other (`converged`; swim and lifeguard only).',
     ['joining', 'converged'],

@@ -237,3 +237,8 @@ test('any number round-trips exactly', () => {
     { numRuns: scaledTrials(500) },
   );
 });
+
+test('the Redis settings round-trip', () => {
+  const redis = { scripting: false, multiKeyTransactions: true };
+  expectRoundTrip(cluster({ nodes: 3, store: true, redis }));
+});

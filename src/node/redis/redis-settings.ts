@@ -1,0 +1,7 @@
+/** The Redis features that an operator controls. */
+export interface RedisSettings {
+  /** Whether clients may run Lua scripts. Default: true. */
+  readonly scripting?: boolean | undefined;
+  /** Whether a transaction may have several keys, with atomicity per key only. Default: false. */
+  readonly multiKeyTransactions?: boolean | undefined;
+}

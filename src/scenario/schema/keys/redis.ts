@@ -1,0 +1,15 @@
+/** The `cluster.redis` section of a scenario or config file. */
+
+import { map } from '../core/container-kinds';
+import { flag } from '../core/scalar-kinds';
+
+export const redis = map(
+  'Redis features of the nodes.',
+  {},
+  {
+    scripting: flag('Whether nodes run Lua scripts.', { implicitDefault: true }),
+    multiKeyTransactions: flag(
+      'Whether a transaction may have several keys. It is then atomic for each key, but not as a whole.',
+    ),
+  },
+);
