@@ -1,6 +1,7 @@
 /** Turns a cluster's merged recordings into the events that a simulation would emit. */
 
 import { EVENT_LEVELS } from '../../history/history';
+import { appEvents } from '../../scenario/model/app-events';
 import type { RunRecord } from '../../history/run';
 import { type Address, clientAddress, CLIENTS_MAX } from '../../node/base/address';
 import type { NodeInput } from '../../node/cluster/boundary';
@@ -29,6 +30,8 @@ export interface Origin extends Position {
   readonly boot: Boot;
 }
 
+/** A recording has no apps, but its listeners are those of simulated runs. */
+const EVENT_KINDS = [...clusterNodeEvents.kinds(), ...appEvents.kinds()];
 const EVENT_NUMBERS = new Map<string, number>([
   ...Object.entries(KERNEL_EVENTS),
   ...clusterNodeEvents
@@ -41,7 +44,7 @@ const RECEIVER_DOWN = DROP_REASONS.indexOf('nobody there');
 const UNRECORDED = { node: clientAddress(0), client: CLIENTS_MAX + 1 };
 
 export class Playback implements MergeVisitor {
-  readonly log = new EventLog(clusterNodeEvents.kinds(), clusterNodeMessages, false);
+  readonly log = new EventLog(EVENT_KINDS, clusterNodeMessages, false);
   /** The origin of the event that is being emitted; undefined for what was not recorded. */
   origin: Origin | undefined;
   private readonly builder = new RunRecordBuilder();
