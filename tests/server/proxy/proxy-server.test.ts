@@ -1,6 +1,7 @@
 import { Redis } from 'ioredis';
 import { KvSession } from '../../../src/cli/commands/kv/kv-session';
 import { connect } from '../../../src/client';
+import { CACHE_DEFAULTS } from '../../../src/node/client/cache/cache-options';
 import { ProxyServer } from '../../../src/server/proxy/proxy-server';
 import { CA, NODE_TLS } from '../../support/certificates';
 import { freePort } from '../../support/free-port';
@@ -55,4 +56,35 @@ test('the info command of kv lists the ring owners', async () => {
   const result = await session.execute('info');
   session.close();
   expect(result?.text).toBe(`  ── Ring Owners (1) ──\n    ${LOOPBACK}:${nodes.ports[0]}`);
+});
+
+test('scripts and WATCH drop their key from the cache', async () => {
+  const cachedPort = await freePort();
+  const cached = await ProxyServer.start({
+    host: LOOPBACK,
+    port: cachedPort,
+    password,
+    tls,
+    seeds: () => [`${LOOPBACK}:${nodes.ports[0]}`],
+    cache: { ...CACHE_DEFAULTS, policy: 'ttl', ttlTicks: 600_000 },
+    version: '',
+    onNodeStatus: () => undefined,
+  });
+  const client = new Redis(cachedPort, LOOPBACK, { password });
+  try {
+    expect(await client.get('n')).toBeNull();
+    expect(await client.eval("return redis.call('INCR', KEYS[1])", 1, 'n')).toBe(1);
+    expect(await client.get('n')).toBe('1');
+    await redis.incr('n');
+    expect(await client.get('n')).toBe('1');
+    await client.watch('n');
+    expect(await client.get('n')).toBe('2');
+    await redis.set('n', '2');
+    expect(await client.multi().incr('n').exec()).toBeNull();
+    await client.watch('n');
+    expect(await client.multi().incr('n').exec()).toEqual([[null, 3]]);
+  } finally {
+    client.disconnect();
+    await cached.close();
+  }
 });
