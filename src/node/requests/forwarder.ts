@@ -195,10 +195,11 @@ export class Forwarder {
     const nodes = context
       .ring()
       .preferenceList(key, context.options.replicas)
-      .map(({ address }) => address)
-      .filter((node) => !isProgram(change) || context.isCurrent(node));
+      .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
-    const reachable = nodes.filter((node) => context.isReachable(node));
+    const reachable = nodes.filter(
+      (node) => context.isReachable(node) && (!isProgram(change) || context.isCurrent(node)),
+    );
     const staying = reachable.filter((node) => !context.isStopping(node));
     return staying.length > 0 ? staying : reachable;
   }

@@ -1,5 +1,6 @@
 /** Describes commands and the client library's requests as operations of a `ConnectionQueue`. */
 
+import { isProgram } from '../../data/program';
 import { type ClientStep, type NodeReplyMessage, stepResult } from '../../messages/client-messages';
 import {
   afterWait,
@@ -23,7 +24,7 @@ export function commandOperation(
     bytes: bytesOf(command, admission),
     run: (ended, waitedTicks) =>
       submit(afterWait(command, waitedTicks), (result) => {
-        if (change.returns === 'previous')
+        if (change.returns === 'previous' || isProgram(change))
           admission.observeRead(bytesRead(result.previous, result.siblings));
         ended(result);
       }),

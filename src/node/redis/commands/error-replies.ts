@@ -20,7 +20,7 @@ const OUT_OF_MEMORY = 'out of memory';
 const ADVICE: Readonly<Record<string, string>> = {
   'cache with vector clocks': 'start the proxy without --cache',
   'upgrade pending':
-    'atomic operations start once every node supports them; upgrade or remove the remaining nodes',
+    'atomic operations, scripts and transactions start once every node supports them; upgrade or remove the remaining nodes',
   'not atomic':
     'replication.atomic is off; it needs the default clock and ring settings, and r and w above half of n',
   [OUT_OF_MEMORY]:
