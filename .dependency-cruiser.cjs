@@ -71,7 +71,7 @@ const HOST =
   'node/(host/(host|table)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
+  '^src/(apps/runtime/index|cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {

@@ -7,7 +7,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 
 .PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
-BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js
+BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 build: $(BUNDLES) dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
@@ -24,8 +24,8 @@ BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs -
 # Records the contents of a bundle, for the list of licenses.
 METAFILE = --metafile=dist/meta/$(@F).json
 
-# Loaded only by commands that read YAML or compile a plug-in.
-LAZY := --external:yaml --external:zod --external:esbuild
+# Loaded only by commands that read YAML or compile a plug-in or a program.
+LAZY := $(addprefix --external:,yaml zod esbuild acorn @jridgewell/trace-mapping)
 
 # An older Node.js skips this optional package when it installs the dependencies.
 INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --no-save --ignore-scripts --no-audit --no-fund
@@ -60,6 +60,11 @@ dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	$(BIN)/esbuild $(addprefix src/page/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
 	  --platform=browser --target=es2023 --format=iife --log-level=warning $(STRICT) \
 	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
+
+# The code that runs inside a simulated application's process.
+dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/app-runtime.ts
+	$(BUNDLE) scripts/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
+	node dist/app-runtime.js
 
 dist/licences.txt: $(BUNDLES) scripts/licences.ts
 	$(BUNDLE) scripts/licences.ts --outfile=dist/licences.js

@@ -111,6 +111,9 @@ export default tseslint.config(
   {
     files: ['src/**'],
     ignores: [
+      'src/apps/create-process.ts',
+      'src/apps/modules/**',
+      'src/apps/runtime/**',
       'src/cli/**',
       'src/client/**',
       'src/io/**',
@@ -128,6 +131,11 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
     },
+  },
+  {
+    // Every boot of a process evaluates these files, so they load what they can on first use.
+    files: ['src/apps/runtime/**'],
+    rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
   {
     // A skeleton shows the parameters of the handlers that it leaves empty.

@@ -16,8 +16,7 @@ const ERRORS_MAX = 10;
  */
 export function compileModule(path: string, platform: 'node' | 'browser'): string {
   const file = resolve(path);
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-  const { buildSync } = require('esbuild') as typeof import('esbuild');
+  const { buildSync } = loadEsbuild();
   const forNode: BuildOptions = { sourcemap: 'inline', sourcesContent: false };
   try {
     const { outputFiles } = buildSync({
@@ -38,12 +37,22 @@ export function compileModule(path: string, platform: 'node' | 'browser'): strin
     });
     return outputFiles![0]!.text;
   } catch (error) {
-    const { errors } = error as Partial<BuildFailure>;
-    if (errors === undefined) throw error;
     const purpose = platform === 'browser' ? ' for the viewer, which runs in a browser' : '';
-    const lines = errors.slice(0, ERRORS_MAX).map((each) => formatError(each, path));
-    throw new InputErrors([`${path}: cannot be compiled${purpose}`, ...lines]);
+    throw compilerErrors(error, path, purpose);
   }
+}
+
+export function loadEsbuild(): typeof import('esbuild') {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+  return require('esbuild') as typeof import('esbuild');
+}
+
+/** Converts a failure of esbuild to InputErrors. Any other error is returned unchanged. */
+export function compilerErrors(error: unknown, path: string, purpose: string): unknown {
+  const { errors } = error as Partial<BuildFailure>;
+  if (errors === undefined) return error;
+  const lines = errors.slice(0, ERRORS_MAX).map((each) => formatError(each, path));
+  return new InputErrors([`${path}: cannot be compiled${purpose}`, ...lines]);
 }
 
 function formatError({ location, text }: Message, path: string): string {

@@ -1,0 +1,22 @@
+/** Builds `dist/apps`, the parts of ringsim that run inside a virtual process. */
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { type BuildOptions, buildSync } from 'esbuild';
+import {
+  RUNTIME_BUILD,
+  SIMULATED_MODULES,
+  simulatedModuleBuild,
+} from '../src/io/programs/runtime-bundles';
+
+function build(options: BuildOptions, outfile: string): void {
+  const { metafile } = buildSync({ ...options, outfile, metafile: true });
+  // The list of licenses is made from these files.
+  writeFileSync(`dist/meta/app-${basename(outfile)}.json`, JSON.stringify(metafile));
+}
+
+mkdirSync('dist/meta', { recursive: true });
+for (const name of SIMULATED_MODULES)
+  if (existsSync(`src/apps/modules/${name}.ts`))
+    build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
+build(RUNTIME_BUILD, 'dist/apps/runtime.js');

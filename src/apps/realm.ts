@@ -1,0 +1,45 @@
+/** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
+
+import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
+
+/** What the runtime receives from outside, as the variable `$realm`. */
+export interface Realm {
+  readonly host: ProcessHost;
+  readonly program: CompiledProgram;
+  readonly NativeDate: DateConstructor;
+  readonly NativePromise: PromiseConstructor;
+  /** Runs a function body in strict mode, with the process's globals and one more variable. */
+  evaluate(code: string, name: string, value: unknown): unknown;
+}
+
+/** The exports of the runtime's bundle. */
+export interface Runtime {
+  readonly virtualProcess: VirtualProcess;
+}
+
+/**
+ * The functions that the compiler inserts calls of. A program sees them as the variable `$sim`.
+ * A site is an index into `CompiledProgram.sites`, or -1.
+ */
+export interface Probes {
+  /** Sets the current site, counts a step and returns `value`. */
+  readonly at: <T>(site: number, value?: T) => T | undefined;
+  /** Counts an iteration of a loop in a library. */
+  readonly step: () => void;
+  /** Returns the current site, which `leave` restores when a user's function returns. */
+  readonly enter: () => number;
+  readonly leave: (site: number) => void;
+  /** Notes where an error came from, and returns it. */
+  readonly thrown: (error: unknown) => unknown;
+  /** A Redis client has created a command, which it may send much later, or more than once. */
+  readonly commandCreated: (command: unknown) => void;
+  /** A Redis client is about to write a command to its socket. */
+  readonly commandEncoded: (command: unknown) => void;
+  /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */
+  readonly checkMethod: (owner: unknown, method: string) => unknown;
+  readonly require: (name: string) => unknown;
+  readonly import: (name: string) => unknown;
+  readonly importMeta: (file: string, isMain: boolean) => object;
+  /** The program sets the names of Node.js's modules, and of its imports that are not installed. */
+  readonly externals: { builtIn: readonly string[]; missing: readonly string[] };
+}

@@ -1,0 +1,152 @@
+/** Runs the turns of the process, and decides when it ends. */
+
+import { EventEmitter } from 'events';
+import { host, program } from './current-realm';
+import { currentSite, execution, markStopped, originOf, resetSteps, stop } from './execution';
+import { VirtualFunction } from './function';
+import { microtasks, ticks } from './jobs';
+import { unhandledRejections } from './promise';
+import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
+import { format } from './util';
+
+/** The part of `process` that the event loop uses. */
+export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmitter();
+
+/** Open sockets and other things that keep the process alive. */
+export const handles = new Set<object>();
+
+let isRunning = false;
+let isExiting = false;
+let isAwaitingMain = false;
+/** When the host will call `wake`. */
+let wakeMs = Infinity;
+
+/** Runs a callback and the jobs and immediates that follow from it. */
+export function turn(callback: () => void, site: number): void {
+  if (execution.stop !== undefined) return;
+  if (isRunning) {
+    ticks.add(callback, site);
+    return;
+  }
+  // eslint-disable-next-line @typescript-eslint/unbound-method -- it is only saved and restored
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  const { constructor } = Function.prototype;
+  isRunning = true;
+  Object.assign(Error, { stackTraceLimit: 0, prepareStackTrace: undefined });
+  // Any function leads to this constructor, whose code would see the real globals.
+  Function.prototype.constructor = VirtualFunction;
+  try {
+    resetImmediates();
+    execution.site = site;
+    runCallback(callback);
+    finishTurn();
+  } catch (error) {
+    markStopped({ kind: 'host error', error });
+  } finally {
+    isRunning = false;
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+    Function.prototype.constructor = constructor;
+  }
+  reportStop();
+}
+
+function reportStop(): void {
+  const reason = execution.stop;
+  if (reason === undefined || reason.kind === 'killed') return;
+  if (reason.kind === 'host error') throw reason.error;
+  host.ended(reason);
+}
+
+export function wake(): void {
+  wakeMs = Infinity;
+  turn(() => undefined, execution.site);
+}
+
+/** Runs a program that has a top-level `await`. */
+export function awaitMain(main: PromiseLike<unknown>): void {
+  isAwaitingMain = true;
+  void main.then(
+    () => (isAwaitingMain = false),
+    (error: unknown) => {
+      isAwaitingMain = false;
+      handleUncaught(error, originOf(error, execution.site));
+    },
+  );
+}
+
+export function exit(code: unknown = processEvents.exitCode): never {
+  const site = currentSite();
+  processEvents.exitCode = code;
+  if (!isExiting) {
+    isExiting = true;
+    processEvents.emit('exit', Number(code ?? 0));
+  }
+  stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
+}
+
+function finishTurn(): void {
+  for (;;) {
+    if (!isAlive())
+      runCallback(() => processEvents.emit('beforeExit', processEvents.exitCode ?? 0));
+    if (!isAlive()) runCallback(exitWhenIdle);
+    const timer = nextTimer();
+    if (timer === undefined) return;
+    const nowMs = monotonicMs();
+    if (timer.dueMs > nowMs) {
+      if (timer.dueMs < wakeMs) host.wakeAfter(Math.ceil(timer.dueMs - nowMs));
+      wakeMs = Math.min(wakeMs, timer.dueMs);
+      return;
+    }
+    runCallback(() => {
+      timer.fire();
+    });
+  }
+}
+
+function isAlive(): boolean {
+  return handles.size > 0 || hasReferencedTimer();
+}
+
+function exitWhenIdle(): void {
+  if (!isAwaitingMain) exit();
+  const message = 'a top-level await can never finish, because no timer or socket is left';
+  stop({ kind: 'uncaught', message, site: currentSite() });
+}
+
+/** Runs a callback and then all jobs. It throws only if the process has stopped. */
+function runCallback(callback: () => unknown): void {
+  resetSteps();
+  attempt(callback);
+  while (!ticks.isEmpty || !microtasks.isEmpty || unhandledRejections.size > 0) attempt(runJobs);
+}
+
+function attempt(work: () => unknown): void {
+  try {
+    work();
+  } catch (error) {
+    if (execution.stop === undefined) handleUncaught(error, originOf(error, execution.site));
+  }
+  if (execution.stop !== undefined) stop(execution.stop);
+}
+
+function runJobs(): void {
+  ticks.drain();
+  microtasks.drain();
+  if (!ticks.isEmpty) return;
+  for (const [promise, { reason, site }] of unhandledRejections) {
+    unhandledRejections.delete(promise);
+    if (!processEvents.emit('unhandledRejection', reason, promise)) {
+      handleUncaught(reason, site, 'unhandledRejection');
+    }
+  }
+}
+
+function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {
+  try {
+    if (processEvents.emit('uncaughtException', error, origin)) return;
+  } catch (second) {
+    [error, site] = [second, originOf(second, execution.site)];
+  }
+  const message = error instanceof Error ? `${error.name}: ${error.message}` : format('%O', error);
+  stop({ kind: 'uncaught', message, site: program.sites[site] });
+}

@@ -1,0 +1,90 @@
+/** The state of the running code: its position, its remaining steps, and whether it has stopped. */
+
+import type { ProcessEnd, SourceSite } from '../process-types';
+import { program } from './current-realm';
+
+/** Steps, not time, limit a turn, so that the limit is the same on every machine. */
+const STEPS_PER_TURN = 50_000_000;
+/** The cost of a promise, a job or a call to the host. It also bounds their memory use. */
+export const HEAVY_STEPS = 100;
+
+export type Stop =
+  | ProcessEnd
+  | { readonly kind: 'killed' }
+  | { readonly kind: 'host error'; readonly error: unknown };
+
+export const execution = {
+  /** The last site that the user's code reached. Jobs and timers inherit it from their creator. */
+  site: -1,
+  steps: STEPS_PER_TURN,
+  /** The number of jobs that have run in this turn. */
+  jobs: 0,
+  stop: undefined as Stop | undefined,
+};
+
+/** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */
+const STOPPED = new Error('the process has stopped');
+
+export function currentSite(): SourceSite | undefined {
+  return program.sites[execution.site];
+}
+
+export function resetSteps(): void {
+  execution.steps = STEPS_PER_TURN;
+  execution.jobs = 0;
+}
+
+/** Stops the process. Only the first reason counts. */
+export function markStopped(reason: Stop): void {
+  execution.stop ??= reason;
+  execution.steps = 0;
+}
+
+export function stop(reason: Stop): never {
+  markStopped(reason);
+  throw STOPPED;
+}
+
+export function unsupported(message: string): never {
+  stop({ kind: 'unsupported', message, site: currentSite() });
+}
+
+export function spend(steps: number): void {
+  if ((execution.steps -= steps) >= 0) return;
+  const isChain = execution.jobs * HEAVY_STEPS > STEPS_PER_TURN / 20;
+  unsupported(
+    isChain
+      ? 'endless chain of promises or nextTick callbacks; simulated time advances only while the program waits for a timer or a reply'
+      : `endless loop (${STEPS_PER_TURN / 1e6} million steps without waiting); simulated time advances only while the program waits for a timer or a reply`,
+  );
+}
+
+/** The simulator's stack depth. A process has none, because stack traces differ between machines. */
+const STACK_TRACE_LIMIT = Error.stackTraceLimit;
+
+/** Calls the simulator. Its errors must not reach the program, which could swallow them. */
+export function callHost<T>(call: () => T): T {
+  spend(HEAVY_STEPS);
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = STACK_TRACE_LIMIT;
+  try {
+    return call();
+  } catch (error) {
+    return stop({ kind: 'host error', error });
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
+}
+
+export function isObject(value: unknown): value is object {
+  return (typeof value === 'object' && value !== null) || typeof value === 'function';
+}
+
+const origins = new WeakMap<object, number>();
+
+/** Returns the site that an error came from, which is `site` if the error is new. */
+export function originOf(error: unknown, site: number): number {
+  if (!isObject(error)) return site;
+  if (site >= 0 && !origins.has(error)) origins.set(error, site);
+  return origins.get(error) ?? site;
+}

@@ -1,0 +1,85 @@
+/** Fills the global object of the process. */
+
+import { Buffer } from 'buffer';
+import { AbortController, AbortSignal, DOMException, Event, EventTarget } from './abort';
+import { addBase64Url } from './base64url';
+import { virtualConsole } from './console';
+import { random, webCrypto } from './crypto';
+import { VirtualDate } from './date';
+import { VirtualFunction } from './function';
+import { queueMicrotask } from './jobs';
+import { requireModule } from './modules';
+import { performance, virtualProcess } from './process';
+import { VirtualPromise } from './promise';
+import { timerFunctions } from './timers';
+import { partialApi, unsupportedApi } from './unsupported';
+
+const UNSUPPORTED = `Atomics Blob BroadcastChannel CompressionStream DecompressionStream EventSource
+  File FormData Headers Intl MessageChannel PerformanceObserver ReadableStream Request Response
+  TransformStream WebAssembly WebSocket WritableStream eval fetch`.split(/\s+/);
+
+const nativePow = Math.pow;
+
+/**
+ * Engines round powers differently, and backoff delays use them. Multiplication is exact to the
+ * bit. The compiler turns `**` into this function, so it also receives big integers.
+ */
+function pow(base: number | bigint, exponent: number | bigint): number | bigint {
+  if (typeof base === 'bigint') return integerPower(base, exponent as bigint, 1n);
+  if (!Number.isSafeInteger(exponent)) return nativePow(base, exponent as number);
+  const power = integerPower(base, BigInt(Math.abs(exponent as number)), 1);
+  return exponent < 0 ? 1 / power : power;
+}
+
+function integerPower<T extends number | bigint>(base: T, exponent: bigint, one: T): T {
+  if (exponent < 0n) throw new RangeError('Exponent must be non-negative');
+  if (exponent === 0n) return one;
+  const half = integerPower(base, exponent / 2n, one) as number;
+  return (exponent % 2n === 0n ? half * half : half * half * (base as number)) as T;
+}
+
+function structuredClone(value: unknown): unknown {
+  const { serialize, deserialize } = require('@ungap/structured-clone') as Record<
+    'serialize' | 'deserialize',
+    (value: unknown) => unknown
+  >;
+  return deserialize(serialize(value));
+}
+
+/** Garbage collection is not deterministic, so nothing is ever collected. */
+class WeakRef {
+  readonly #target: unknown;
+
+  constructor(target: unknown) {
+    this.#target = target;
+  }
+
+  deref(): unknown {
+    return this.#target;
+  }
+}
+
+class FinalizationRegistry {
+  readonly register = () => undefined;
+  readonly unregister = () => false;
+}
+
+export function installGlobals(): void {
+  addBase64Url();
+  Object.assign(Math, { random, pow });
+  for (const name of UNSUPPORTED) Reflect.set(globalThis, name, unsupportedApi(name));
+  Object.assign(globalThis, timerFunctions, {
+    ...{ AbortController, AbortSignal, DOMException, Event, EventTarget },
+    ...{ Buffer, FinalizationRegistry, WeakRef, queueMicrotask, structuredClone },
+    // A process has no other thread to share memory with.
+    SharedArrayBuffer: class SharedArrayBuffer extends ArrayBuffer {},
+    Date: VirtualDate,
+    Function: VirtualFunction,
+    Promise: VirtualPromise,
+    console: partialApi('console', virtualConsole),
+    crypto: webCrypto,
+    navigator: { userAgent: 'Node.js' },
+    performance: partialApi('performance', performance),
+    process: Object.assign(virtualProcess, { getBuiltinModule: requireModule }),
+  });
+}

@@ -1,0 +1,29 @@
+/** The entry point of the runtime's bundle. `createProcess` evaluates it once for each boot. */
+
+import type { VirtualProcess } from '../process-types';
+import { program, realm } from './current-realm';
+import { awaitMain, processEvents, turn, wake } from './event-loop';
+import { currentSite, execution, markStopped, stop } from './execution';
+import { installGlobals } from './globals';
+import { probes } from './probes';
+
+installGlobals();
+
+export const virtualProcess: VirtualProcess = {
+  start() {
+    turn(() => {
+      const main = realm.evaluate(program.code, '$sim', probes);
+      if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
+    }, -1);
+  },
+  wake,
+  signal(signal) {
+    turn(() => {
+      if (!processEvents.emit(signal, signal))
+        stop({ kind: 'signal', signal, site: currentSite() });
+    }, execution.site);
+  },
+  kill() {
+    markStopped({ kind: 'killed' });
+  },
+};

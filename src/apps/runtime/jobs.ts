@@ -1,0 +1,58 @@
+/** The `nextTick` queue and the microtask queue. */
+
+import { execution, HEAVY_STEPS, spend } from './execution';
+
+interface Job {
+  readonly run: () => void;
+  readonly site: number;
+  next: Job | undefined;
+}
+
+class JobQueue {
+  private first: Job | undefined;
+  private last: Job | undefined;
+
+  get isEmpty(): boolean {
+    return this.first === undefined;
+  }
+
+  add(run: () => void, site = execution.site): void {
+    spend(HEAVY_STEPS);
+    const job = { run, site, next: undefined };
+    if (this.first === undefined) this.first = job;
+    else this.last!.next = job;
+    this.last = job;
+  }
+
+  /** If a job throws, the next call continues with the job after it. */
+  drain(): void {
+    for (let job = this.first; job !== undefined; job = this.first) {
+      this.first = job.next;
+      execution.site = job.site;
+      execution.jobs++;
+      spend(1);
+      job.run();
+    }
+  }
+}
+
+export const ticks = new JobQueue();
+export const microtasks = new JobQueue();
+
+export function requireCallback(callback: unknown): void {
+  if (typeof callback === 'function') return;
+  const error = new TypeError('The "callback" argument must be of type function');
+  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
+}
+
+export function nextTick(callback: (...args: unknown[]) => void, ...args: unknown[]): void {
+  requireCallback(callback);
+  ticks.add(() => {
+    callback(...args);
+  });
+}
+
+export function queueMicrotask(callback: () => void): void {
+  requireCallback(callback);
+  microtasks.add(callback);
+}

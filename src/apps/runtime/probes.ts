@@ -1,0 +1,47 @@
+/** The functions that the compiler's instrumentation calls. */
+
+import type { Probes } from '../realm';
+import { commandCreated, commandEncoded } from './command-sites';
+import { execution, originOf, spend, unsupported } from './execution';
+import { externals, importModule, requireModule } from './modules';
+import { virtualPath } from './process';
+import { rejectApi } from './unsupported';
+
+export const probes: Probes = {
+  at(site, value) {
+    execution.site = site;
+    spend(1);
+    return value;
+  },
+  step() {
+    spend(1);
+  },
+  enter: () => execution.site,
+  leave(site) {
+    execution.site = site;
+  },
+  thrown(error) {
+    originOf(error, execution.site);
+    return error;
+  },
+  commandCreated,
+  commandEncoded,
+  checkMethod(owner, method) {
+    if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
+    const isBuiltIn =
+      ['string', 'number', 'bigint'].includes(typeof owner) ||
+      Array.isArray(owner) ||
+      ArrayBuffer.isView(owner);
+    if (isBuiltIn)
+      unsupported(`${method} depends on the machine's locale; use a method that does not`);
+    return owner;
+  },
+  require: requireModule,
+  import: importModule,
+  importMeta(file, isMain) {
+    const filename = virtualPath(file);
+    const dirname = filename.slice(0, filename.lastIndexOf('/'));
+    return { url: new URL(`file://${filename}`).href, filename, dirname, main: isMain };
+  },
+  externals,
+};

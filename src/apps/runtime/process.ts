@@ -1,0 +1,63 @@
+/** `process` and `performance`. They describe the same machine on every platform. */
+
+import { stderr, stdout, virtualConsole } from './console';
+import { host, program } from './current-realm';
+import { exit, processEvents } from './event-loop';
+import { nextTick } from './jobs';
+import { monotonicMs } from './timers';
+import { unsupportedApi } from './unsupported';
+
+const UNSUPPORTED = `abort binding chdir cpuUsage dlopen kill loadEnvFile memoryUsage resourceUsage
+  stdin`.split(/\s+/);
+const VERSION = '20.19.0';
+
+/** The directory that the program appears to run in. */
+export const DIRECTORY = '/app';
+
+const startMs = host.monotonicMs();
+const now = () => monotonicMs() - startMs;
+
+export const performance = { now, timeOrigin: host.wallMs() };
+
+function nanoseconds(): bigint {
+  return BigInt(Math.round(monotonicMs() * 1000)) * 1000n;
+}
+
+function hrtime([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] {
+  const elapsed = nanoseconds() - BigInt(seconds) * 1_000_000_000n - BigInt(nanos);
+  return [Number(elapsed / 1_000_000_000n), Number(elapsed % 1_000_000_000n)];
+}
+
+/** Returns the path that a bundled file has in the process. */
+export function virtualPath(file: string): string {
+  return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
+}
+
+export const virtualProcess = Object.assign(
+  processEvents,
+  Object.fromEntries(UNSUPPORTED.map((name) => [name, unsupportedApi(`process.${name}`)])),
+  {
+    [Symbol.toStringTag]: 'process',
+    argv: ['node', virtualPath(program.file), ...host.args],
+    execArgv: [],
+    execPath: 'node',
+    env: { ...host.env },
+    pid: host.pid,
+    title: 'node',
+    platform: 'linux',
+    arch: 'x64',
+    version: `v${VERSION}`,
+    versions: { node: VERSION },
+    release: { name: 'node' },
+    stdout,
+    stderr,
+    exit,
+    nextTick,
+    hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
+    uptime: () => now() / 1000,
+    cwd: () => DIRECTORY,
+    emitWarning(warning: unknown): void {
+      virtualConsole.warn('Warning: %s', warning instanceof Error ? warning.message : warning);
+    },
+  },
+);

@@ -1,0 +1,78 @@
+/** The module `util`. The packages behind it are slow to evaluate, so they load on first use. */
+
+import type * as NodeUtil from 'node:util';
+
+type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+const CUSTOM_PROMISIFY = Symbol.for('nodejs.util.promisify.custom');
+
+/** Prints on one line, and with less detail than Node.js does. */
+function inspect(value: unknown, options?: { depth?: number | null }): string {
+  if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString();
+  const depth = options?.depth === null ? Infinity : (options?.depth ?? 2) + 1;
+  return (require('object-inspect') as (value: unknown, options: object) => string)(value, {
+    depth,
+  });
+}
+
+function show(value: unknown): string {
+  return typeof value === 'string' ? value : inspect(value);
+}
+
+const PLACEHOLDERS: Record<string, (value: unknown) => unknown> = {
+  '%s': show,
+  '%d': Number,
+  '%f': Number,
+  '%i': (value) => Math.trunc(Number(value)),
+  '%j': JSON.stringify,
+  '%o': inspect,
+  '%O': inspect,
+  '%c': () => '',
+};
+
+export function format(...args: unknown[]): string {
+  if (typeof args[0] !== 'string' || args.length === 1) return args.map(show).join(' ');
+  const text = (args.shift() as string).replace(/%[sdfijoOc%]/g, (placeholder) => {
+    if (placeholder === '%%') return '%';
+    return args.length === 0 ? placeholder : String(PLACEHOLDERS[placeholder]!(args.shift()));
+  });
+  return [text, ...args.map(show)].join(' ');
+}
+
+function promisify(original: AnyFunction & { [CUSTOM_PROMISIFY]?: AnyFunction }): AnyFunction {
+  return (
+    original[CUSTOM_PROMISIFY] ??
+    function (...args) {
+      return new Promise((resolve, reject) => {
+        original.call(this, ...args, (error: Error | null, value: unknown) => {
+          if (error) reject(error);
+          else resolve(value);
+        });
+      });
+    }
+  );
+}
+
+export const util = {
+  format,
+  formatWithOptions: (_options: object, ...args: unknown[]) => format(...args),
+  inspect: Object.assign(inspect, { custom: Symbol.for('nodejs.util.inspect.custom') }),
+  promisify: Object.assign(promisify, { custom: CUSTOM_PROMISIFY }),
+  callbackify: (original: AnyFunction) =>
+    (require('util') as typeof NodeUtil).callbackify(original as never),
+  inherits(child: AnyFunction, parent: AnyFunction): void {
+    Object.setPrototypeOf(child.prototype, parent.prototype as object);
+    Object.assign(child, { super_: parent });
+  },
+  deprecate: (original: unknown) => original,
+  debuglog: () => Object.assign(() => undefined, { enabled: false }),
+  isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
+    const comparisons = require('assert/build/internal/util/comparisons') as typeof NodeUtil;
+    return comparisons.isDeepStrictEqual(actual, expected);
+  },
+  get types() {
+    return (require('util') as typeof NodeUtil).types;
+  },
+  TextDecoder,
+  TextEncoder,
+};

@@ -1,0 +1,231 @@
+/**
+ * Rewrites a bundled ES module as a function body that reports its position and counts its steps.
+ * Stack traces could not do this: they are slow, differ between engines and end at each `await`.
+ * The inserted calls are described in `Probes`.
+ */
+
+import type { AnyNode, Function as FunctionNode, ImportDeclaration } from 'acorn';
+
+/** Where a node of the bundle came from. */
+export interface Origin {
+  /** In the form of `SourceSite.file`. */
+  readonly file: string;
+  readonly isEntry: boolean;
+  /** Returns the index of the position in the program's sites. Libraries have no sites. */
+  readonly site: (() => number) | undefined;
+}
+
+type Locate = (line: number, column: number) => Origin | undefined;
+
+/** What the bundler must replace `require.main` with. */
+export const REQUIRE_MAIN = '$requireMain';
+
+/** Built-in methods that depend on the locale or return a native promise. */
+const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
+
+/**
+ * The functions in which Redis clients create and encode a command. `$1` is the first parameter.
+ * With other clients, a command has the site of the code that writes it.
+ */
+const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
+  ['initPromise', [/\/(built|lib)\/command\.[jt]s$/i, 'commandCreated(this)']],
+  ['toWritable', [/\/(built|lib)\/command\.[jt]s$/i, 'commandEncoded(this)']],
+  ['push', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
+  ['unshift', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
+  ['encodeCommand', [/\/RESP\/encoder\.[jt]s$/, 'commandEncoded($1)']],
+]);
+
+/** The globals that are used most become local variables, which are faster to read. */
+const PROLOGUE = `const { at: $at, step: $step, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = {};
+const { Promise, Buffer } = globalThis;`;
+
+/** Returns a script whose function `$main` runs the program, and which is async only if it must be. */
+export function instrument(code: string, locate: Locate): string {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
+  const { parse } = require('acorn') as typeof import('acorn');
+  const rewriter = new Rewriter(code, locate);
+  rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
+  const { imports, hasTopLevelAwait } = rewriter;
+  const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
+  return [PROLOGUE, main, ...imports, rewriter.result(), '}'].join('\n');
+}
+
+class Rewriter {
+  readonly imports: string[] = [];
+  hasTopLevelAwait = false;
+  private functionDepth = 0;
+  /** Edits at the same position apply in this order, so they nest as the nodes do. */
+  private readonly edits: { start: number; end: number; text: string }[] = [];
+
+  constructor(
+    private readonly code: string,
+    private readonly locate: Locate,
+  ) {}
+
+  result(): string {
+    let [text, position] = ['', 0];
+    for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
+      text += this.code.slice(position, edit.start) + edit.text;
+      position = edit.end;
+    }
+    return text + this.code.slice(position);
+  }
+
+  visit(node: AnyNode, parent?: AnyNode): void {
+    const editsBefore = this.edits.length;
+    const isFunction = node.type.includes('Function');
+    if (parent !== undefined) this.markStatement(node, parent);
+    const close = this.rewrite(node, parent);
+    // The children of a node that was replaced are gone.
+    if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
+      return;
+    if (isFunction) this.functionDepth++;
+    for (const value of Object.values(node) as unknown[]) {
+      if (Array.isArray(value)) for (const each of value) this.visitChild(each, node);
+      else this.visitChild(value, node);
+    }
+    if (isFunction) this.functionDepth--;
+    close?.();
+  }
+
+  private visitChild(value: unknown, parent: AnyNode): void {
+    if (typeof value === 'object' && value !== null && 'type' in value)
+      this.visit(value as AnyNode, parent);
+  }
+
+  private markStatement(node: AnyNode, { type }: AnyNode): void {
+    const isInList = type === 'Program' || type === 'BlockStatement' || type === 'SwitchCase';
+    if (!isInList || !/Statement$|^(Variable|Class)Declaration$/.test(node.type)) return;
+    const site = this.siteOf(node);
+    if (site !== undefined) this.insert(node.start, `$at(${site});`);
+  }
+
+  /** Makes the edits that precede a node's children, and returns those that follow them. */
+  private rewrite(node: AnyNode, parent: AnyNode | undefined): (() => void) | undefined {
+    switch (node.type) {
+      case 'CallExpression':
+      case 'NewExpression': {
+        // The site is set after the arguments are evaluated, because they may contain calls.
+        const { callee } = node;
+        const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
+        if (site === undefined || this.code[node.end - 1] !== ')') return undefined;
+        const last = node.arguments.at(-1);
+        if (last === undefined)
+          return this.wrap(node.end - 1, node.end - 1, '', `...$at(${site}, [])`);
+        const { start, end } = last.type === 'SpreadElement' ? last.argument : last;
+        return this.wrap(start, end, `$at(${site}, (`, '))');
+      }
+      case 'AwaitExpression': {
+        if (this.functionDepth === 0) this.hasTopLevelAwait = true;
+        const site = this.siteOf(node);
+        if (site === undefined) return undefined;
+        // The caller continues while this function waits, so it gets its site back.
+        const caller = this.functionDepth === 0 ? site : '$caller';
+        this.insert(node.start, `$at(${site}, `);
+        return this.wrap(node.start + 'await'.length, node.end, ` $at(${caller}, `, '))');
+      }
+      case 'ForOfStatement':
+      case 'ForInStatement':
+      case 'ForStatement':
+      case 'WhileStatement':
+      case 'DoWhileStatement': {
+        if ('await' in node && node.await && this.functionDepth === 0) this.hasTopLevelAwait = true;
+        const site = this.siteOf(node);
+        const step = site === undefined ? '$step()' : `$at(${site})`;
+        return this.wrap(node.body.start, node.body.end, `{${step};`, '}');
+      }
+      case 'FunctionDeclaration':
+      case 'FunctionExpression':
+      case 'ArrowFunctionExpression':
+        return this.rewriteFunction(node, parent);
+      case 'MemberExpression': {
+        const { object, property } = node;
+        if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
+        if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;
+        // Wrapping part of an optional chain would end the chain early.
+        const isInChain = this.code.slice(object.start, object.end).includes('?.');
+        if (isInChain && !node.optional)
+          this.edits.push({ start: property.start - 1, end: property.start, text: '?.' });
+        return this.wrap(object.start, object.end, '$sim.checkMethod((', `), "${property.name}")`);
+      }
+      default:
+        this.rewriteModuleSyntax(node);
+        return undefined;
+    }
+  }
+
+  private rewriteFunction(node: AnyNode & FunctionNode, parent: AnyNode | undefined) {
+    const { body, params } = node;
+    const site = this.siteOf(body);
+    if (site !== undefined) {
+      // A library that calls the user back continues to work for its original caller.
+      const enter = 'const $caller = $sim.enter(); try {';
+      const leave =
+        '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
+      if (body.type === 'BlockStatement')
+        return this.wrap(body.start + 1, body.end - 1, enter, leave);
+      const start = this.code.lastIndexOf('=>', body.start) + '=>'.length;
+      return this.wrap(start, node.end, `{${enter} $at(${site}); return (`, `) ${leave}}`);
+    }
+    const name = parent?.type === 'MethodDefinition' ? parent.key : node.id;
+    const [file, probe] = (name?.type === 'Identifier' && CLIENT_PROBES.get(name.name)) || [];
+    if (probe !== undefined && file!.test(this.originOf(body)?.file ?? '')) {
+      const first = params[0]?.type === 'Identifier' ? params[0].name : 'undefined';
+      this.insert(body.start + 1, `$sim.${probe.replace('$1', first)};`);
+    }
+    return undefined;
+  }
+
+  private rewriteModuleSyntax(node: AnyNode): void {
+    if (node.type === 'ImportDeclaration') {
+      this.imports.push(...declarationsOf(node));
+      this.replace(node, '');
+    } else if (node.type === 'ImportExpression') {
+      const text = '((name) => Promise.resolve(name).then($sim.import))';
+      this.edits.push({ start: node.start, end: node.start + 'import'.length, text });
+    } else if (node.type === 'MetaProperty' && node.meta.name === 'import') {
+      const { file = '', isEntry = false } = this.originOf(node) ?? {};
+      this.replace(node, `$sim.importMeta(${JSON.stringify(file)}, ${String(isEntry)})`);
+    } else if (node.type === 'BinaryExpression' && /^[!=]==?$/.test(node.operator)) {
+      // `require.main === module`
+      const names = [node.left, node.right].map((side) => ('name' in side ? side.name : ''));
+      if (!names.includes(REQUIRE_MAIN) || !names.some((name) => /^module\d*$/.test(name))) return;
+      this.replace(node, String(this.originOf(node)?.isEntry === node.operator.startsWith('=')));
+    }
+  }
+
+  private originOf({ loc }: AnyNode): Origin | undefined {
+    return this.locate(loc!.start.line, loc!.start.column);
+  }
+
+  private siteOf(node: AnyNode): number | undefined {
+    return this.originOf(node)?.site?.();
+  }
+
+  private insert(position: number, text: string): void {
+    this.edits.push({ start: position, end: position, text });
+  }
+
+  private replace({ start, end }: AnyNode, text: string): void {
+    this.edits.push({ start, end, text });
+  }
+
+  /** Inserts the opening text, and returns a function that inserts the closing text. */
+  private wrap(start: number, end: number, open: string, close: string): () => void {
+    this.insert(start, open);
+    return () => {
+      this.insert(end, close);
+    };
+  }
+}
+
+function declarationsOf({ source, specifiers }: ImportDeclaration): string[] {
+  const namespace = `$sim.import(${JSON.stringify(source.value)})`;
+  return specifiers.map((specifier) => {
+    const declaration = `var ${specifier.local.name} = ${namespace}`;
+    if (specifier.type === 'ImportNamespaceSpecifier') return `${declaration};`;
+    if (specifier.type === 'ImportDefaultSpecifier') return `${declaration}.default;`;
+    const { imported } = specifier;
+    return `${declaration}[${JSON.stringify('name' in imported ? imported.name : imported.value)}];`;
+  });
+}

@@ -1,0 +1,63 @@
+/**
+ * The parts of ringsim that run inside a virtual process. The package ships them in `dist/apps`;
+ * from source, they are compiled on first use.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BuildOptions } from 'esbuild';
+import { IS_BUNDLE } from '../bundle';
+import { PACKAGE_ROOT } from '../bundled-scenarios';
+import { loadEsbuild } from '../compile-module';
+
+/** Native async functions use native promises, and engines round `**` differently. */
+export const LOWERED = { 'async-await': false, 'exponent-operator': false };
+
+/** The modules of the package that have a simulated version in `src/apps/modules`. */
+export const SIMULATED_MODULES = ['check', 'client'];
+
+const COMMON: BuildOptions = {
+  absWorkingDir: PACKAGE_ROOT,
+  bundle: true,
+  target: 'es2023',
+  tsconfigRaw: { compilerOptions: { strict: true } },
+  logLevel: 'silent',
+};
+
+/** Builds a function body that returns the exports of `src/apps/runtime`. */
+export const RUNTIME_BUILD: BuildOptions = {
+  ...COMMON,
+  entryPoints: ['src/apps/runtime/index.ts'],
+  // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
+  platform: 'browser',
+  alias: { stream: 'readable-stream' },
+  define: { 'process.env.NODE_ENV': '"production"' },
+  // readable-stream must use the virtual `process`, not the npm package.
+  external: ['process/'],
+  banner: { js: 'const require = () => process;' },
+  format: 'iife',
+  globalName: 'runtime',
+  footer: { js: 'return runtime;' },
+  supported: LOWERED,
+  minifyWhitespace: true,
+};
+
+export function simulatedModuleBuild(name: string): BuildOptions {
+  const entryPoints = [`src/apps/modules/${name}.ts`];
+  return { ...COMMON, entryPoints, platform: 'node', format: 'esm', external: ['ringsim:process'] };
+}
+
+/** The directory of ringsim's own files in a program's bundle. */
+export const OWN_DIRECTORY = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
+
+export function simulatedModulePath(name: string): string {
+  return join(OWN_DIRECTORY, 'apps', IS_BUNDLE ? `${name}.mjs` : `modules/${name}.ts`);
+}
+
+let runtime: string | undefined;
+
+export function runtimeCode(): string {
+  return (runtime ??= IS_BUNDLE
+    ? readFileSync(join(OWN_DIRECTORY, 'apps', 'runtime.js'), 'utf8')
+    : loadEsbuild().buildSync({ ...RUNTIME_BUILD, write: false }).outputFiles[0]!.text);
+}

@@ -1,0 +1,84 @@
+import { compile, outputOf, run, TestMachine } from './test-machine';
+
+test.each([
+  [`await fetch('http://service.invalid')`, 'fetch is not available'],
+  [`await globalThis['fet' + 'ch']('http://service.invalid')`, 'fetch is not available'],
+  [`Function('return this')().fetch()`, 'fetch is not available'],
+  [`(() => {}).constructor('fetch()')()`, 'fetch is not available'],
+  [`new WebSocket('ws://service.invalid')`, 'WebSocket is not available'],
+  [`require('fs').readFileSync('config.json')`, 'fs.readFileSync is not available'],
+  [`(await import('node:fs')).promises.readFile('a')`, 'fs.promises.readFile is not available'],
+  [`process.getBuiltinModule('http').get()`, 'http.get is not available'],
+  [`require('net').createServer()`, 'net.createServer is not available'],
+  [`require('tls').connect(6379, 'redis')`, 'tls.connect is not available'],
+  [`require('net').connect('redis.sock')`, 'Unix socket redis.sock is not available'],
+  [`require('net').connect(80, 'service.invalid')`, 'service.invalid:80 is not an address'],
+  [`require('crypto').createHash('sha3-256')`, 'sha3-256 is not available'],
+  [`require(process.argv[2])`, 'module first was not compiled into the program'],
+  [`eval('1')`, 'eval is not available'],
+  [`new Function('return async () => 1')`, 'native promise'],
+  [`await Array.fromAsync([])`, 'Array.fromAsync is not available'],
+  [`(1000).toLocaleString()`, "toLocaleString depends on the machine's locale"],
+  [`process.argv?.[0].localeCompare('b')`, "localeCompare depends on the machine's locale"],
+  [`new Intl.DateTimeFormat()`, 'Intl.DateTimeFormat is not available'],
+  [`for (;;) try { while (true); } catch {}`, 'endless loop'],
+  [`const end = Date.now() + 1; while (Date.now() < end);`, 'endless loop'],
+  [`for (;;) await null`, 'endless chain'],
+  [`await new Promise(function again() { process.nextTick(again) })`, 'endless chain'],
+])('%s stops the run, even inside try', (code, message) => {
+  const { end, output } = run(
+    `try {\n${code}\n} catch { console.log('caught') } finally { console.log('finally') }`,
+  );
+  expect(end).toMatchObject({
+    kind: 'unsupported',
+    message: expect.stringContaining(message) as unknown,
+    site: { file: 'main.mjs', line: 2 },
+  });
+  expect(output).toEqual([]);
+});
+
+test("a library cannot swallow the error, which has the user's line", () => {
+  const { end } = run({
+    'main.js': `const { spin } = require('spinner');\nspin();`,
+    'node_modules/spinner/index.js': `exports.spin = () => { do try { for (;;); } catch {} while (true); };`,
+  });
+  expect(end).toMatchObject({ kind: 'unsupported', site: { file: 'main.js', line: 2 } });
+});
+
+test('a native promise that reaches the program stops the run', () => {
+  const { end } = run(`\ntry { await Function('return async/**/function () {}')()() } catch {}`);
+  expect(end).toMatchObject({
+    kind: 'unsupported',
+    message: expect.stringContaining('a native promise never settles') as unknown,
+    site: { line: 2 },
+  });
+});
+
+test('unsupported modules can be imported and extended, and optional ones can be missing', () => {
+  expect(
+    outputOf(`import http, { Agent } from 'node:http';
+      import * as fs from 'fs';
+      import 'child_process';
+      class Pool extends Agent {}
+      const { readFile } = fs;
+      try { require('not-installed') } catch (error) { console.log(error.code, typeof http.get) }`),
+  ).toEqual(['MODULE_NOT_FOUND function']);
+});
+
+test("the simulator's globals are hidden", () => {
+  expect(outputOf(`console.log(typeof expect, typeof globalThis.expect)`)).toEqual([
+    'undefined undefined',
+  ]);
+  expect(run(`undeclared = 1`).end).toMatchObject({
+    message: 'ReferenceError: undeclared is not defined',
+  });
+});
+
+test('an error of the host leaves the turn, even inside try', () => {
+  const machine = new TestMachine(compile(`try { console.log(1) } catch {}`));
+  machine.print = () => {
+    throw new Error('a bug in the simulator');
+  };
+  expect(() => machine.run()).toThrow('a bug in the simulator');
+  expect(machine.end).toBeUndefined();
+});
