@@ -153,15 +153,15 @@ test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () =
   const { fingerprint } = project.mustRun(PROGRAM, 'run', file, '--seed', '1', '--no-logs');
   const check = `test('scripts', () => {
     expect(runScenario(loadScenario('${file}'), { seed: '1' }).fingerprint).toBe('${fingerprint}');
-  });`;
+  }, 60_000);`;
   const names = '{ loadScenario, runScenario }';
   project.write('lua.test.cjs', `const ${names} = require('ringsim');${check}`);
   project.write(
     'lua.test.mjs',
     `import { expect, test } from 'vitest'; import ${names} from 'ringsim';${check}`,
   );
-  expect(project.runJest('lua.test.cjs', { transform: {} })).toMatchObject({ code: 0 });
-  expect(project.runVitest('lua.test.mjs')).toMatchObject({ code: 0 });
+  expect(project.runJest('lua.test.cjs', { transform: {} }).stderr).toMatch(/^Tests: +1 passed/m);
+  expect(project.runVitest('lua.test.mjs').stdout).toMatch(/^ +Tests +1 passed/m);
   project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
 }, 180_000);
 
