@@ -68,8 +68,9 @@ export class KeyState {
     }));
     // Any quorum will do, so use the one that remembers the most.
     const [members, unknown] = bestOf(this.reports, unknownUpTo, (nodes) => quorum.isMetBy(nodes));
+    // Receipts that have left the lineage are on a quorum, so any majority has them too.
     const [, forgotten] = bestOf(
-      members.filter(({ from }) => replicas.includes(from)),
+      this.reports.filter(({ from }) => replicas.includes(from)),
       ({ forgotten: version }) => version,
       (nodes) => nodes.length >= majorityOf(replicas),
     );
