@@ -37,6 +37,8 @@ export interface Probes {
   readonly commandEncoded: (command: unknown) => void;
   /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
+  /** Returns a prototype that is about to receive a method with a computed name. */
+  readonly growing: (prototype: unknown) => unknown;
   readonly require: (name: string) => unknown;
   readonly import: (name: string) => unknown;
   readonly importMeta: (file: string, isMain: boolean) => object;

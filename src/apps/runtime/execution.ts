@@ -4,7 +4,7 @@ import type { ProcessEnd, SourceSite } from '../process-types';
 import { program } from './current-realm';
 
 /** Steps, not time, limit a turn, so that the limit is the same on every machine. */
-const STEPS_PER_TURN = 50_000_000;
+const STEPS_PER_TURN = 20_000_000;
 /** The cost of a promise, a job or a call to the host. It also bounds their memory use. */
 export const HEAVY_STEPS = 100;
 

@@ -28,7 +28,8 @@ function pow(base: number | bigint, exponent: number | bigint): number | bigint 
   if (typeof base === 'bigint') return integerPower(base, exponent as bigint, 1n);
   if (!Number.isSafeInteger(exponent)) return nativePow(base, exponent as number);
   const power = integerPower(base, BigInt(Math.abs(exponent as number)), 1);
-  return exponent < 0 ? 1 / power : power;
+  if (exponent >= 0) return power;
+  return Number.isFinite(power) ? 1 / power : nativePow(base, exponent as number);
 }
 
 function integerPower<T extends number | bigint>(base: T, exponent: bigint, one: T): T {

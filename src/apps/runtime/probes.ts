@@ -2,7 +2,7 @@
 
 import type { Probes } from '../realm';
 import { commandCreated, commandEncoded } from './command-sites';
-import { execution, originOf, spend, unsupported } from './execution';
+import { execution, isObject, originOf, spend, unsupported } from './execution';
 import { externals, importModule, requireModule } from './modules';
 import { virtualPath } from './process';
 import { rejectApi } from './unsupported';
@@ -35,6 +35,12 @@ export const probes: Probes = {
     if (isBuiltIn)
       unsupported(`${method} depends on the machine's locale; use a method that does not`);
     return owner;
+  },
+  growing(prototype) {
+    // Redis clients add hundreds of methods in a loop, which takes most of a boot. V8 does it 40
+    // times faster once the prototype has an instance.
+    if (isObject(prototype)) Object.create(prototype);
+    return prototype;
   },
   require: requireModule,
   import: importModule,

@@ -140,6 +140,10 @@ class Rewriter {
         return this.rewriteFunction(node, parent);
       case 'MemberExpression': {
         const { object, property } = node;
+        const isAssigned = parent?.type === 'AssignmentExpression' && parent.left === node;
+        if (isAssigned && node.computed && this.code.endsWith('.prototype', object.end)) {
+          return this.wrap(object.start, object.end, '$sim.growing((', '))');
+        }
         if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
         if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;
         // Wrapping part of an optional chain would end the chain early.

@@ -50,7 +50,7 @@ describe('the output is the same as under Node.js', () => {
       console.log(util.isDeepStrictEqual([1], [1]), util.isDeepStrictEqual([1], ['1']), util.types.isDate(new Date()));
       console.log(require('path').join('a', '../b'), require('url').parse('redis://h:1/2').port);
       console.log(['10.0.0.1', '::1', 'n1', '1.2.3'].map(require('net').isIP));
-      console.log(2 ** 10, 3n ** 40n, Math.pow(10, -3), 4 ** 0.5, require.main === module);`,
+      console.log(2 ** 10, 3n ** 40n, Math.pow(10, -3), 4 ** 0.5, 2 ** -1074, require.main === module);`,
       'dates in UTC': `for (const args of [[0], [2024, 5, 1, 12], ['2024-06-01'], ['2024-06-01T12:00'], ['2024-06-01 12:00'],
           ['June 1, 2024'], ['2024-06-01T12:00:00.5+02:00'], ['Sat, 01 Jun 2024 12:00:00 GMT'], ['nonsense']]) {
         const date = new Date(...args);
