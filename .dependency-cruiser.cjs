@@ -1,6 +1,7 @@
 /** The layers of src/, lowest first. Each may import only itself and the layers before it. */
 const LAYERS = [
   'common',
+  'check',
   'node',
   'lua',
   'simulation',
@@ -78,7 +79,8 @@ function layered(root, layers) {
   return layers.map((layer, index) => ({
     name: `imports-of-${layer}`,
     severity: 'error',
-    from: { path: `^${root}/${layer}/` },
+    // These modules are bundled into users' programs, not into the simulator.
+    from: { path: `^${root}/${layer}/`, pathNot: '^src/apps/modules/' },
     to: { path: `^${root}/`, pathNot: `^${root}/(${layers.slice(0, index + 1).join('|')})/` },
   }));
 }

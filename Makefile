@@ -7,7 +7,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 
 .PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
-BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
+BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 build: $(BUNDLES) dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
@@ -44,6 +44,9 @@ dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 
 dist/client.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/client/index.ts $(METAFILE) --outfile=$@
+
+dist/check.js: $(DEPENDENCIES) $(SOURCES) Makefile
+	$(BUNDLE) src/check/index.ts $(METAFILE) --outfile=$@
 
 dist/jest.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/jest/index.ts --external:@jest/globals $(LAZY) $(METAFILE) --outfile=$@

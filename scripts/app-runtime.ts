@@ -1,6 +1,6 @@
 /** Builds `dist/apps`, the parts of ringsim that run inside a virtual process. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type BuildOptions, buildSync } from 'esbuild';
 import {
@@ -16,7 +16,5 @@ function build(options: BuildOptions, outfile: string): void {
 }
 
 mkdirSync('dist/meta', { recursive: true });
-for (const name of SIMULATED_MODULES)
-  if (existsSync(`src/apps/modules/${name}.ts`))
-    build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
+for (const name of SIMULATED_MODULES) build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
 build(RUNTIME_BUILD, 'dist/apps/runtime.js');

@@ -23,6 +23,8 @@ type Member =
 const FIELDS = /(<!-- fields of (\w+) in (\S+) -->\n)[^]*?(<!-- end -->)/g;
 const EVENTS = /(<!-- events -->\n)[^]*?(<!-- end -->)/;
 
+const EVENT_FILES = ['src/history/event.ts', 'src/scenario/model/app-events.ts'];
+
 /** Base types whose fields are common to all events, and are left out of the table. */
 const BASES = ['EventBase', 'NodeEvent', 'EventOnMember'];
 
@@ -45,7 +47,7 @@ export function withTypes(document: string, root: string): string {
     },
   );
   return fields.replace(EVENTS, (_, begin: string, end: string) => {
-    const rows = eventRows(typesIn('src/history/event.ts'));
+    const rows = eventRows(new Map(EVENT_FILES.flatMap((file) => [...typesIn(file)])));
     const tables = Object.keys(EVENT_LEVELS).map((level) => {
       const own = rows.filter(([of]) => of === level).map((row) => row.slice(1));
       return `### Level \`${level}\`\n\n${table([['Kind', 'Description', 'Fields'], ...own])}`;

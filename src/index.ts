@@ -6,7 +6,7 @@
  */
 
 export { InputError } from './common/input-error';
-export { type BuildOptions, cluster, type Without } from './experiment/cluster';
+export { type BuildOptions, cluster, type Without } from './io/cluster';
 export { loadScenario, type LoadOptions } from './io/load-scenario';
 export { loadRecording, type RecordingOptions } from './io/load-recording';
 export type { RecordedRun } from './experiment/recorded-run';
@@ -70,6 +70,7 @@ export type {
   CourseTest,
 } from './scenario/parts/workload';
 export type { ExpectationResult } from './history/verdict';
+export type { AppCall } from './history/app-call';
 export type { AppOptions } from './scenario/parts/apps';
 export type { ClusterOptions } from './scenario/builder/cluster';
 export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';

@@ -15,6 +15,7 @@ import { hasHybridTime } from '../node/clock/hybrid-clock';
 import type { RingOptions } from '../node/ring/ring-policy';
 import {
   allNodes,
+  appMachines,
   ringPlan,
   type Scenario,
   startingNodes,
@@ -29,6 +30,8 @@ import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
 import { ScriptRunner } from './workload/script-runner';
 import type { OperationStep } from '../scenario/parts/workload';
 import { appEvents } from '../scenario/model/app-events';
+import { Apps } from './apps/apps';
+import { tcpMessages } from './apps/tcp';
 import { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
@@ -65,6 +68,7 @@ export class Application {
    * uses the production preset.
    */
   readonly deployment: Deployment | undefined;
+  private readonly apps: Apps | undefined;
   private readonly messages: Catalog;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
@@ -86,7 +90,11 @@ export class Application {
     const store = storeBehind(cluster.customStore);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
     const protocol = customProtocolOf(cluster.membership);
-    this.messages = [protocol?.messages, store?.messages.catalog].reduce<Catalog>(
+    this.messages = [
+      scenario.apps && tcpMessages,
+      protocol?.messages,
+      store?.messages.catalog,
+    ].reduce<Catalog>(
       (all, plugin) => (plugin === undefined ? all : all.withPlugin(plugin)),
       builtIn,
     );
@@ -105,7 +113,7 @@ export class Application {
       bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
       create: (host: Host) =>
         isClient(host.self)
-          ? clientProgram(host, clientSetting!, this.deployment)
+          ? (this.apps?.createProgram(host) ?? clientProgram(host, clientSetting!, this.deployment))
           : (this.deployment?.createProgram(host) ?? createNode(host)),
     };
     const { nodes, nodeOrder } = cluster;
@@ -122,7 +130,9 @@ export class Application {
       nodeOrder,
       checkMessages,
       hasFingerprint: options.hasFingerprint ?? true,
-      ...(clientSetting === undefined ? {} : { clients: clientSetting.clients?.count ?? 0 }),
+      ...(clientSetting === undefined
+        ? {}
+        : { clients: (clientSetting.clients?.count ?? 0) + appMachines(scenario).length }),
     });
     this.deployment = cluster.preset && new Deployment(this.simulation, scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
@@ -135,9 +145,10 @@ export class Application {
     }
     for (const sink of sinks) this.simulation.subscribe(sink);
     this.queueStarts();
+    this.apps = scenario.apps && new Apps(this.simulation, this.deployment!, scenario);
     this.timeline = this.resolveTimeline();
     const { introducers } = cluster.membership;
-    const known = { nodes, introducers, ring: plan, deployment: this.deployment };
+    const known = { nodes, introducers, ring: plan, deployment: this.deployment, apps: this.apps };
     this.faults = new FaultInjector(this.simulation, known, this.timeline.faults);
     const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.simulation, this.timeline, {

@@ -6,6 +6,7 @@ import type { IdleStep } from './faults/idle-steps';
 import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log';
+import { type AppCall, callsOf } from '../history/app-call';
 import type { History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 
@@ -47,6 +48,11 @@ export class Run implements Observation {
     readonly idleSteps: readonly IdleStep[],
   ) {
     this.operations = operationsOf(plain, events);
+  }
+
+  /** The calls that the programs of `apps` made, in order. */
+  get calls(): readonly AppCall[] {
+    return callsOf(this.events);
   }
 
   /** The scenario that was run. */

@@ -15,10 +15,12 @@ import {
 } from '../scenario/validate/saved-scenario';
 import {
   count,
+  flag,
   list,
   natural,
   object,
   oneOf,
+  optional,
   type Validator,
   table,
   text,
@@ -33,6 +35,7 @@ import {
   type Plugins,
   requirePluginsUsed,
 } from '../scenario/builder/plugins';
+import { mapApps } from '../scenario/builder/programs';
 
 const RUN_FORMAT = 'ringsim run';
 /** Maximum size of a saved run, for both writing and reading. */
@@ -98,8 +101,10 @@ function stepsOf({ operations, faults }: RunRecord['plan']): Map<string, string>
 }
 
 function digestsOf({ scenario, seed, plan }: RunRecord): SavedRun['digests'] {
+  // The paths of programs depend on the working directory, and their digests are compared apart.
+  const portable = mapApps(scenario, (app) => ({ ...app, run: '', digest: '' }));
   return {
-    world: digestOf({ scenario: withoutLegacyDefaults(scenario), seed }),
+    world: digestOf({ scenario: withoutLegacyDefaults(portable), seed }),
     plan: digestOf(plan),
   };
 }
@@ -114,6 +119,7 @@ const verdict = object<Verdict>({
   verdict: verdictWord,
   reason: text,
   evidence: list(count),
+  sometimes: optional(list(object({ name: text, hasHeld: flag }))),
 });
 const anything: Validator = () => undefined;
 const savedRunValidator = (protocols: Protocols): Validator =>

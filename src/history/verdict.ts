@@ -13,6 +13,8 @@ export interface Verdict {
   readonly reason: string;
   /** IDs of up to ten events that support the verdict. */
   readonly evidence: readonly number[];
+  /** For `appsPass`, the `sometimes` assertions that the run reached, if any. */
+  readonly sometimes?: readonly { readonly name: string; readonly hasHeld: boolean }[];
 }
 
 /**

@@ -21,6 +21,8 @@ import { requireKnownOptions } from '../common/options';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import { describeSystemError } from './system-error';
+import { programLoader } from './app-programs';
+import type { Override } from '../scenario/formats/yaml/overrides';
 import { DEFAULT_SEED } from './default-seed';
 import { resolveScenarioPath } from './bundled-scenarios';
 import {
@@ -81,8 +83,7 @@ export function readScenarioFile(
   if (isYaml(file)) {
     if (part !== undefined)
       throw new InputError('--part', `this flag applies only to .conf files, not to ${file}`);
-    const { readYaml, YAML_BYTES_MAX } = loadYamlReader();
-    return readYaml(file, readLimited(file, YAML_BYTES_MAX), [], plugins);
+    return parseYamlFile(file, readYamlBytes(file), [], plugins);
   }
   const { scenario, warnings } = readCourseFile(file, part, plugins);
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
@@ -95,6 +96,20 @@ export function readScenarioFile(
 export function readYamlBytes(file: string): Uint8Array {
   if (!isYaml(file)) throw new InputError(file, 'settings can be varied only in .yaml scenarios');
   return readLimited(file, loadYamlReader().YAML_BYTES_MAX);
+}
+
+/**
+ * Parses the contents of a YAML scenario file, and compiles the programs that it names.
+ * @throws InputError if the file is not a valid scenario
+ */
+export function parseYamlFile(
+  file: string,
+  bytes: Uint8Array,
+  settings: readonly Override[] | undefined,
+  plugins: Plugins,
+): ParsedScenarioFile {
+  const loadProgram = programLoader(dirname(resolveScenarioPath(file)));
+  return loadYamlReader().readYaml(file, bytes, settings, { ...plugins, loadProgram });
 }
 
 /** Loads the YAML reader lazily, so that `.conf` runs do not pay for loading its libraries. */

@@ -6,6 +6,8 @@ import { ProgramError } from '../simulation/execution-context';
 
 /** The check name under which exceptions and infinite loops are reported. */
 export const CRASH = 'crash';
+/** The check name under which a failure is reported if a second run of its seed differs. */
+export const NONDETERMINISM = 'nondeterminism';
 
 /**
  * Identifies a kind of failure. Two runs with equal signatures are considered to fail the same way.

@@ -71,7 +71,11 @@ export function seedResultOf({
   unmet,
 }: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
-    if (expectation.check !== 'sometimes') return [];
+    if (expectation.check !== 'sometimes')
+      return (verdict.sometimes ?? []).map(({ name, hasHeld }) => ({
+        goal: `sometimes(${name})`,
+        runs: Number(hasHeld),
+      }));
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];

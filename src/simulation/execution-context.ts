@@ -3,6 +3,7 @@
  * of every event that the node emits.
  */
 
+import { InputError } from '../common/input-error';
 import type { Address } from '../node/base/address';
 import type { EventLog } from '../node/base/events';
 import type { MutationDetector } from './mutation-detector';
@@ -11,6 +12,9 @@ import type { MutationDetector } from './mutation-detector';
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
 }
+
+/** Stops a run because a user's program did something that cannot be simulated. */
+export class UnsupportedError extends InputError {}
 
 /** Thrown by `Host.abort` to unwind the program's stack. */
 export class Aborted extends Error {
@@ -62,7 +66,7 @@ export class ExecutionContext {
 
   /** Adds the running node and its current event to an error. */
   wrapError(error: unknown): unknown {
-    if (this.node === 0) return error;
+    if (this.node === 0 || error instanceof UnsupportedError) return error;
     const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;
     this.log.cause = 0;

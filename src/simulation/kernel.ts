@@ -7,7 +7,7 @@
 import { type Address, clientNumber, isClient } from '../node/base/address';
 import { Digest } from '../node/base/fields';
 import type { Program, TimerKind } from '../node/host/host';
-import type { Message } from '../node/base/message';
+import type { Message, RecordedEvent } from '../node/base/message';
 import { ExecutionContext } from './execution-context';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
@@ -184,6 +184,21 @@ export class Kernel {
     });
     // The node is already down if its leave handler aborted.
     if (host.program !== undefined) this.takeDown(host, KERNEL_EVENTS.stopped);
+  }
+
+  /** Stops a client whose program has ended. The program records that event itself. */
+  exit(client: Address): void {
+    this.takeDown(this.host(client), undefined);
+  }
+
+  /** Sends a message on behalf of a machine's operating system, even if its program is down. */
+  send(from: Address, to: Address, message: Message): void {
+    this.host(from).send(to, message);
+  }
+
+  /** Records an event of a machine, even if its program is down. */
+  record(node: Address, event: RecordedEvent): void {
+    this.host(node).record(event);
   }
 
   /** Defers a node's events until it resumes. Throws if it is down or already paused. */
@@ -412,10 +427,10 @@ export class Kernel {
     machine.deferred!.push({ tag: ENTRY.action, lane: LANE.application, ...waiting });
   }
 
-  private takeDown(host: SimulatedHost, kind: number): void {
+  private takeDown(host: SimulatedHost, kind: number | undefined): void {
     const { self, boot } = host;
     const deferred = host.stopProgram();
-    this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
+    if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
     for (const { tag, x, data, cause } of deferred) {
       if (tag === ENTRY.delivery) this.net.purge(x, self, data, cause);
     }

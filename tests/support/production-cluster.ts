@@ -1,5 +1,5 @@
 import { Application } from '../../src/experiment/application';
-import { cluster } from '../../src/experiment/cluster';
+import { cluster } from '../../src/io/cluster';
 import type { Discovery } from '../../src/experiment/production/deployment';
 import type { Address } from '../../src/node/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';

@@ -62,6 +62,11 @@ export class AppsPass implements EventSink {
 
   /** @param now the first tick that was not run */
   verdict(now: number): RawVerdict {
+    const sometimes = Array.from(this.reached, ([name, hasHeld]) => ({ name, hasHeld }));
+    return { ...this.judge(now), ...(sometimes.length > 0 && { sometimes }) };
+  }
+
+  private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
     const waiting = now < durationTicks ? [] : [...this.unfinished];
     const count = this.failures + waiting.length;
@@ -106,7 +111,7 @@ function describeUnfinished([node, { event, calls }]: [Address, Unfinished]): st
       `${command} ${JSON.stringify(key)}${inParentheses(source)}${isAnswered ? '' : ' without a reply'}`,
   );
   const detail = last.length === 0 ? 'it made no call' : `its last calls were ${last.join(', ')}`;
-  return `${nodeName(node)} did not finish: ${detail}`;
+  return `${nodeName(node)} did not finish; ${detail}`;
 }
 
 function inParentheses(source: string): string {

@@ -106,11 +106,12 @@ async function replayCommand(kept: SavedRunFile, paths: PluginPaths): Promise<nu
     return 0;
   }
   const edits = detectEdits(saved);
-  if (edits.world || edits.plan) {
-    await printEdits(saved, edits);
+  const isEdited = edits.world || edits.plan;
+  if (isEdited || kept.hasChangedProgram) {
+    if (isEdited) await printEdits(saved, edits);
     printChangedVerdicts(saved, checks.finish(run));
     printLine(
-      `The saved run was edited, so its fingerprint changed from ${saved.fingerprint} to ${run.fingerprint}. Rerun: ${again}`,
+      `${isEdited ? 'The saved run was edited, so its' : 'A program was edited, so the'} fingerprint changed from ${saved.fingerprint} to ${run.fingerprint}. Rerun: ${again}`,
     );
     return 0;
   }

@@ -3,10 +3,13 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
-import { InputError } from '../../common/input-error';
+import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { unreadable } from '../../io/system-error';
 import { NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
+import { mapApps, withProgram } from '../../scenario/builder/programs';
+import { programLoader } from '../../io/app-programs';
+import { warn } from '../terminal/terminal';
 
 export const RUN_FILE = 'run.json';
 export const EVENTS_FILE = 'events.ndjson';
@@ -17,6 +20,8 @@ export interface SavedRunFile {
   readonly file: string;
   readonly directory: string;
   readonly saved: SavedRun;
+  /** Whether a program of `apps` differs from the one that the run was made with. */
+  readonly hasChangedProgram: boolean;
 }
 
 /**
@@ -34,11 +39,16 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
       `not a saved run: pass a directory written by "run --save", or its ${RUN_FILE}`,
     );
   }
-  return {
-    file,
-    directory: dirname(file),
-    saved: readSavedRun(file, decodeText(file, readBytes(file)), plugins),
-  };
+  const directory = dirname(file);
+  const saved = readSavedRun(file, decodeText(file, readBytes(file)), plugins);
+  const load = programLoader(directory);
+  const scenario = mapApps(saved.scenario, (app) => withProgram(app, load(app.run)));
+  const changed = (scenario.apps ?? []).filter(
+    ({ digest }, i) => digest !== saved.scenario.apps![i]!.digest,
+  );
+  for (const run of new Set(changed.map((app) => app.run)))
+    warn(escapeControlCharacters(`warning: ${run} or its imports changed after the run was saved`));
+  return { file, directory, saved: { ...saved, scenario }, hasChangedProgram: changed.length > 0 };
 }
 
 function readBytes(file: string): Uint8Array {

@@ -7,6 +7,7 @@ export type IdleReason =
   | 'it never came to it'
   | 'no node to act on'
   | 'no such message'
+  | 'no such call'
   | 'nothing to heal'
   | 'no message was sent over its links'
   | 'nothing was due meanwhile'
@@ -35,6 +36,7 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
  */
 export function unencounteredReasonOf(action: Action): IdleReason | undefined {
   if ('partition' in action || 'link' in action) return 'no message was sent over its links';
+  if ('interrupt' in action) return 'no such call';
   if ('pause' in action) return 'nothing was due meanwhile';
   return 'disk' in action && action.rot === undefined ? 'no disk operation followed' : undefined;
 }

@@ -1,6 +1,6 @@
 /** Applies a fault plan to a simulation, and records the tick and the target nodes of each step. */
 
-import { type Address, nodeName } from '../../node/base/address';
+import { type Address, isClient, nodeName } from '../../node/base/address';
 import { ObservedRing, type RingPlan } from '../../node/ring/observed-ring';
 import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
 import type { ForceCommand, RingCommand } from '../../node/ring/consensus/ring-messages';
@@ -14,6 +14,7 @@ import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/field-ranges';
 import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
+import type { Apps } from '../apps/apps';
 import { BurstRunner } from '../workload/burst-runner';
 import { applyIncident } from './incidents';
 import { LinkChanges } from './link-changes';
@@ -40,6 +41,7 @@ export interface InjectorContext {
    * uses the production preset.
    */
   readonly deployment?: Deployment | undefined;
+  readonly apps?: Apps | undefined;
 }
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
@@ -240,10 +242,10 @@ export class FaultInjector {
     if (isIncident(step)) return this.incident(step, occurrence);
     if ('crash' in step) return this.crash(step, occurrence);
     if ('start' in step) return this.start(step);
-    if ('leave' in step) return this.leave(step);
+    if ('leave' in step) return this.leave(step, occurrence);
     if ('stop' in step) return this.stop(step, occurrence);
     if ('burst' in step) return this.burst(step);
-    if ('interrupt' in step) return actionOf(step);
+    if ('interrupt' in step) return this.interrupt(step, occurrence);
     if ('pause' in step) return this.pause(step, occurrence);
     if ('resume' in step) return this.resume(step, occurrence);
     if ('partition' in step) return this.partition(step, occurrence);
@@ -318,12 +320,15 @@ export class FaultInjector {
     return { start: { nodes }, ...(wipe === undefined ? {} : { wipe }) };
   }
 
-  private leave(step: ActionOf<'leave'> & FaultStep): Action {
+  private leave(step: ActionOf<'leave'> & FaultStep, { id }: Occurrence): Action {
     const { simulation } = this;
     const all = this.nodesOf(step.leave, step.id);
     const nodes = all.filter((node) => simulation.isUp(node) && !simulation.isPaused(node));
     for (const node of nodes) {
-      simulation.leave(node);
+      if (isClient(node)) {
+        simulation.changed(node, id, 'SIGTERM');
+        this.cluster.apps!.terminate(node);
+      } else simulation.leave(node);
       this.announce(step);
     }
     return { leave: { nodes } };
@@ -348,6 +353,24 @@ export class FaultInjector {
   private burst(step: ActionOf<'burst'> & FaultStep): Action {
     this.bursts ??= new BurstRunner(this.simulation, this.cluster.deployment!);
     this.bursts.begin(step);
+    return actionOf(step);
+  }
+
+  /** Arms the step. Its effects add no steps to the plan, because a replay arms it again. */
+  private interrupt(step: ActionOf<'interrupt'> & FaultStep, occurrence: Occurrence): Action {
+    const { id } = occurrence;
+    const { simulation, pauses } = this;
+    this.cluster.apps!.interrupts.arm({
+      id,
+      step,
+      onHit: () => this.idle.delete(occurrence.step),
+      pause: (machine) => {
+        for (const node of pauses.begin(id, [machine])) simulation.pause(node);
+        simulation.at(simulation.now + step.for!, 'application', () => {
+          for (const node of pauses.end([machine], id)) simulation.resume(node);
+        });
+      },
+    });
     return actionOf(step);
   }
 

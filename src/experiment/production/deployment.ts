@@ -95,6 +95,7 @@ export class Deployment {
       host,
       new SimulatedProcess(host, environment, flags),
       flags.settings.store!.operationTimeoutTicks,
+      this.scenario.cluster.redis,
     );
     server.program = program;
     return program;

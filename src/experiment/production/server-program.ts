@@ -10,9 +10,12 @@ import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node
 import type { Message } from '../../node/base/message';
 import type { ClientOperation } from '../../node/client/client-events';
 import type { RequestId } from '../../node/messages/store-messages';
+import type { RedisOptions } from '../../node/redis/redis-service';
 import { ReplyCache } from '../../node/replica/reply-cache';
 import type { ActionTimer } from './action-timer';
 import { commandOfClient, responseTo } from './client-commands';
+import { RedisPort } from '../apps/redis-port';
+import type { Segment } from '../apps/tcp';
 import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
@@ -33,6 +36,7 @@ export class ServerProgram implements Program {
   private readonly connections = new Map<Address, ConnectionQueue>();
   /** The latest attempt that each gRPC write has made on this node. */
   private readonly calls = new ReplyCache<RequestId & { readonly attempt: number }>(() => 0);
+  private redisPort: RedisPort | undefined;
   private isDrained = false;
   /** Ends the process. Set once it has begun to stop. */
   private exit: (() => void) | undefined;
@@ -40,13 +44,22 @@ export class ServerProgram implements Program {
   constructor(
     readonly host: Host,
     readonly main: SimulatedProcess,
-    timeoutTicks: number,
+    private readonly timeoutTicks: number,
+    private readonly redisOptions: RedisOptions = {},
   ) {
     this.admission = new AdmissionControl({ now: () => host.monotonicNow(), timeoutTicks });
   }
 
   get active(): ActiveNode | undefined {
     return this.main.node.active;
+  }
+
+  /** Serves the connections of apps. */
+  get redis(): RedisPort {
+    const { host, main, timeoutTicks } = this;
+    const options = { ...this.redisOptions, admission: { timeoutTicks } };
+    this.redisPort ??= new RedisPort(host, main.requests, options, this.exitIfIdle.bind(this));
+    return this.redisPort;
   }
 
   start(): void {
@@ -66,6 +79,7 @@ export class ServerProgram implements Program {
     if (this.exit !== undefined) return;
     const { isServing } = this;
     this.exit = exit;
+    this.redisPort?.end();
     if (!isServing) exit();
     else
       this.main.requests.execute('drain', undefined, () => {
@@ -86,7 +100,8 @@ export class ServerProgram implements Program {
       this.clone?.run((clone) => {
         clone.onPacket(from, message as Packet);
       });
-    } else if (message.kind === 'operation') this.onClientRequest(from, message as ClientOperation);
+    } else if (message.kind === 'tcpSegment') (message as Segment).receive();
+    else if (message.kind === 'operation') this.onClientRequest(from, message as ClientOperation);
     else this.onLibraryRequest(from, message as WithPort<ClientRequestMessage>);
     return true;
   }
@@ -116,12 +131,16 @@ export class ServerProgram implements Program {
     return this.active?.status() ?? { members: [] };
   }
 
-  private get isServing(): boolean {
+  get isServing(): boolean {
     return this.exit === undefined && this.active?.store.status().isRecovered === true;
   }
 
   private exitIfIdle(): void {
-    if (this.isDrained && [...this.connections.values()].every(({ isEmpty }) => isEmpty))
+    if (
+      this.isDrained &&
+      this.redisPort?.isIdle !== false &&
+      [...this.connections.values()].every(({ isEmpty }) => isEmpty)
+    )
       this.exit!();
   }
 

@@ -17,6 +17,7 @@ import {
   referenceTo,
   storeBehind,
 } from '../../node/custom-store/attached-store';
+import { type ProgramLoader, programOf } from './programs';
 import { adaptStore, type CustomStore, keyValueStore } from './custom-store';
 
 /** Options that run a scenario with your own code. */
@@ -40,6 +41,8 @@ export interface Plugins {
   readonly protocol?: string | undefined;
   /** The store that the scenario must run. */
   readonly store?: AdaptedStore | undefined;
+  /** Compiles the programs of `apps`. Without it, a scenario that has any cannot run. */
+  readonly loadProgram?: ProgramLoader;
 }
 
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
@@ -102,11 +105,13 @@ export function createPlugins(
 }
 
 /** Returns the plug-ins that are needed to read a scenario again after it was serialized. */
-export function pluginsOf({ cluster: { membership, customStore } }: Scenario): Plugins {
+export function pluginsOf(scenario: Scenario): Plugins {
+  const { membership, customStore } = scenario.cluster;
   const custom = customProtocolOf(membership);
   const protocols =
     custom === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, custom]]);
-  return { protocols, store: storeBehind(customStore) };
+  const loadProgram = (path: string) => programOf(scenario.apps!.find(({ run }) => run === path)!);
+  return { protocols, store: storeBehind(customStore), loadProgram };
 }
 
 /** Where a plug-in came from. */

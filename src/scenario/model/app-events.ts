@@ -73,7 +73,7 @@ export interface AppConnected {
 export interface AppDisconnected {
   readonly kind: 'appDisconnected';
   readonly connection: number;
-  readonly reason: 'closed' | 'reset' | 'refused' | 'timeout';
+  readonly reason: 'closed' | 'reset' | 'refused';
   /** The calls that were left without a reply. */
   readonly unanswered: readonly number[];
 }
@@ -144,7 +144,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     number: 190,
     fields: {
       connection: counter,
-      reason: oneOf('closed', 'reset', 'refused', 'timeout'),
+      reason: oneOf('closed', 'reset', 'refused'),
       unanswered: listOf(counter, 0xffff),
     },
   },

@@ -41,3 +41,6 @@ export function expandVariables(text: string, valueOf: (name: string) => string)
     name === '$' ? name : valueOf(name),
   );
 }
+
+/** In a run with `apps`, wall clocks start at this Unix time (2026-01-01) instead of at 0. */
+export const APPS_EPOCH_MS = 1_767_225_600_000;

@@ -6,6 +6,8 @@
 import type { MembershipInput } from '../../node/membership/protocols';
 import { clientsOf } from '../parts/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
+import { withProgram } from '../builder/programs';
+import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
 import { type AppOptions, placeApps } from '../parts/apps';
 import { apps as appKeys } from './keys/apps';
@@ -83,12 +85,28 @@ export function buildScenario(
     ...buildExpectations({ expect, expectFailure }, setting),
     ...omitUndefined({ tickMicros: values.tickMicros, workload }),
   };
+  const compiled = apps.map((app, i) => compileApp(app, i, values, plugins));
   if (values.problems.length > 0) return undefined;
-  const scenario = cluster({ ...options, ...more, apps }, plugins);
+  const scenario = cluster({ ...options, ...more, apps: compiled }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }
   return scenario;
+}
+
+function compileApp(
+  app: AppOptions,
+  index: number,
+  values: ValueResolver,
+  { loadProgram }: Plugins,
+): AppOptions {
+  try {
+    return loadProgram === undefined ? app : withProgram(app, loadProgram(app.run));
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    for (const line of error.message.split('\n')) values.report(['apps', index, 'run'], line);
+    return app;
+  }
 }
 
 /**

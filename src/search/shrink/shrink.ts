@@ -13,6 +13,7 @@ import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
+import { namedCalls, withoutAudits } from './apps';
 import { withNodes } from './remove-nodes';
 
 /**
@@ -58,10 +59,12 @@ function isolateFailingCheck(
 
 function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
+  yield* withoutAudits(trials);
   yield* shorter(trials);
   const { run } = trials;
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
   yield* fewerSteps(trials);
+  yield* namedCalls(trials);
   yield* asOperations(trials);
   // Repeat until no reduction makes progress. Skip a reduction if the scenario has not changed
   // since it last ran.
@@ -91,7 +94,9 @@ const PASSES = [
 /** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
 function* shorter(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
-  const { durationTicks, tickMicros } = whole;
+  const { durationTicks, tickMicros, apps = [] } = whole;
+  // In a shorter run, such a program could fail for lack of time alone.
+  if (apps.some(({ mustFinish }) => mustFinish)) return;
   const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
   yield* trials.search(bisect(0, Math.ceil(durationTicks / grain)), (grains) =>
     endingAt(whole, Math.min(grains * grain, durationTicks)),

@@ -10,6 +10,7 @@ import { InputError } from '../../common/input-error';
 import { requireStepReferences } from '../../scenario/validate/faults';
 import type { Scenario } from '../../scenario/model/scenario';
 import { crashSignature, type FailureSignature, failureSignature } from '../failure-signature';
+import { UnsupportedError } from '../../simulation/execution-context';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
 /** Maximum number of trial runs. Shrinking most failures takes only a few hundred. */
@@ -51,7 +52,7 @@ export class Trials {
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const { run, failure } = runAndCheck(scenario, this.seed);
+    const { run, failure } = runCandidate(scenario, this.seed);
     const reproduces =
       isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
     if (reproduces) [this.smallest, this.run] = [scenario, run];
@@ -93,6 +94,7 @@ export function runAndCheck(
     const evaluation = evaluator.finish(run);
     return { run, evaluation, failure: failureSignature(evaluation) };
   } catch (error) {
+    if (error instanceof UnsupportedError) throw error;
     return { failure: crashSignature(error) };
   }
 }
@@ -106,6 +108,16 @@ export function failureIn(scenario: Scenario, seed: string): FailureSignature | 
   const all = [...expect, ...expectFailure];
   return runAndCheck({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
     .failure;
+}
+
+/** A candidate in which a program cannot be simulated does not reproduce the failure. */
+function runCandidate(scenario: Scenario, seed: string): ReturnType<typeof runAndCheck> {
+  try {
+    return runAndCheck(scenario, seed);
+  } catch (error) {
+    if (error instanceof UnsupportedError) return { failure: undefined };
+    throw error;
+  }
 }
 
 function validated(make: () => Scenario): Scenario | undefined {

@@ -1,5 +1,5 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { cluster } from '../../../src/experiment/cluster';
+import { cluster } from '../../../src/io/cluster';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import { InputError } from '../../../src/common/input-error';
 import { scenarioValidator } from '../../../src/scenario/validate/saved-scenario';

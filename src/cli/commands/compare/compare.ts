@@ -18,7 +18,7 @@ import {
   type RunEvaluation,
   describeFailedRuns,
 } from '../../../experiment/run-evaluator';
-import { readYamlBytes, loadYamlReader } from '../../../io/load-scenario';
+import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
 import { renderComparisonReport } from '../../charts/comparison-report';
@@ -136,8 +136,7 @@ async function runComparison(
   const names = varied.map(({ name }) => name);
   const paths = pluginPathsIn(flags);
   const plugins = await loadComparedPlugins(paths, combinations);
-  const read = (settings?: Combination) =>
-    loadYamlReader().readYaml(file, bytes, settings, plugins);
+  const read = (settings?: Combination) => parseYamlFile(file, bytes, settings, plugins);
   const readings = readAll(read, names, combinations);
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
   for (const scenario of scenarios) requireMemory(scenario, threads);

@@ -4,7 +4,7 @@ import { InputError, InputErrors } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Override } from '../../../scenario/formats/yaml/overrides';
 import { type ComparedRun, measureRun } from './compared-run';
-import { loadYamlReader } from '../../../io/load-scenario';
+import { parseYamlFile } from '../../../io/load-scenario';
 import { Progress } from '../../terminal/terminal';
 import { runTasks, type WorkerJob } from '../../workers/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
@@ -56,12 +56,7 @@ class Runner {
     const known = this.readings.get(combination);
     if (known !== undefined) return known;
     const { file, bytes, combinations } = this.comparison;
-    const { scenarioFor } = loadYamlReader().readYaml(
-      file,
-      bytes,
-      combinations[combination],
-      this.plugins,
-    );
+    const { scenarioFor } = parseYamlFile(file, bytes, combinations[combination], this.plugins);
     this.readings.set(combination, scenarioFor);
     return scenarioFor;
   }

@@ -11,6 +11,7 @@ import type { EventSink } from '../../../node/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
+import { withPathsFrom } from '../../../io/app-programs';
 import { renderViewerHtml } from '../../../io/viewer-html';
 import { VERSION } from '../../process/program-name';
 import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
@@ -95,7 +96,8 @@ export class RunSaver {
     if (lines === undefined || checks === undefined) return;
     const { level } = this.options;
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
-    const text = `${formatJson(createSavedRun(run, { ...checks.finish(run), events }, VERSION))}\n`;
+    const stored = { ...run, scenario: withPathsFrom(this.options.save!, run.scenario) };
+    const text = `${formatJson(createSavedRun(stored, { ...checks.finish(run), events }, VERSION))}\n`;
     if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
       const why = `the fault plan is too large for ${RUN_FILE} (limit: ${RUN_BYTES_MAX} bytes); use fewer faults or a shorter duration`;
       throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);

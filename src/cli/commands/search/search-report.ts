@@ -9,6 +9,7 @@ import {
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { FailureGroup, Goal } from '../../../search/results';
+import { NONDETERMINISM } from '../../../search/failure-signature';
 import {
   countOf,
   hasOtherGenerator,
@@ -178,7 +179,8 @@ function replayOnly({ seed }: FailureGroup, search: Search): Commands {
 
 async function buildCommands(failure: FailureGroup, report: PrintableSearch): Promise<Commands> {
   const { search, scenarioFor } = report;
-  if (hasOtherGenerator(search)) return {};
+  if (hasOtherGenerator(search) || failure.check === NONDETERMINISM)
+    return replayOnly(failure, search);
   const { file, faults } = search;
   const seed = String(failure.seed);
   const scenario = scenarioFor(seed);

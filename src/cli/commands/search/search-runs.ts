@@ -5,7 +5,7 @@ import { InputError } from '../../../common/input-error';
 import type { SeedResult } from '../../../search/results';
 import type { FaultMode } from '../../../search/saved-search';
 import { runSeed } from '../../workers/seed-run';
-import { loadYamlReader } from '../../../io/load-scenario';
+import { parseYamlFile } from '../../../io/load-scenario';
 import type { WorkerJob } from '../../workers/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
@@ -49,5 +49,5 @@ export async function createScenarioFactory({
   ...paths
 }: Omit<SearchJobData, 'firstSeed'>): Promise<(seed: string) => Scenario> {
   const plugins = await loadPlugins(paths);
-  return loadYamlReader().readYaml(file, bytes, [], plugins).scenarioFor;
+  return parseYamlFile(file, bytes, [], plugins).scenarioFor;
 }

@@ -33,7 +33,7 @@ export class ShrinkDirectory {
    * @throws InputError if the files cannot be written
    */
   constructor(
-    private readonly path: string,
+    readonly path: string,
     inputs: readonly string[],
   ) {
     this.open(ALL, inputs).discard();

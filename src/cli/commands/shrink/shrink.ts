@@ -12,6 +12,7 @@ import type { FailureSignature } from '../../../search/failure-signature';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
+import { withPathsFrom } from '../../../io/app-programs';
 import { isYaml } from '../../../io/load-scenario';
 import { PROGRAM } from '../../process/program-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
@@ -173,7 +174,7 @@ export async function shrinkAndWrite(
 ): Promise<ShrinkOutput> {
   const { minimalYaml } = await import('../../../search/shrink/default-settings.js');
   const smallest = await findSmallest(seeded, failure, signal);
-  const text = minimalYaml(smallest);
+  const text = minimalYaml(withPathsFrom(directory.path, smallest));
   const again = await directory.write({ scenario: smallest, seed: seeded.seed }, failure, text);
   return { smallest, text, again };
 }

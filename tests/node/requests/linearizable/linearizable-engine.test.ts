@@ -1,4 +1,4 @@
-import { cluster } from '../../../../src/experiment/cluster';
+import { cluster } from '../../../../src/io/cluster';
 import type { Address } from '../../../../src/node/base/address';
 import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/node/data/change';

@@ -16,6 +16,7 @@ import {
   type PluginOptions,
   type Plugins,
 } from '../scenario/builder/plugins';
+import { programLoader } from './app-programs';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
 import { requireExpectation } from '../scenario/validate/expectation';
@@ -109,7 +110,7 @@ export function cluster(
   const { seed = '1', ...given } = building;
   // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
-  const plugins = createPlugins(given);
+  const plugins = { ...createPlugins(given), loadProgram: programLoader('.') };
   if (isTimed(options)) return timedScenario(options, seed, plugins);
   const scenario = tickScenario(options, plugins);
   const common = commonOf(options);
@@ -139,7 +140,7 @@ function tickScenario(options: ClusterOptions, plugins: Plugins): Scenario {
 /** Builds a scenario from options in scenario-file syntax. Loads the parser on first use. */
 function timedScenario(options: object, seed: string, plugins: Plugins): FluentScenario {
   const timed =
-    // eslint-disable-next-line no-restricted-globals, @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
     require('../scenario/fluent/timed-scenario') as typeof import('../scenario/fluent/timed-scenario');
   return timed.timedScenario(options, seed, plugins);
 }

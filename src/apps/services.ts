@@ -1,0 +1,23 @@
+/** What the simulator provides to the simulated `ringsim/check` and `ringsim/client`. */
+
+import type { SourceSite } from './process-types';
+
+/** A use of `ringsim/check`. `release` marks the end of the work of `exclusively`. */
+export type Assertion = { readonly name: string } & (
+  | { readonly assertion: 'always' | 'sometimes'; readonly holds: boolean }
+  | { readonly assertion: 'increasing'; readonly value: number | bigint }
+  | { readonly assertion: 'exclusively' | 'release' }
+);
+
+export interface CallDescription {
+  readonly command: string;
+  readonly key: string;
+  readonly args: readonly string[];
+}
+
+export interface Services {
+  assert(assertion: Assertion, site: SourceSite | undefined): void;
+  /** Reports a call of `ringsim/client`, before any of its messages is sent. */
+  called(request: number, call: CallDescription, site: SourceSite | undefined): void;
+  replied(request: number, reply: string, isError: boolean): void;
+}

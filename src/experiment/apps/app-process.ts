@@ -1,0 +1,257 @@
+/** One boot of a user's program on a simulated client machine. */
+
+import { createProcess } from '../../apps/create-process';
+import type {
+  ProcessEnd,
+  ProcessHost,
+  SocketEvents,
+  SourceSite,
+  VirtualProcess,
+} from '../../apps/process-types';
+import type { CallDescription, Services } from '../../apps/services';
+import { type Address, clientNumber, nodeName } from '../../node/base/address';
+import type { Message } from '../../node/base/message';
+import type { Host, Program, TimerId, TimerKind } from '../../node/host/host';
+import { programOf } from '../../scenario/builder/programs';
+import type { RecordedAppEvent } from '../../scenario/model/app-events';
+import { type AppMachine, type AppOptions, expandVariables } from '../../scenario/parts/apps';
+import { UnsupportedError } from '../../simulation/execution-context';
+import type { Kernel } from '../../simulation/kernel';
+import { type ActionTimer, runOn } from '../production/action-timer';
+import { AppSocket, type SocketOwner, type UnansweredCall } from './app-socket';
+import type { Assertions } from './assertions';
+import type { Call, Hit, Interrupts } from './interrupts';
+import type { ClusterAddresses } from './cluster-addresses';
+import type { Segment } from './tcp';
+
+const SIGTERM_EXIT_CODE = 143;
+const FIRST_PID = 1000;
+const OUTPUT_MAX = 4000;
+
+/** What the processes of a run share. */
+export interface ProcessContext {
+  readonly kernel: Kernel;
+  readonly cluster: ClusterAddresses;
+  readonly interrupts: Interrupts;
+  readonly assertions: Assertions;
+  calls: number;
+}
+
+export class AppProcess implements Program, AppMachine, SocketOwner {
+  readonly address: Address;
+  readonly libraryCalls = new Map<number, Call>();
+  /** The delay before the next boot, if this one crashes or fails. */
+  restartAfter: number | undefined;
+  private readonly process: VirtualProcess;
+  private readonly sockets = new Set<AppSocket>();
+  private timer: TimerId | undefined;
+  private isOver = false;
+  /** The crash or pause that takes effect when the current turn ends. */
+  private stopping: Hit | undefined;
+  /** Input and output that an `interrupt` holds up, in order; undefined if there is no hold. */
+  private backlog: (() => void)[] | undefined;
+  /** Commands whose connection was lost. The client may send them again. */
+  private lost: readonly UnansweredCall[] = [];
+
+  constructor(
+    private readonly host: Host,
+    readonly app: AppOptions,
+    private readonly context: ProcessContext,
+  ) {
+    this.address = host.self;
+    this.restartAfter = app.restartAfter;
+    this.process = createProcess(programOf(app), this.processHost());
+  }
+
+  start(): void {
+    this.record({ kind: 'appStarted', run: this.app.run });
+    this.turn(this.process.start.bind(this.process));
+  }
+
+  /** Sends SIGTERM. The process decides when to exit. */
+  leave(): void {
+    this.later(this.process.signal.bind(this.process, 'SIGTERM'));
+  }
+
+  onMessage(_from: Address, message: Message): boolean {
+    (message as Segment).receive();
+    return true;
+  }
+
+  onTimer(kind: TimerKind): void {
+    (kind as ActionTimer).fire();
+  }
+
+  onDisk(): void {
+    return;
+  }
+
+  onCommand(): void {
+    return;
+  }
+
+  inspect(): unknown {
+    return { run: this.app.run };
+  }
+
+  kill(): void {
+    this.isOver = true;
+    this.process.kill();
+  }
+
+  record(event: RecordedAppEvent): void {
+    this.context.kernel.record(this.address, event);
+  }
+
+  whenRunning(action: () => void): void {
+    if (this.backlog === undefined) action();
+    else this.backlog.push(action);
+  }
+
+  turn(action: () => void): void {
+    this.whenRunning(() => {
+      if (!this.isOver) action();
+      this.applyStop();
+    });
+  }
+
+  later(action: () => void, delay = 0): TimerId {
+    return runOn(this.host, delay, 'app', this.turn.bind(this, action));
+  }
+
+  onCall(description: CallDescription, site: SourceSite | undefined, bytes = ''): Call {
+    const [first, ...others] = this.lost;
+    const earlier = first?.bytes === bytes ? first : undefined;
+    this.lost = earlier === undefined ? [] : others;
+    const call = { call: ++this.context.calls, command: description.command, key: description.key };
+    const { args } = description;
+    const resends = earlier?.call.call ?? 0;
+    this.record({ kind: 'appCalled', ...call, args, source: formatSite(site), resends });
+    return call;
+  }
+
+  onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void {
+    this.sockets.delete(socket);
+    if (unanswered.length > 0) this.lost = unanswered;
+  }
+
+  takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
+    // A step keeps waiting if another one has already stopped the process.
+    return this.backlog ? undefined : this.context.interrupts.take(this, call, before);
+  }
+
+  interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {
+    const { id, step, call } = hit;
+    const { interrupt: fault, before } = step;
+    const ticks = step.for ?? step.stepTicks ?? 0;
+    hit.onHit();
+    this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
+    if (fault === 'reset') for (const socket of sockets) socket.reset();
+    else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
+    else [this.stopping, this.backlog] = [hit, []];
+  }
+
+  private applyStop(): void {
+    const hit = this.stopping;
+    if (hit === undefined) return;
+    this.stopping = undefined;
+    if (hit.step.interrupt === 'crash') {
+      this.restartAfter = hit.step.restartAfter ?? this.restartAfter;
+      this.context.kernel.crash(this.address);
+      return;
+    }
+    // The timer waits until the machine resumes.
+    runOn(this.host, 0, 'resume', () => {
+      const backlog = this.backlog!;
+      this.backlog = undefined;
+      for (const action of backlog) this.turn(action);
+    });
+    hit.pause(this.address);
+  }
+
+  private processHost(): ProcessHost {
+    const { host, app, context } = this;
+    const name = nodeName(host.self);
+    const random = context.kernel.random.stream(`app ${name}, boot ${host.boot}`);
+    const variables: Readonly<Record<string, string>> = {
+      NAME: name,
+      ...context.cluster.variables(),
+    };
+    const expand = (text: string) => expandVariables(text, (variable) => variables[variable]!);
+    const { args = [], env = {} } = app;
+    return {
+      args: args.map(expand),
+      env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, expand(value)])),
+      hostname: name,
+      pid: FIRST_PID * clientNumber(host.self) + host.boot,
+      services: this.services(),
+      wallMs: () => host.wallNow(),
+      monotonicMs: () => host.monotonicNow(),
+      random: () => random.between(0, 1),
+      wakeAfter: (delayMs) => {
+        if (this.timer !== undefined) host.cancel(this.timer);
+        this.timer = this.later(() => {
+          this.process.wake();
+        }, delayMs);
+      },
+      connect: this.connect.bind(this),
+      print: (stream, text) => {
+        this.record({
+          kind: 'appLogged',
+          stream,
+          text: text.replace(/\n$/, '').slice(0, OUTPUT_MAX),
+        });
+      },
+      ended: this.onEnded.bind(this),
+    };
+  }
+
+  private services(): Services {
+    const { kernel, assertions } = this.context;
+    return {
+      assert: (asserted, site) => {
+        const { assertion, name } = asserted;
+        const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
+        this.record({ kind: 'appAsserted', assertion, name, ...outcome, source: formatSite(site) });
+      },
+      called: (request, description, site) => {
+        const call = this.onCall(description, site);
+        this.libraryCalls.set(request, call);
+        const hit = this.takeInterrupt(call, 'send');
+        if (hit !== undefined) this.interrupt(hit, this.sockets);
+      },
+      replied: (request, reply, isError) => {
+        this.record({ kind: 'appReplied', ...this.libraryCalls.get(request)!, reply, isError });
+        this.libraryCalls.delete(request);
+      },
+    };
+  }
+
+  private connect(name: string, port: number, events: SocketEvents): AppSocket | undefined {
+    const endpoint = this.context.cluster.connect(this.address, name, port, (bytes) => {
+      socket.onServed(bytes);
+    });
+    if (endpoint === undefined) return undefined;
+    const socket: AppSocket = new AppSocket(this, endpoint, events);
+    this.sockets.add(socket);
+    return socket;
+  }
+
+  private onEnded(end: ProcessEnd): void {
+    const source = formatSite(end.site);
+    if (end.kind === 'unsupported')
+      throw new UnsupportedError(source === '' ? this.app.run : source, end.message);
+    const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
+    const isFailure = end.kind !== 'signal' && code !== 0;
+    const error = end.kind === 'uncaught' ? end.message : '';
+    this.whenRunning(() => {
+      if (!isFailure) this.restartAfter = undefined;
+      this.record({ kind: 'appExited', code, isFailure, error, source });
+      this.context.kernel.exit(this.address);
+    });
+  }
+}
+
+function formatSite(site: SourceSite | undefined): string {
+  return site === undefined ? '' : `${site.file}:${site.line}`;
+}

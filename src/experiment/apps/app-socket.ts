@@ -1,0 +1,204 @@
+/** A process's end of a connection. It records the calls that pass through, and applies `interrupt` steps. */
+
+import type { HostSocket, SocketEvents, SourceSite } from '../../apps/process-types';
+import { type NodeReplyMessage, nodeReplyMessages } from '../../node/messages/client-messages';
+import { byteStringOf, bytesOf, textOf } from '../../node/redis/protocol/byte-string';
+import type { CallDescription } from '../../apps/services';
+import type { AppDisconnected, RecordedAppEvent } from '../../scenario/model/app-events';
+import type { Call, Hit } from './interrupts';
+import { displayText, formatReply, type Frame, FrameReader, wordsOf } from './resp-frames';
+import type { Endpoint } from './tcp';
+
+/** Carries the messages of `ringsim/client`, which reports its calls itself. */
+const LIBRARY_COMMAND = 'RINGSIM';
+/** Commands that clients send on their own to manage a connection. */
+const HOUSEKEEPING = ['AUTH', 'CLIENT', 'HELLO', 'INFO', 'QUIT', 'SELECT', LIBRARY_COMMAND];
+const KEYLESS = ['COMMAND', 'CONFIG', 'ECHO', 'KEYS', 'PING', 'SCAN', 'SCRIPT'];
+const ARGS_MAX = 32;
+
+/** A command that has no reply yet. */
+interface Pending {
+  readonly bytes: string;
+  /** Undefined for housekeeping. */
+  readonly call: Call | undefined;
+}
+
+export interface UnansweredCall extends Pending {
+  readonly call: Call;
+}
+
+/** The process that owns a socket. */
+export interface SocketOwner {
+  /** The calls of `ringsim/client` that are in progress, by request number. */
+  readonly libraryCalls: ReadonlyMap<number, Call>;
+  record(event: RecordedAppEvent): void;
+  /** Runs an action now, unless an `interrupt` holds the process up. A crash discards it. */
+  whenRunning(action: () => void): void;
+  /** Like `whenRunning`, for an action that runs the program's code. */
+  turn(action: () => void): void;
+  /** Like `turn`, but after the current one. */
+  later(action: () => void): void;
+  onCall(description: CallDescription, site: SourceSite | undefined, bytes: string): Call;
+  onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void;
+  takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined;
+  /** @param sockets the connections that a `reset` affects */
+  interrupt(hit: Hit, sockets: readonly AppSocket[]): void;
+}
+
+export class AppSocket implements HostSocket {
+  private isConnected = false;
+  private isClosed = false;
+  /** Whether a fault has reset the connection, even if the process does not know yet. */
+  private isReset = false;
+  private carriesLibrary = false;
+  private readonly requests = new FrameReader();
+  private readonly served = new FrameReader();
+  private readonly replies = new FrameReader();
+  private readonly unserved: Pending[] = [];
+  private readonly unanswered: Pending[] = [];
+
+  constructor(
+    private readonly process: SocketOwner,
+    private readonly endpoint: Endpoint,
+    private readonly events: SocketEvents,
+  ) {
+    endpoint.listener = (flag, bytes) => {
+      if (flag === 'data')
+        for (const reply of this.replies.read(bytes)) this.turn(this.onReply.bind(this, reply));
+      else this.turn(this.onControl.bind(this, flag));
+    };
+    process.whenRunning(endpoint.send.bind(endpoint, 'syn', ''));
+  }
+
+  write(bytes: Uint8Array, sites: readonly (SourceSite | undefined)[]): void {
+    const { process, endpoint } = this;
+    let batch = '';
+    for (const [i, request] of this.requests.read(byteStringOf(bytes)).entries()) {
+      const [name, ...args] = wordsOf(request);
+      // The server does not reply to an empty request.
+      if (name === undefined) continue;
+      const command = name.toUpperCase();
+      this.carriesLibrary ||= command === LIBRARY_COMMAND;
+      const call = HOUSEKEEPING.includes(command)
+        ? undefined
+        : process.onCall(
+            { command, key: keyOf(command, args), args: args.slice(0, ARGS_MAX).map(displayText) },
+            sites[Math.min(i, sites.length - 1)],
+            request.bytes,
+          );
+      const pending = { bytes: request.bytes, call };
+      this.unserved.push(pending);
+      this.unanswered.push(pending);
+      const hit = call && process.takeInterrupt(call, 'send');
+      if (hit !== undefined) {
+        // The commands that precede this one in a pipeline are sent.
+        process.whenRunning(endpoint.write.bind(endpoint, batch));
+        batch = '';
+        process.interrupt(hit, [this]);
+      }
+      batch += request.bytes;
+    }
+    process.whenRunning(endpoint.write.bind(endpoint, batch));
+  }
+
+  end(): void {
+    this.process.whenRunning(this.endpoint.send.bind(this.endpoint, 'fin', ''));
+  }
+
+  close(): void {
+    this.disconnect('closed');
+  }
+
+  /** Resets the connection. Nothing more is sent, and the process learns of it in its next turn. */
+  reset(): void {
+    this.endpoint.close('rst');
+    this.isReset = true;
+    this.process.later(this.onControl.bind(this, 'rst'));
+  }
+
+  /** Observes the replies as the node writes them. */
+  onServed(bytes: string): void {
+    for (const reply of this.served.read(bytes)) {
+      const call = this.unserved.shift()?.call;
+      if (call === undefined) continue;
+      const from = this.endpoint.peer.machine;
+      this.process.record({ kind: 'appServed', ...call, ...outcomeOf(reply), from });
+    }
+  }
+
+  private turn(action: () => void): void {
+    this.process.turn(() => {
+      if (!this.isClosed && !this.isReset) action();
+    });
+  }
+
+  private onReply(reply: Frame): void {
+    const { process } = this;
+    const call = this.unanswered[0]?.call;
+    const answered = call ?? this.libraryCallOf(reply);
+    const hit = answered && process.takeInterrupt(answered, 'reply');
+    if (hit !== undefined) process.interrupt(hit, [this]);
+    const deliver = () => {
+      this.unanswered.shift();
+      if (call !== undefined) process.record({ kind: 'appReplied', ...call, ...outcomeOf(reply) });
+      this.events.data(bytesOf(reply.bytes));
+    };
+    if (hit === undefined) deliver();
+    else
+      process.whenRunning(() => {
+        if (!this.isReset) deliver();
+      });
+  }
+
+  /** Returns the call of `ringsim/client` that a reply concludes, if any. */
+  private libraryCallOf({ value }: Frame): Call | undefined {
+    if (!this.carriesLibrary || typeof value !== 'string') return undefined;
+    const message = nodeReplyMessages.decode(bytesOf(value)) as NodeReplyMessage | undefined;
+    if (message === undefined || !('request' in message)) return undefined;
+    const isPrepared = message.kind === 'clientReply' && message.step === 'clientPrepare';
+    return isPrepared ? undefined : this.process.libraryCalls.get(message.request);
+  }
+
+  private onControl(flag: 'syn' | 'fin' | 'rst'): void {
+    const { endpoint, events, isConnected } = this;
+    if (this.isClosed) return;
+    if (flag === 'syn') {
+      this.isConnected = true;
+      const { connection, peer } = endpoint;
+      this.process.record({ kind: 'appConnected', connection, to: peer.machine });
+      events.connected();
+    } else if (flag === 'fin') {
+      this.disconnect('closed');
+      events.ended();
+    } else {
+      this.disconnect(isConnected ? 'reset' : 'refused');
+      events.failed(isConnected ? 'ECONNRESET' : 'ECONNREFUSED');
+    }
+  }
+
+  private disconnect(reason: AppDisconnected['reason']): void {
+    const { process, endpoint } = this;
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const lost = this.unanswered.flatMap(({ call, bytes }) => (call ? { call, bytes } : []));
+    const unanswered = lost.map(({ call }) => call.call);
+    process.record({
+      kind: 'appDisconnected',
+      connection: endpoint.connection,
+      reason,
+      unanswered,
+    });
+    process.onDisconnected(this, lost);
+    process.whenRunning(endpoint.close.bind(endpoint, 'fin'));
+  }
+}
+
+function outcomeOf(reply: Frame): { readonly reply: string; readonly isError: boolean } {
+  return { reply: formatReply(reply), isError: reply.type === '-' };
+}
+
+function keyOf(command: string, args: readonly string[]): string {
+  if (KEYLESS.includes(command)) return '';
+  if (!command.startsWith('EVAL')) return textOf(args[0] ?? '');
+  return args[1] === '0' ? '' : textOf(args[2] ?? '');
+}

@@ -1,0 +1,96 @@
+/** Starts the programs of `apps` on their machines, and restarts them as a supervisor would. */
+
+import type { Address } from '../../node/base/address';
+import type { EventView } from '../../node/base/events';
+import type { Host, Program } from '../../node/host/host';
+import {
+  allNodes,
+  appMachines,
+  clientMachines,
+  type Scenario,
+} from '../../scenario/model/scenario';
+import { APPS_EPOCH_MS, type AppOptions } from '../../scenario/parts/apps';
+import type { Kernel } from '../../simulation/kernel';
+import type { Deployment } from '../production/deployment';
+import { AppProcess, type ProcessContext } from './app-process';
+import { Assertions } from './assertions';
+import { ClusterAddresses } from './cluster-addresses';
+import { Interrupts } from './interrupts';
+
+const READY_POLL_TICKS = 10;
+
+export class Apps {
+  readonly interrupts: Interrupts;
+  private readonly options: ReadonlyMap<Address, AppOptions>;
+  private readonly context: ProcessContext;
+  /** The latest boot on each machine. */
+  private readonly processes = new Map<Address, AppProcess>();
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly deployment: Deployment,
+    private readonly scenario: Scenario,
+  ) {
+    const { nodes } = scenario.cluster;
+    this.options = new Map(appMachines(scenario).map(({ address, app }) => [address, app]));
+    this.interrupts = new Interrupts(kernel);
+    this.context = {
+      kernel,
+      cluster: new ClusterAddresses(kernel, deployment, nodes),
+      interrupts: this.interrupts,
+      assertions: new Assertions(),
+      calls: 0,
+    };
+    for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
+      kernel.machineOf(machine).clock.step(APPS_EPOCH_MS);
+    kernel.subscribe({ kinds: ['clientCrashed', 'appExited'], on: this.onEnded.bind(this) });
+    for (const [address, { at }] of this.options)
+      if (at !== undefined) this.startAt(at, address, undefined);
+    kernel.at(READY_POLL_TICKS, 'application', this.startIfReady);
+  }
+
+  /** Returns the next boot of a machine's program, or undefined if the machine runs no app. */
+  createProgram(host: Host): Program | undefined {
+    const app = this.options.get(host.self);
+    if (app === undefined) return undefined;
+    const process = new AppProcess(host, app, this.context);
+    this.processes.set(host.self, process);
+    return process;
+  }
+
+  /** Sends SIGTERM to a running process. */
+  terminate(machine: Address): void {
+    this.processes.get(machine)!.leave();
+  }
+
+  private readonly startIfReady = (): void => {
+    const { kernel, deployment } = this;
+    const programs = kernel.upNodes().map((node) => deployment.server(node).program!);
+    const needsAtomic = this.scenario.cluster.store!.atomic === true;
+    const isReady =
+      programs.length > 0 &&
+      programs.every(
+        ({ isServing, main }) => isServing && (!needsAtomic || main.node.queries!.isAtomic()),
+      );
+    if (!isReady) kernel.at(kernel.now + READY_POLL_TICKS, 'application', this.startIfReady);
+    else
+      for (const [address, { at }] of this.options)
+        if (at === undefined) this.startAt(kernel.now, address, undefined);
+  };
+
+  private onEnded({ node, time }: EventView): void {
+    const process = this.processes.get(node);
+    if (process === undefined) return;
+    process.kill();
+    this.context.assertions.onEnded(node);
+    if (process.restartAfter !== undefined)
+      this.startAt(time + process.restartAfter, node, process);
+  }
+
+  /** Starts the boot that follows `previous`, unless a fault step has done so by then. */
+  private startAt(tick: number, machine: Address, previous: AppProcess | undefined): void {
+    this.kernel.at(tick, 'application', () => {
+      if (this.processes.get(machine) === previous) this.kernel.start(machine);
+    });
+  }
+}

@@ -1,0 +1,63 @@
+/** The `interrupt` steps that are waiting for a call. */
+
+import type { Address } from '../../node/base/address';
+import type { Interrupt } from '../../scenario/model/fault-plan';
+import type { AppMachine } from '../../scenario/parts/apps';
+import type { Kernel } from '../../simulation/kernel';
+
+/** Identifies a call in events. */
+export interface Call {
+  readonly call: number;
+  readonly command: string;
+  readonly key: string;
+}
+
+export interface ArmedInterrupt {
+  readonly id: string;
+  readonly step: Interrupt;
+  /** Tells the fault injector that the step has had an effect. */
+  readonly onHit: () => void;
+  /** Pauses a machine for the step's duration. */
+  readonly pause: (machine: Address) => void;
+}
+
+export interface Hit extends ArmedInterrupt {
+  readonly call: Call;
+}
+
+interface Waiting extends ArmedInterrupt {
+  readonly lastTick: number;
+  skip: number;
+}
+
+export class Interrupts {
+  private readonly waiting = new Set<Waiting>();
+
+  constructor(private readonly kernel: Kernel) {}
+
+  arm(armed: ArmedInterrupt): void {
+    const { skip = 0, withinTicks = Infinity } = armed.step;
+    this.waiting.add({ ...armed, skip, lastTick: this.kernel.now + withinTicks });
+  }
+
+  /** Counts a call against the waiting steps. Removes and returns the first one that is due. */
+  take({ address, app }: AppMachine, call: Call, before: Interrupt['before']): Hit | undefined {
+    let hit: Hit | undefined;
+    for (const waiting of this.waiting) {
+      const { apps, command = call.command, key = call.key } = waiting.step;
+      if (this.kernel.now > waiting.lastTick) this.waiting.delete(waiting);
+      else if (
+        waiting.step.before === before &&
+        (apps?.includes(address) ?? app.mustFinish !== true) &&
+        command.toUpperCase() === call.command.toUpperCase() &&
+        key === call.key &&
+        waiting.skip-- <= 0 &&
+        hit === undefined
+      ) {
+        this.waiting.delete(waiting);
+        hit = { ...waiting, call };
+      }
+    }
+    return hit;
+  }
+}

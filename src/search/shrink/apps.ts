@@ -1,0 +1,42 @@
+/**
+ * Shrinks the parts of a scenario that concern `apps`. Copies of a program are never removed,
+ * because an audit could then fail for that reason alone.
+ */
+
+import type { EventView } from '../../node/base/events';
+import type { AppInterrupted } from '../../scenario/model/app-events';
+import type { FaultStep } from '../../scenario/model/fault-plan';
+import { runAndCheck, type ShrinkStep, type Trials } from './trials';
+
+/** Removes the audit programs at the end of `apps`, if the failure does not need them. */
+export function* withoutAudits(trials: Trials): ShrinkStep<void> {
+  for (;;) {
+    const { smallest } = trials;
+    const { apps = [] } = smallest;
+    if (apps.length < 2 || apps.at(-1)!.mustFinish !== true) return;
+    if (!(yield* trials.attempt(() => ({ ...smallest, apps: apps.slice(0, -1) })))) return;
+  }
+}
+
+/** Rewrites each `interrupt` step to name the command that it hits, instead of counting calls. */
+export function* namedCalls(trials: Trials): ShrinkStep<void> {
+  for (const [index, step] of trials.smallest.faults.entries()) {
+    if (!('interrupt' in step && 'at' in step)) continue;
+    const whole = trials.smallest;
+    const { skip: _skip, withinTicks: _within, apps: _apps, key: _key, ...plain } = step;
+    const candidates: FaultStep[] = [];
+    const on = ({ node, time, data }: EventView) => {
+      const { step: id, command, key } = data as AppInterrupted;
+      if (id !== step.id) return;
+      // A step is armed after the calls of its own tick.
+      for (const at of [0, step.at, Math.max(0, time - 1)])
+        for (const narrower of [{}, { apps: [node] }, { apps: [node], ...(key !== '' && { key }) }])
+          candidates.push({ ...plain, at, command, ...narrower });
+    };
+    runAndCheck(whole, trials.seed, [{ kinds: ['appInterrupted'], on }]);
+    for (const candidate of candidates) {
+      const faults = whole.faults.with(index, candidate);
+      if (yield* trials.attempt(() => ({ ...whole, faults }))) break;
+    }
+  }
+}
