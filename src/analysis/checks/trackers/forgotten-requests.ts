@@ -63,7 +63,8 @@ class ForgottenRequests implements EventSink {
     const { kind, node, time } = event;
     const asked = event.data as StoreAskedEvent;
     const name = requestKey(asked);
-    if (kind === 'asked' && asked.operation !== 'read' && isGrpcClient(this.clients, asked.client))
+    const isWrite = asked.operation !== 'read' && asked.command?.name !== 'WATCH';
+    if (kind === 'asked' && isWrite && isGrpcClient(this.clients, asked.client))
       this.remembered.set(name, {
         asked,
         node,
