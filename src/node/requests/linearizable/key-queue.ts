@@ -55,6 +55,11 @@ interface Queued {
 const BATCH_MAX = 1_024;
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
+/**
+ * A node that is behind with programs rejects them this many sweeps before their deadline. It may
+ * be blocked at the deadline, and the sender would then have to report an unknown outcome.
+ */
+const SHED_SWEEPS = 5;
 const BACKOFF_DOUBLINGS_MAX = 4;
 /** How often per round time a coordinator checks whether another one's round has got through. */
 const POLLS_PER_ROUND = 16;
@@ -95,24 +100,27 @@ export class KeyQueue {
 
   sweep(): void {
     const { step, now } = this;
+    const { programs, sweepTicks } = this.context;
+    if (programs.waitTicks > -sweepTicks) {
+      const soon = now + SHED_SWEEPS * sweepTicks;
+      this.giveUp(
+        ({ command, endsAt }) => isProgram(command.change) && endsAt <= soon,
+        'overloaded',
+      );
+    }
     this.giveUp(({ endsAt }) => endsAt <= now);
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
-      const { roundTime, sweepTicks } = this.context;
+      const { roundTime } = this.context;
       const isSlow = ++step.sweeps > FAST_PATH_SWEEPS + roundTime.boundedTicks / sweepTicks;
       if (isSlow && this.waiting.length > 0) this.fallBack(step.batch);
     } else this.advance();
   }
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
-  private giveUp(matches: (queued: Queued) => boolean): void {
-    const { programs, sweepTicks } = this.context;
+  private giveUp(matches: (queued: Queued) => boolean, reason: Reason = 'no quorum'): void {
     const others = (commands: readonly Queued[]) => {
-      for (const queued of commands) {
-        if (!matches(queued)) continue;
-        const isCrowdedOut = isProgram(queued.command.change) && programs.waitTicks > -sweepTicks;
-        this.fail(queued, isCrowdedOut ? 'overloaded' : 'no quorum');
-      }
+      for (const queued of commands) if (matches(queued)) this.fail(queued, reason);
       return commands.filter((queued) => !matches(queued));
     };
     this.waiting = others(this.waiting);

@@ -18,6 +18,7 @@ import {
   type Result,
   success,
 } from '../../../../src/node/requests/command';
+import { KeyCoordinator } from '../../../../src/node/requests/linearizable/key-coordinator';
 import { KeyState } from '../../../../src/node/requests/linearizable/key-state';
 import { Round } from '../../../../src/node/requests/linearizable/round';
 import { isUnchanged, watchOf } from '../../../../src/node/requests/linearizable/watch';
@@ -136,7 +137,7 @@ describe('a runaway script', () => {
     ['many keys', (i: number) => `k${i}`],
   ])('in a flood on %s is paced, runs on one node, and lets other commands pass', (_, keyOf) => {
     const cluster = new Cluster();
-    const [, sender] = cluster.replicas;
+    const [, sender, other] = cluster.replicas;
     const flood = Array.from({ length: 120 }, (_, i) =>
       script(`${RUNAWAY} -- ${i}`, false, keyOf(i)),
     );
@@ -148,10 +149,17 @@ describe('a runaway script', () => {
       cluster.submit(sender, commandOf('increment', 'k', '1'), done);
     });
     expect(cluster.application.now - startedAt).toBeLessThan(300);
+    // This node gets no other responses from which it could tell that the coordinator is alive.
+    cluster.await((done) => {
+      cluster.submit(other, script(RUNAWAY), () => undefined);
+      done(0);
+    });
+    const commands = jest.spyOn(KeyCoordinator.prototype, 'onCommand').mock.calls;
     // Each takes 100 ms, and a node spends half of its time on them.
     expect(cluster.wait(1).evaluations.length).toBeLessThanOrEqual(3 * 8);
     const programs = cluster.wait(6).evaluations.map(([{ program }]) => program);
     expect(new Set(programs).size).toBe(programs.length);
+    expect(commands.filter(([, { isRetry }]) => isRetry)).toEqual([]);
     expect(results).toHaveLength(flood.length);
     expect(new Set(results.map(({ outcome, reason }) => `${outcome} ${reason}`))).toEqual(
       new Set(['ok ', 'fail overloaded']),
