@@ -29,7 +29,7 @@ const RESET = '{ at: 400ms, interrupt: { with: reset, before: reply, skip: 3, wi
 test('a saved run replays from any directory, and notices that its program changed', async () => {
   const { here } = temp;
   writeProject(COUNTER, `[${RESET}]`);
-  const run = await runCli(here, 'run', SCENARIO, '--save', 'saved', '--no-logs');
+  const run = await runCli(here, 'run', SCENARIO, '--save', 'saved');
   expect(run.code).toBe(1);
   expect(run.stdout.replace(/\s+/g, ' ')).toContain('(project/app.mjs:7)');
   expect(here.read('saved', 'run.json')).toMatch(/"run": ?"..\/project\/app.mjs"/);
