@@ -88,8 +88,14 @@ class Interpreter {
 /** All runs of a thread share one interpreter, which keeps nothing from one script to the next. */
 const shared: { interpreter?: Interpreter } = {};
 
+/** Loads the engine now, unless it is loaded. Otherwise the first script does so. */
+export function loadLuaEngine(): void {
+  shared.interpreter ??= new Interpreter();
+}
+
 function isolate<T>(use: (interpreter: Interpreter) => T): T | LimitError {
-  const interpreter = (shared.interpreter ??= new Interpreter());
+  loadLuaEngine();
+  const interpreter = shared.interpreter!;
   return interpreter.vm.isolate(() => use(interpreter));
 }
 

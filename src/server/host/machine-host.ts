@@ -9,7 +9,7 @@ import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
 import type { Contact } from '../../node/base/contact';
 import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/host';
 import type { Message, RecordedEvent } from '../../node/base/message';
-import { luaEngine } from '../../lua/engine';
+import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
 import { evaluateProgram } from '../../node/redis/commands/program';
 import { FileDisk } from './file-disk';
@@ -135,9 +135,15 @@ export class MachineHost implements ClusterHost {
   }
 
   runProgram(input: ProgramInput): TimedProgramOutput {
-    const startedAt = performance.now();
-    const lua = this.options.scripting === false ? undefined : () => luaEngine;
-    const output = evaluateProgram(input, lua);
+    let startedAt = performance.now();
+    const lua = () => {
+      // Loading the engine is not the program's time, which would delay the programs after it.
+      const loadingAt = performance.now();
+      loadLuaEngine();
+      startedAt += performance.now() - loadingAt;
+      return luaEngine;
+    };
+    const output = evaluateProgram(input, this.options.scripting === false ? undefined : lua);
     return { ...output, micros: Math.round(1000 * (performance.now() - startedAt)) };
   }
 
