@@ -6,8 +6,6 @@ export interface SourceSite {
   readonly file: string;
   /** Starts at 1. */
   readonly line: number;
-  /** The source line, without indentation. */
-  readonly text: string;
 }
 
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */

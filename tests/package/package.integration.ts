@@ -37,6 +37,9 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'CONTRIBUTING.md',
     'LICENSE',
     'README.md',
+    'dist/apps/check.mjs',
+    'dist/apps/client.mjs',
+    'dist/apps/runtime.js',
     'dist/check.js',
     'dist/client.js',
     'dist/course.js',
@@ -166,6 +169,16 @@ test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () =
   expect(project.runVitest('lua.test.mjs').stdout).toMatch(/^ +Tests +1 passed/m);
   project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
 }, 180_000);
+
+test('an example application gives the same run as in the checkout, also on worker threads', () => {
+  project.link('ioredis');
+  const run = (program: string, root: string) =>
+    project.mustRun(program, 'run', join(root, 'examples/apps/unlock/fix.yaml'), '--seed', '1', '--no-logs');
+  const { fingerprint } = run(PROGRAM, 'node_modules/ringsim');
+  expect(fingerprint).toBe(run(join(ROOT, 'Application'), ROOT).fingerprint);
+  const file = 'node_modules/ringsim/examples/apps/unlock/fix.yaml';
+  project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
+}, 120_000);
 
 test("the client library's example runs with import and require, without the simulator", async () => {
   const nodes = new RealNodes();

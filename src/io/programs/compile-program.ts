@@ -18,14 +18,11 @@ import {
   simulatedModulePath,
 } from './runtime-bundles';
 
-/** Longer source lines, such as minified ones, are truncated. */
-const LINE_MAX = 200;
 /** Matches the directory of the installed package that a path is in. */
 const PACKAGE = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 
 interface SourceMap {
   readonly sources: string[];
-  readonly sourcesContent: (string | null)[];
 }
 
 interface Compilation {
@@ -139,6 +136,7 @@ function bundleOptions(entry: string, base: string): BuildOptions {
     ignoreAnnotations: true,
     keepNames: true,
     sourcemap: 'external',
+    sourcesContent: false,
     logLevel: 'silent',
   };
 }
@@ -155,22 +153,20 @@ function locator(
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
     require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
   const trace = new TraceMap(map as never);
-  const files = inputs.map((input, index) => {
+  const files = inputs.map((input) => {
     // The entry file may itself be in a package, as ringsim's examples are.
     const isLibrary = ![undefined, PACKAGE.exec(entry)?.[0]].includes(PACKAGE.exec(input)?.[0]);
     // A library's own source map can name files that do not exist.
     const isUsers = !isLibrary && !isOwn(input) && existsSync(input);
-    const lines = isUsers ? (map.sourcesContent[index] ?? '').split(/\r\n?|\n/) : undefined;
-    return { file: displayPath(base, input), isEntry: input === entry, lines, ids: [] as number[] };
+    return { file: displayPath(base, input), isEntry: input === entry, isUsers, ids: [] as number[] };
   });
   return (line: number, column: number): Origin | undefined => {
     const segment = traceSegment(trace, line - 1, column);
     if (segment === null || segment.length === 1) return undefined;
     const [, source, row] = segment;
-    const { file, isEntry, lines, ids } = files[source]!;
-    const add = () =>
-      sites.push({ file, line: row + 1, text: (lines![row] ?? '').trim().slice(0, LINE_MAX) });
-    return { file, isEntry, site: lines && (() => (ids[row] ??= add() - 1)) };
+    const { file, isEntry, isUsers, ids } = files[source]!;
+    const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
+    return { file, isEntry, site: isUsers ? site : undefined };
   };
 }
 

@@ -50,7 +50,7 @@ describe.each(['ioredis', 'ioredis5'])('%s', (name) => {
     expect(end).toMatchObject({
       kind: 'uncaught',
       message: 'ReplyError: WRONGTYPE not a hash',
-      site: { file: 'main.mjs', line: 3, text: "redis.hgetall('a');" },
+      site: { file: 'main.mjs', line: 3 },
     });
   });
 });
