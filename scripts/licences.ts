@@ -15,7 +15,8 @@ const inputs = readdirSync(METAFILES).flatMap((file) => {
   const meta = JSON.parse(readFileSync(join(METAFILES, file), 'utf8')) as {
     readonly inputs: object;
   };
-  return Object.keys(meta.inputs);
+  // esbuild also lists the files that a package's `browser` field leaves out.
+  return Object.keys(meta.inputs).filter((path) => !path.startsWith('(disabled):'));
 });
 const folders = new Set(inputs.flatMap((path) => LIBRARY.exec(path) ?? []));
 

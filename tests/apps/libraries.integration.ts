@@ -23,6 +23,8 @@ test.each(
   const run = runApps([app(program, { copies: 3, mustFinish: true })]);
   expect(verdictOf(run)).toMatch(/^pass:/);
   expect(outputOf(run).sort()).toEqual(['1', '2', '3', '4', '5', '6']);
-  const sources = run.events.where({ kind: 'appCalled' }).map(({ source }) => source.replace(/.*\//, ''));
+  const sources = run.events
+    .where({ kind: 'appCalled' })
+    .map(({ source }) => source.replace(/.*\//, ''));
   expect(new Set(sources)).toEqual(new Set(['app.mjs:6']));
 });

@@ -173,7 +173,14 @@ test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () =
 test('an example application gives the same run as in the checkout, also on worker threads', () => {
   project.link('ioredis');
   const run = (program: string, root: string) =>
-    project.mustRun(program, 'run', join(root, 'examples/apps/unlock/fix.yaml'), '--seed', '1', '--no-logs');
+    project.mustRun(
+      program,
+      'run',
+      join(root, 'examples/apps/unlock/fix.yaml'),
+      '--seed',
+      '1',
+      '--no-logs',
+    );
   const { fingerprint } = run(PROGRAM, 'node_modules/ringsim');
   expect(fingerprint).toBe(run(join(ROOT, 'Application'), ROOT).fingerprint);
   const file = 'node_modules/ringsim/examples/apps/unlock/fix.yaml';

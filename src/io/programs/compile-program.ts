@@ -158,7 +158,12 @@ function locator(
     const isLibrary = ![undefined, PACKAGE.exec(entry)?.[0]].includes(PACKAGE.exec(input)?.[0]);
     // A library's own source map can name files that do not exist.
     const isUsers = !isLibrary && !isOwn(input) && existsSync(input);
-    return { file: displayPath(base, input), isEntry: input === entry, isUsers, ids: [] as number[] };
+    return {
+      file: displayPath(base, input),
+      isEntry: input === entry,
+      isUsers,
+      ids: [] as number[],
+    };
   });
   return (line: number, column: number): Origin | undefined => {
     const segment = traceSegment(trace, line - 1, column);
