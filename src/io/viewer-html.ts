@@ -9,6 +9,7 @@ import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import { workloadClientsOf } from '../scenario/model/scenario';
+import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
 import { compileModule } from './compile-module';
@@ -31,7 +32,12 @@ export function readViewerAsset(name: string): string {
  * @throws InputError if the viewer has not been built, or a plug-in cannot be compiled for it
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
-  return renderPage('page', { run: runs.map(withModules) }, '', runs.some(mayRunScripts));
+  return renderPage(
+    'page',
+    { run: runs.map(withModules).map(withPrograms) },
+    '',
+    runs.some(mayRunScripts),
+  );
 }
 
 /**
@@ -53,6 +59,10 @@ function withModules(run: ViewerRun): ViewerRun {
     ({ kind, path }) => [kind, compileModule(path!, 'browser')] as const,
   );
   return compiled.length === 0 ? run : { ...run, modules: Object.fromEntries(compiled) };
+}
+
+function withPrograms(run: ViewerRun): ViewerRun {
+  return run.scenario.apps === undefined ? run : { ...run, programs: programsOf(run.scenario) };
 }
 
 /**

@@ -39,6 +39,7 @@ import type {
   WorkerRequest,
 } from './worker/protocol';
 import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import { attachPrograms } from '../scenario/builder/programs';
 import { evaluateModule } from './compiled-module';
 
 /** Maximum number of events stored, at about 300 bytes each. */
@@ -94,11 +95,14 @@ page.onmessage = ({ data }) => {
 };
 
 /** Returns the scenario with fresh instances of its plug-ins, so that no state leaks between runs. */
-function instantiate({ scenario, modules = {} }: ViewerRun): Scenario {
+function instantiate({ scenario, modules = {}, programs = [] }: ViewerRun): Scenario {
   const exports = Object.entries(modules).map(
     ([kind, code]) => [kind, evaluateModule(code!)()] as const,
   );
-  return attachPlugins(scenario, createPlugins(Object.fromEntries(exports)));
+  return attachPlugins(
+    attachPrograms(scenario, programs),
+    createPlugins(Object.fromEntries(exports)),
+  );
 }
 
 function runOnce(given: ViewerRun): void {

@@ -2,6 +2,7 @@
 
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { Section } from '../../analysis/explain/types';
+import type { CompiledProgram } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
@@ -17,6 +18,8 @@ export interface ViewerRun {
   readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
   /** The compiled modules of the scenario's plug-ins. */
   readonly modules?: ByPlugin<string>;
+  /** The compiled programs of the scenario's `apps`. */
+  readonly programs?: readonly CompiledProgram[];
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
   /**

@@ -17,7 +17,7 @@ interface AppFaultKind {
 }
 
 /** Maximum number of faults of one kind in a run. */
-const FAULTS_MAX = 7;
+const FAULTS_MAX = 15;
 /** The calls that a fault may let pass, counted from the program's start or from a random time. */
 const SKIPPED_MAX = { fromStart: 62, later: 3 };
 const CLOCK_STEP_TICKS = { min: 16, max: 65_535 };
@@ -85,9 +85,9 @@ export function generateAppFaults(
   });
   const kinds = new Map(possible.map(({ title }) => [title, [] as string[]]));
   const steps: FaultStep[] = [];
-  // One fault can mask the bug that another exposes, so most runs have only one or two kinds.
+  // One fault can mask the bug that another exposes, so most runs have only some kinds.
   const choice = random.stream('search: app faults');
-  const count = logUniform(choice, 1, Math.max(1, possible.length));
+  const count = choice.integer(1, Math.max(1, possible.length));
   for (const { title, kind, victims } of someOf(choice, possible, count)) {
     const draw = random.stream(`search: ${title}`);
     for (let n = logUniform(draw, 1, FAULTS_MAX), i = 1; i <= n; i++) {

@@ -194,6 +194,9 @@ function faultsFor(
       lastTick: lastFaultTickOf(scenario),
     },
   );
+  const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
+  // A scenario with `apps` keeps its slow failure detector, so few faults of that scale would fit.
+  const maxTicks = apps ? Math.ceil((targets.lastTick - targets.firstTick) / 2) : Infinity;
   return generateFaults(random, {
     prefix: prefixFor(scenario.faults),
     shape,
@@ -203,8 +206,8 @@ function faultsFor(
     required: expect.some(({ check }) => check === 'failedRemoved')
       ? ['permanent crash', 'spaced crashes']
       : [],
-    scaleTicks: Math.min(detectionTicks, TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity)),
-    detectionTicks,
+    scaleTicks: Math.min(detectionTicks, timeoutsTicks, maxTicks),
+    detectionTicks: Math.min(detectionTicks, maxTicks),
   });
 }
 

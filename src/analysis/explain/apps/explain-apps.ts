@@ -67,7 +67,7 @@ function describeFaults(steps: readonly StoryStep[], id: number, plan: TimedPlan
 function formatSteps({ steps, programs }: AppStory, plan: TimedPlan): string[] {
   const widthOf = (cell: (step: StoryStep) => string) =>
     Math.max(...steps.map((step) => cell(step).length));
-  const timeWidth = widthOf(({ time }) => timeOf(time, plan));
+  const timeWidth = widthOf(({ time }) => alignedTime(time, plan));
   const hostWidth = widthOf(({ host }) => host);
   const sourceWidth = Math.min(
     SOURCE_WIDTH_MAX,
@@ -76,12 +76,12 @@ function formatSteps({ steps, programs }: AppStory, plan: TimedPlan): string[] {
   const rows = steps.flatMap(({ time, host, source, role, text, result, omitted = 0 }) => {
     const mark = { fault: '!', failure: 'X', call: ' ', note: ' ', recovery: ' ' }[role];
     const place = escapeControlCharacters(source).slice(-sourceWidth).padEnd(sourceWidth);
-    const head = `${mark} ${timeOf(time, plan).padStart(timeWidth)}  ${host.padEnd(hostWidth)}  ${place}  `;
+    const head = `${mark} ${alignedTime(time, plan).padStart(timeWidth)}  ${host.padEnd(hostWidth)}  ${place}  `;
     const what = escapeControlCharacters(result === undefined ? text : `${text} -> ${result}`);
     const indent = ' '.repeat(head.length + 2);
     const [first, ...rest] = wordsOf(what);
     return [
-      ...(omitted === 0 ? [] : [`  ... ${omitted} step${omitted === 1 ? '' : 's'} omitted`]),
+      ...(omitted === 0 ? [] : [`  ... ${omitted} steps omitted`]),
       ...wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true }),
     ];
   });
@@ -93,6 +93,11 @@ function formatSteps({ steps, programs }: AppStory, plan: TimedPlan): string[] {
     ...rows,
     ...wrapLine(escapeControlCharacters(legend)),
   ];
+}
+
+/** Formats a time with all its milliseconds, so that the decimal points of a column line up. */
+function alignedTime(tick: number, plan: TimedPlan): string {
+  return timeOf(tick, plan).replace(/^[\d.]+(?= s$)/, (seconds) => Number(seconds).toFixed(3));
 }
 
 function pictureOf(story: AppStory, plan: TimedPlan): Picture {

@@ -9,8 +9,8 @@ import { describeAppEvent, formatCall, isAppEvent, shorten } from './describe-ap
 import { type RecordedStep, RECOVERIES } from './story-recorder';
 
 const STEPS_MAX = 20;
-/** The number of latest faults whose surroundings are shown, in the apps and in the cluster. */
-const FAULTS_MAX = 4;
+/** The number of first faults, and of last faults, whose surroundings are shown. */
+const FAULTS_MAX = 3;
 /** Steps that are farther than this from the failure and from every fault are omitted. */
 const DISTANCE_MAX = 3;
 
@@ -58,28 +58,39 @@ export function isFailure(event: SimulationEvent): boolean {
 }
 
 /**
- * Keeps the steps nearest to the cited events, to the latest faults and to their ends.
+ * Keeps the steps nearest to the cited events, to the faults and to their ends. If there are many
+ * faults, those that hit the programs take precedence over those of the cluster.
  * @param cited IDs of the subject and of the event that it conflicts with
  */
 export function selectSteps(steps: readonly StoryStep[], cited: readonly number[]): StoryStep[] {
   const indexes = steps.map((_, i) => i);
-  const latest = (role: StoryStep['role'], isInApp: boolean) =>
-    indexes
-      .filter((i) => steps[i]!.role === role && steps[i]!.host.startsWith('c') === isInApp)
-      .slice(-FAULTS_MAX);
-  const inApps = [...latest('fault', true), ...latest('recovery', true)];
-  const inCluster = [...latest('fault', false), ...latest('recovery', false)];
+  const all = indexes.filter((i) => steps[i]!.role === 'fault');
+  const inApps = all.filter((i) => steps[i]!.host.startsWith('c'));
+  const faults = (all.length > 2 * FAULTS_MAX && inApps.length > 0 ? inApps : all).filter(
+    (_, n, { length }) => n < FAULTS_MAX || n >= length - FAULTS_MAX,
+  );
+  const recoveries = faults.flatMap((fault) => {
+    const { host } = steps[fault]!;
+    const end = steps.findIndex(
+      (step, i) => i > fault && step.role === 'recovery' && step.host === host,
+    );
+    return end < 0 ? [] : end;
+  });
   const ends = cited.map((id) => steps.findLastIndex((step) => step.id <= id));
   const nearest = (i: number, anchors: readonly number[]) =>
     Math.min(...anchors.map((anchor) => Math.abs(i - anchor)));
-  // The steps before the failure matter most, and the surroundings of the cluster's faults least.
+  // The steps before the failure matter most.
   const distanceOf = (i: number) =>
-    Math.min(nearest(i, ends) / 2, nearest(i, inApps), 0.5 + 2 * nearest(i, inCluster));
-  return indexes
+    Math.min(nearest(i, ends) / 2, nearest(i, [...faults, ...recoveries]));
+  const nearby = indexes
     .map((i) => ({ i, distance: distanceOf(i) }))
     .filter(({ distance }) => distance <= DISTANCE_MAX)
     .sort((a, b) => a.distance - b.distance || b.i - a.i)
     .slice(0, STEPS_MAX)
-    .sort((a, b) => a.i - b.i)
-    .map(({ i }, n, kept) => ({ ...steps[i]!, omitted: i - (kept[n - 1]?.i ?? -1) - 1 }));
+    .map(({ i }) => i);
+  // A single step takes no more space than the note that it was omitted.
+  const isKept = (i: number) => i < 0 || nearby.includes(i);
+  return indexes
+    .filter((i) => isKept(i) || (isKept(i - 1) && isKept(i + 1)))
+    .map((i, n, kept) => ({ ...steps[i]!, omitted: i - (kept[n - 1] ?? -1) - 1 }));
 }
