@@ -9,7 +9,6 @@ FROM node:24-slim
 WORKDIR /ringsim
 COPY package.json Application ./
 COPY proto proto
-COPY vendor vendor
 COPY --from=build /ringsim/node_modules node_modules
 COPY --from=build /ringsim/dist dist
 RUN install --directory --owner=node /data

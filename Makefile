@@ -8,6 +8,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 .PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
+LUA := dist/lua/redis_lua.wasm
 build: $(BUNDLES) dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
@@ -69,7 +70,22 @@ dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/app-runtime.ts
 	$(BUNDLE) scripts/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
 	node dist/app-runtime.js
 
-dist/licences.txt: $(BUNDLES) scripts/licences.ts
+# The Lua engine is not a dependency, because it declares Node.js 22 and npm would warn on Node.js 20.
+# src/lua/c-api.ts depends on this exact build.
+LUA_TARBALL := node_modules/.cache/lua-redis-wasm-1.5.0.tgz
+LUA_SHA256 := 3ecfd21b91275e13a115e9395ae5418b7ccef45dc583b8e60f167f291b8c7024
+$(LUA): $(DEPENDENCIES) Makefile
+	mkdir -p $(@D) $(dir $(LUA_TARBALL))
+	test -f $(LUA_TARBALL) || npm pack lua-redis-wasm@1.5.0 --prefer-offline --dry-run=false \
+	  --loglevel=error --pack-destination=$(dir $(LUA_TARBALL))
+	node -e "process.exit(+(require('crypto').createHash('sha256').update(fs.readFileSync(0)).digest('hex') !== '$(LUA_SHA256)'))" \
+	  < $(LUA_TARBALL) || { rm $(LUA_TARBALL); echo 'The download of the Lua engine has a wrong checksum; run make again.' >&2; false; }
+	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
+	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
+
+dist/ringsim.js dist/index.js search-planted: | $(LUA)
+
+dist/licences.txt: $(BUNDLES) $(LUA) scripts/licences.ts
 	$(BUNDLE) scripts/licences.ts --outfile=dist/licences.js
 	node dist/licences.js
 

@@ -29,10 +29,14 @@ for (const folder of [...folders].sort()) {
     folder.replace(/^.*node_modules\//, ''),
   ]);
 }
-// The vendored Lua engine is not an input of any bundle.
-const LUA = 'vendor/lua-redis-wasm';
-const notices = readFileSync(join(LUA, 'NOTICES'), 'utf8').trim();
-libraries.set(`${licenceIn(LUA)}\n\n${notices}`, ['lua-redis-wasm']);
+// The Lua engine is not an input of any bundle. Its notices omit the interpreter and the C library.
+const luaLicences = [
+  licenceIn('dist/lua'),
+  'Includes Lua 5.1 (Copyright (C) 1994-2012 Lua.org, PUC-Rio), Emscripten (Copyright (c) Emscripten\n' +
+    'authors) and musl (Copyright (c) Rich Felker, et al.), each under the MIT license above.',
+  readFileSync('dist/lua/THIRD_PARTY_NOTICES.md', 'utf8').trim(),
+];
+libraries.set(luaLicences.join('\n\n'), ['lua-redis-wasm']);
 const texts = Array.from(libraries, ([licence, names]) => `${names.join(', ')}\n\n${licence}\n`);
 writeFileSync('dist/licences.txt', texts.join(`\n${'-'.repeat(72)}\n\n`));
 

@@ -3,10 +3,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const FILE = 'vendor/lua-redis-wasm/redis_lua.wasm';
+const FILE = 'lua/redis_lua.wasm';
 
 export function readLuaBinary(): Uint8Array {
-  const fromBundle = join(__dirname, '..', FILE);
-  const fromSource = join(__dirname, '../..', FILE);
-  return readFileSync(existsSync(fromSource) && !existsSync(fromBundle) ? fromSource : fromBundle);
+  const fromBundle = join(__dirname, FILE);
+  const fromSource = join(__dirname, '../../dist', FILE);
+  const path = [fromBundle, fromSource].find((each) => existsSync(each));
+  if (path === undefined) throw new Error(`the Lua engine is missing: run make dist/${FILE}`);
+  return readFileSync(path);
 }

@@ -1,6 +1,7 @@
 /**
- * The parts of Lua 5.1's C API that the binding uses. The vendored module exports none of them, so
- * they are located by number, and every number here belongs to that exact build.
+ * The parts of Lua 5.1's C API that the binding uses. The module exports none of them, so they are
+ * located by number, and every number here belongs to lua-redis-wasm 1.5.0. For another build, find
+ * them with `wasm2wat`: the functions appear in the order of Lua's source files.
  */
 
 /** The address of a `lua_State`. Each coroutine has its own. */

@@ -46,6 +46,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/index.js',
     'dist/jest.js',
     'dist/licences.txt',
+    'dist/lua/redis_lua.wasm',
     'dist/page/colours.css',
     'dist/page/page.css',
     'dist/page/page.html',
@@ -89,7 +90,6 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'templates/store/store.test.ts',
     'templates/store/store.ts',
     'testcases/histories/stale-read.edn',
-    'vendor/lua-redis-wasm/redis_lua.wasm',
   ]);
   expect(project.packed).toContain('types/index.d.ts');
   expect(project.packed).toContain('types/jest/index.d.ts');
