@@ -27,7 +27,8 @@ export class AppsPass implements EventSink {
   readonly kinds = ['appStarted', 'appExited', 'appCalled', 'appReplied', 'appAsserted'];
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
-  private failures = 0;
+  /** The kinds of failure so far. Only the first failure of each kind is reported. */
+  private readonly failures = new Set<string>();
   private calls = 0;
   private assertions = 0;
   private readonly unfinished = new Map<Address, Unfinished>();
@@ -56,7 +57,7 @@ export class AppsPass implements EventSink {
       if (isFailure || code === 0) this.unfinished.delete(node);
       if (!isFailure) return;
       const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
-      this.fail(id, `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}`);
+      this.fail(id, what, `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}`);
     }
   }
 
@@ -69,7 +70,7 @@ export class AppsPass implements EventSink {
   private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
     const waiting = now < durationTicks ? [] : [...this.unfinished];
-    const count = this.failures + waiting.length;
+    const count = this.failures.size + waiting.length;
     if (count > 0) {
       const problems = [...this.problems, ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
@@ -93,12 +94,13 @@ export class AppsPass implements EventSink {
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;
-      this.fail(id, `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`);
+      this.fail(id, `${assertion} ${name}`, `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`);
     }
   }
 
-  private fail(event: number, problem: string): void {
-    if (this.failures++ >= EVIDENCE_MAX) return;
+  private fail(event: number, kind: string, problem: string): void {
+    if (this.failures.has(kind)) return;
+    if (this.failures.add(kind).size > EVIDENCE_MAX) return;
     this.problems.push(problem);
     this.evidence.push(event);
   }

@@ -6,6 +6,7 @@ import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
 import { pluginsOf } from '../../scenario/builder/plugins';
+import { canonicalJson } from '../../history/canonical-json';
 import { minimize } from '../../common/delta-debugging';
 
 type Path = readonly string[];
@@ -58,7 +59,7 @@ function mayBeDefault(path: Path): boolean {
 
 function minimalInput(scenario: Scenario): object {
   const input = toFileObject(scenario);
-  const wanted = JSON.stringify(read(input, scenario));
+  const wanted = canonicalJson(read(input, scenario));
   const paths = pathsIn(input).filter(mayBeDefault);
   const search = minimize(paths);
   let asked = search.next();
@@ -69,7 +70,7 @@ function minimalInput(scenario: Scenario): object {
 
   function isEquivalent(shorter: object): boolean {
     try {
-      return JSON.stringify(read(shorter, scenario)) === wanted;
+      return canonicalJson(read(shorter, scenario)) === wanted;
     } catch (error) {
       if (error instanceof InputErrors) return false;
       throw error;
