@@ -51,7 +51,9 @@ test('shrink keeps one fault, names its command, and writes paths that resolve',
   expect((await runCli(here, 'shrink', SCENARIO, '--out', 'out')).code).toBe(0);
   const text = here.read('out', 'shrunk.yaml');
   expect(text).toContain('run: ../project/app.mjs');
-  expect(text).toContain('faults: [ { at: 0s, interrupt: { with: reset, before: reply, command: INCR } } ]');
+  expect(text).toContain(
+    'faults: [ { at: 0s, interrupt: { with: reset, before: reply, command: INCR } } ]',
+  );
   expect((await runCli(here, 'run', 'out/shrunk.yaml', '--no-logs')).code).toBe(0);
 });
 

@@ -74,7 +74,10 @@ test.each([
   ['throw new TypeError("no")', /^fail: c1 threw "TypeError: no" at 1 s \(app.mjs:3\)$/],
   ['Promise.reject(new Error("no"))', /^fail: c1 threw "Error: no"/],
   ['process.exit(3)', /^fail: c1 exited with code 3/],
-  ['always(1 > 2, "order"); always(false, "order")', /^fail: c1 violated always\(order\) at 1 s \(app.mjs:3\)$/],
+  [
+    'always(1 > 2, "order"); always(false, "order")',
+    /^fail: c1 violated always\(order\) at 1 s \(app.mjs:3\)$/,
+  ],
   ['sometimes(false, "rare")', /^pass: .*never held: sometimes rare$/],
   ['increasing("n", 1); increasing("n", 2n)', /^pass/],
 ])('%s', (source, verdict) => {

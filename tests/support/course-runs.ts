@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Application } from '../../src/experiment/application';
 import type { RunRecord } from '../../src/history/run';
 import { Grader, type Grade } from '../../src/course/grade/grade';
+import { appEvents } from '../../src/scenario/model/app-events';
 import { clusterNodeEvents } from '../../src/node/cluster/catalogs';
 import { CourseOutput } from '../../src/course/course-output';
 import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
@@ -42,6 +43,7 @@ export function quiet(nodes: number, durationTicks: number): GradedScenario {
 export const ALL_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
   ...clusterNodeEvents.kinds().map((k) => k.name),
+  ...appEvents.kinds().map((k) => k.name),
 ].filter((kind) => kind !== 'diskFull');
 
 export interface Recorded {

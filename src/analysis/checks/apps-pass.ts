@@ -94,7 +94,11 @@ export class AppsPass implements EventSink {
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;
-      this.fail(id, `${assertion} ${name}`, `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`);
+      this.fail(
+        id,
+        `${assertion} ${name}`,
+        `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`,
+      );
     }
   }
 

@@ -196,6 +196,7 @@ function withImpliedChecks(
   if (store?.invariants !== undefined && !(workload && 'course' in workload))
     implied.push({ check: 'invariants' });
   if (hasApps) implied.push({ check: 'appsPass' });
+  if (implied.length === 0) return expect;
   const listed = [...expect, ...expectFailure].map(({ check }) => check);
   return [...expect, ...implied.filter(({ check }) => !listed.includes(check))];
 }
