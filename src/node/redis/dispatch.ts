@@ -13,7 +13,7 @@ import {
 import { COMMANDS } from './commands/command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
-import { DISCARDED, queueInTransaction } from './commands/transactions';
+import { execReply, queueInTransaction } from './commands/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =
@@ -49,7 +49,7 @@ function reject({ name, args, session, respond }: CommandCall, reply: string): v
   if (session.transaction !== undefined) session.transaction.hasFailed = true;
   else if (name === 'watch' && args.length > 1) session.watch = 'failed';
   if (name === 'exec') session.endTransaction();
-  respond(name === 'exec' ? reply.replace(/^-ERR/, `-${DISCARDED}:`) : reply);
+  respond(name === 'exec' ? execReply(reply) : reply);
 }
 
 function findCommand(call: CommandCall, rejection: string | undefined): RespCommand {

@@ -1,9 +1,12 @@
 /** Scripts and transactions where ringsim differs from Redis, or where order and failures matter. */
 
 import { sha1Hex } from '../../../src/node/base/sha1';
+import { NO_VERSION } from '../../../src/node/data/record';
 import { evaluateProgram } from '../../../src/node/redis/commands/program';
-import { encodeScript } from '../../../src/node/redis/commands/program-encoding';
+import { encodeList, encodeScript } from '../../../src/node/redis/commands/program-encoding';
 import { ScriptCache } from '../../../src/node/redis/commands/script-cache';
+import { bulk } from '../../../src/node/redis/protocol/reply';
+import { APPLIED, failure, type Result, success } from '../../../src/node/requests/command';
 import type { RespOptions } from '../../../src/server/resp/resp-server';
 import { exchange, request, withServer } from '../../support/resp-servers';
 import { FailingStore } from '../../support/stub-stores';
@@ -15,12 +18,26 @@ const SET_OTHER = "redis.call('set', KEYS[1], 'x') pcall(redis.pcall, 'set', 'ot
 const evalOn = (key: string, source: string) => ['EVAL', source, '1', key];
 const times = (count: number, line: Line) => new Array<Line>(count).fill(line);
 
+function storeAnswering(result: Result): FailingStore {
+  const store = new FailingStore();
+  store.write = (_, done) => {
+    queueMicrotask(() => {
+      done(result);
+    });
+  };
+  return store;
+}
+
 /** Pipelines the commands. The replies are joined by spaces, without those to MULTI and queuing. */
-async function replies(lines: readonly Line[], options: RespOptions = {}): Promise<string> {
+async function replies(
+  lines: readonly Line[],
+  options: RespOptions = {},
+  store = new FailingStore(),
+): Promise<string> {
   const requests = lines.map((line) => request(...(Array.isArray(line) ? line : line.split(' '))));
   let text = '';
   await withServer(
-    new FailingStore(),
+    store,
     async (port) => {
       text = await exchange(port, Buffer.concat(requests));
     },
@@ -73,7 +90,7 @@ describe('transactions', () => {
     [
       'have no effect if a script accesses another key',
       ['MULTI', 'SET a 1', evalOn('a', SET_OTHER), 'EXEC', 'EXISTS a other'],
-      /^-ERR the script had no effect.* :0$/,
+      /^-EXECABORT .* the script had no effect.* :0$/,
     ],
     [
       'have a bounded queue',
@@ -83,22 +100,22 @@ describe('transactions', () => {
     [
       'have a bounded size',
       ['MULTI', ...times(2, ['SET', 'a', 'x'.repeat(600_000)]), 'EXEC', 'GET a'],
-      /^-ERR .* must not exceed 1048576 bytes \$-1$/,
+      /^-EXECABORT .* must not exceed 1048576 bytes \$-1$/,
     ],
     [
       'have a bounded reply',
       ['MULTI', 'SETRANGE a 600000 x', 'GET a', 'GET a', 'EXEC', 'GET a'],
-      /^-ERR .* its reply exceeds 1048576 bytes \$-1$/,
+      /^-EXECABORT .* its reply exceeds 1048576 bytes \$-1$/,
     ],
     [
       'do bounded work',
       ['MULTI', 'SETRANGE a 1000000 x', ...times(70, 'APPEND a x'), 'EXEC', 'GET a'],
-      /^-ERR .* too many commands .* \$-1$/,
+      /^-EXECABORT .* too many commands .* \$-1$/,
     ],
     [
       'run few scripts',
       ['MULTI', 'SET a 1', ...times(5, evalOn('a', 'return 1')), 'EXEC', 'GET a'],
-      /^-ERR .* more than 4 scripts .* \$-1$/,
+      /^-EXECABORT .* more than 4 scripts .* \$-1$/,
     ],
   ])('%s', async (_, lines, expected) => {
     expect(await replies(lines)).toMatch(expected);
@@ -118,6 +135,11 @@ describe('with atomicity per key, transactions', () => {
       /^-PARTIAL these keys were not changed: "failed" "b";.* \*2 \$1 1 \$-1$/,
     ],
     [
+      'do not report a partial write if they only read',
+      ['MULTI', 'MGET a failed unknown', 'EXEC'],
+      /^-UNAVAILABLE the key could not be read: no quorum$/,
+    ],
+    [
       'still cannot guard one key with a WATCH of another',
       ['WATCH a', 'MULTI', 'SET b 1', 'EXEC', 'GET b'],
       /^\+OK -EXECABORT .*WATCH guards one key \$-1$/,
@@ -125,7 +147,26 @@ describe('with atomicity per key, transactions', () => {
   ])('%s', async (_, lines, expected) => {
     expect(await replies(lines, PER_KEY)).toMatch(expected);
   });
+
+  test('start no further keys once the replies are too large', async () => {
+    const previous = encodeList([bulk('x'.repeat(1_000_000))]);
+    const store = storeAnswering(success({ ...APPLIED, previous }, NO_VERSION));
+    const lines = Array.from({ length: 200 }, (_, i) => `GETDEL k${i}`);
+    const reply = await replies(['MULTI', ...lines, 'EXEC'], PER_KEY, store);
+    expect(reply.slice(0, 2_000)).toMatch(/^-PARTIAL .* "k199";.* replies exceed 67108864 bytes/);
+  });
 });
+
+test.each(['not atomic', 'upgrade pending'] as const)(
+  'EXEC replies with EXECABORT if the reason is "%s"',
+  async (reason) => {
+    const store = storeAnswering(failure('fail', reason));
+    for (const line of ['SET a 1', 'GET a', 'MSET a 1 b 2', 'MGET a b']) {
+      const reply = await replies(['MULTI', line, 'EXEC'], PER_KEY, store);
+      expect(reply).toMatch(new RegExp(`^-EXECABORT .*: ${reason} `));
+    }
+  },
+);
 
 describe('scripts', () => {
   const digest = sha1Hex('return 7');

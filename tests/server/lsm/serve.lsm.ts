@@ -4,8 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { Redis } from 'ioredis';
 import { ConnectionError } from '../../../src/server/client/resp-client';
 import { APPLICATION } from '../../support/cli-program';
+import { call } from '../../support/node-client';
+import { LOOPBACK } from '../../support/real-nodes';
 import { corruptTable } from '../../support/table-files';
 import { ServeProcess } from './serve-process';
 
@@ -174,6 +177,36 @@ test('recordings replay without the table', async () => {
   await node.kill('SIGTERM');
   const replay = spawnSync(process.execPath, [APPLICATION, 'replay', recordings]);
   expect([replay.status, String(replay.stderr)]).toEqual([0, '']);
+});
+
+test('scripts and transactions use keys from the table, and their recordings replay', async () => {
+  const node = create();
+  const recordings = join(node.folder, 'recordings');
+  const options = { storage: 'kind: lsm, snapshotEvery: 20', serveFlags: ['--record', recordings] };
+  const add = (key: string) =>
+    call(node.port, 'EVAL', "return redis.call('incrby', KEYS[1], 2)", '1', key);
+  await node.start(options);
+  for (const i of upTo(30)) await add(`key${i}`);
+  await node.until(() => readdirSync(node.directory).includes('snapshot'));
+  await node.kill('SIGTERM');
+
+  await node.start(options);
+  expect(await add('key0')).toBe(4);
+  const redis = new Redis(node.port, LOOPBACK);
+  try {
+    await redis.watch('key1');
+    expect(await redis.multi().incr('key1').exec()).toEqual([[null, 3]]);
+    await redis.watch('key2');
+    await add('key2');
+    expect(await redis.multi().incr('key2').exec()).toBeNull();
+  } finally {
+    redis.disconnect();
+  }
+  await node.kill('SIGTERM');
+  for (const command of ['replay', 'check']) {
+    const { status, stderr } = spawnSync(process.execPath, [APPLICATION, command, recordings]);
+    expect([command, status, String(stderr)]).toEqual([command, 0, '']);
+  }
 });
 
 test('in a mixed cluster, a node with a corrupt table rebuilds from its peers', async () => {

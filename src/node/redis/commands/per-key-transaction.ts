@@ -4,13 +4,20 @@ import { textOf } from '../protocol/byte-string';
 import { array, integer } from '../protocol/reply';
 import { type CommandCall, parseKey, parseKeyword } from './command';
 import { keysOf } from './command-keys';
-import { type Ending, multiWriteError } from './error-replies';
+import { type Ending, multiWriteError, programError } from './error-replies';
 import { decodeList, type Program, type Words } from './program-encoding';
 import { isScriptCall } from './script-call';
 import { programCommand, programReply, requireSmallProgram } from './submit-program';
 
 /** One key's share of a command: the key, and the position among that key's commands. */
 type Share = readonly [key: string, index: number];
+
+/** No further key is started once the replies exceed this size, because they become one string. */
+const REPLY_BYTES_MAX = 67_108_864;
+const NOT_STARTED: Ending = {
+  outcome: 'fail',
+  reason: `ERR the replies exceed ${REPLY_BYTES_MAX} bytes in total; split the transaction`,
+};
 
 export function execPerKey(commands: readonly Words[], call: CommandCall): void {
   const { protocol, store, hold, respond } = call;
@@ -32,12 +39,20 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
   });
   keys.map(programOf).forEach(requireSmallProgram);
   const replies = new Map<string, string[]>();
+  let replyBytes = 0;
+  let isReadOnly = true;
   store.forEach<Ending>(
     keys,
     (key, done) => {
+      if (replyBytes > REPLY_BYTES_MAX) {
+        done(NOT_STARTED);
+        return;
+      }
       const command = programCommand(key, programOf(key));
+      isReadOnly &&= command.change.action === 'query';
       store.submit(command, (result) => {
         const reply = programReply(command, result);
+        replyBytes += reply.length;
         hold(reply.length);
         replies.set(key, decodeList(reply));
         const wasAborted = result.outcome === 'ok' && reply.startsWith('-');
@@ -50,7 +65,10 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
           words,
           shares[i]!.map(([key, index]) => replies.get(key)![index]!),
         );
-      respond(multiWriteError(keys, endings) ?? array(commands.map(replyTo)));
+      const problem = isReadOnly
+        ? endings.map((ending) => programError(ending, true)).find(Boolean)
+        : multiWriteError(keys, endings);
+      respond(problem ?? array(commands.map(replyTo)));
     },
   );
 }

@@ -8,6 +8,7 @@ import type { Transaction, Watch } from './client-session';
 import {
   type CommandCall,
   CommandError,
+  errorReplyOf,
   parseKey,
   parseKeyword,
   type RespCommand,
@@ -23,7 +24,7 @@ import { programCommand, programReply, requireSmallProgram } from './submit-prog
 
 const QUEUE_BYTES_MAX = 16_777_216;
 const NEVER_QUEUED = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
-export const DISCARDED = 'EXECABORT Transaction discarded because of';
+const DISCARDED = 'EXECABORT Transaction discarded because of';
 const SEVERAL_KEYS =
   `${DISCARDED} several keys: a transaction is atomic on only one key. To allow atomicity per key, ` +
   'set cluster.redis.multiKeyTransactions, or start the proxy with --multi-key-transactions';
@@ -70,9 +71,25 @@ function discard(call: CommandCall): void {
   call.respond(OK);
 }
 
+/** Clients recognize a rejected transaction by the prefix EXECABORT, whatever the cause. */
+export function execReply(reply: string): string {
+  return reply.replace(/^-ERR/, `-${DISCARDED}:`);
+}
+
 function exec(call: CommandCall): void {
-  const { protocol, server, store, hold, respond } = call;
   const [transaction, watch] = endTransaction(call);
+  const respond = (reply: string) => {
+    call.respond(execReply(reply));
+  };
+  try {
+    commit(transaction, watch, { ...call, respond });
+  } catch (problem) {
+    respond(errorReplyOf(problem));
+  }
+}
+
+function commit(transaction: Transaction, watch: Watch | undefined, call: CommandCall): void {
+  const { protocol, server, store, hold, respond } = call;
   if (transaction.hasFailed) throw new CommandError(`${DISCARDED} previous errors.`);
   if (watch === 'failed') throw new CommandError(`${DISCARDED} a failed WATCH.`);
   const keys = new Set(transaction.commands.flatMap(keysOf).map(parseKey));
