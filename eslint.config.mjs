@@ -114,6 +114,7 @@ export default tseslint.config(
       'src/apps/create-process.ts',
       'src/apps/modules/**',
       'src/apps/runtime/**',
+      'src/check/**',
       'src/cli/**',
       'src/client/**',
       'src/io/**',
