@@ -1,6 +1,7 @@
 import { runCli } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
-import { GOSSIP, QUORUM } from '../support/examples';
+import { linkPackages } from '../support/app-runs';
+import { GOSSIP, QUORUM, withoutExpiryBug } from '../support/examples';
 
 const a = tempDirectoryPerTest();
 
@@ -13,6 +14,15 @@ test.each([
   expect(await run()).toMatchObject({ code: 1, stderr: '' });
   a.here.write(`${kind}.ts`, solved);
   expect(await run()).toMatchObject({ code: 0, stderr: '' });
+});
+
+test("the app template's search fails until its bug is fixed", async () => {
+  const search = () => runCli(a.here, 'search', 'scenario.yaml', '--faults', '--seeds', '1');
+  expect((await runCli(a.here, 'init', '--template', 'app')).code).toBe(0);
+  linkPackages(a.here.at('.'));
+  expect((await search()).stdout).toContain('violated always(the counter expires)');
+  a.here.write('limiter.ts', withoutExpiryBug(a.here.read('limiter.ts')));
+  expect(await search()).toMatchObject({ code: 0, stderr: '' });
 });
 
 test("a template never overwrites a project's files", async () => {

@@ -3,6 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { withoutExpiryBug } from '../support/examples';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
 import { freePorts } from '../support/free-port';
@@ -83,6 +84,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'package.json',
     'proto/ringsim.proto',
     'scenario.schema.json',
+    ...['audit.ts', 'limiter.test.ts', 'limiter.ts', 'main.ts', 'scenario.yaml'].map((file) => `templates/app/${file}`),
     'templates/membership/protocol.test.ts',
     'templates/membership/protocol.ts',
     'templates/membership/scenario.yaml',
@@ -273,6 +275,16 @@ test.each([
   },
   180_000,
 );
+
+test('the app template installs and compiles, and its test passes once the bug is fixed', () => {
+  const npm = (...args: string[]) => project.run('npm', '--prefix', 'app', ...args);
+  project.mustRun(PROGRAM, 'init', 'app', '--template', 'app');
+  expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund')).toMatchObject({ code: 0 });
+  expect(npm('run', 'check')).toMatchObject({ code: 0 });
+  expect(npm('test').stderr).toMatch(/violated always\(the counter expires\).*^Tests: +\d failed/ms);
+  project.write('app/limiter.ts', withoutExpiryBug(project.read('app/limiter.ts')));
+  expect(npm('test')).toMatchObject({ code: 0 });
+}, 180_000);
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];

@@ -24,3 +24,11 @@ cluster: { nodes: 4, replication: { n: 3 } }
 workload: { clients: 2, ratePerClient: 5/s, keys: 3, from: 4s }
 expect: [acknowledgedWritesSurvive]
 `;
+
+/** Fixes the rate limiter of the app template. */
+export function withoutExpiryBug(limiter: string): string {
+  return limiter.replace(
+    /const hits = .*\n.*expire.*/,
+    "const hits = Number((await redis.multi().incr(key).expire(key, 1, 'NX').exec())?.[0]?.[1]);",
+  );
+}

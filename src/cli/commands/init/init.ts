@@ -1,4 +1,4 @@
-/** `init`: creates a starter scenario and a Jest test for it, or a project for a plug-in. */
+/** `init`: creates a starter scenario and a Jest test for it, or a project from a template. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,7 +52,7 @@ function initFlags(flags: Argv) {
     .option('template', {
       choices: TEMPLATE_NAMES,
       requiresArg: true,
-      describe: 'Create a TypeScript project for your own membership protocol or store',
+      describe: 'Create a TypeScript project for your own membership protocol, store or Redis app',
     } as const)
     .example('$0 init', 'Create the files in the current directory')
     .example('$0 init tests/partition', 'Create the files in a new directory')

@@ -1,35 +1,67 @@
-/** The files of a TypeScript project in which a user writes a protocol or a store. */
+/** The files of a TypeScript project in which a user writes a protocol, a store or an app. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../../io/bundled-scenarios';
 import { SCENARIO } from './starter-scenario';
 
+interface Template {
+  readonly name: string;
+  readonly readme: string;
+  readonly scripts: Readonly<Record<string, string>>;
+  /** The packages that the project needs besides `TOOLS`. */
+  readonly packages: readonly string[];
+}
+
+const LOCATION_NOTE = `\`package.json\` refers to ringsim by its path on this computer. On another computer, run
+\`npm install --save-dev PATH\` with the path of a ringsim clone.
+`;
+
+const APP_README = `# My app
+
+\`limiter.ts\` is a rate limiter with a bug. If its process crashes between INCR and EXPIRE, the counter
+never expires, and the user is blocked forever. \`test\` and \`search\` fail until you fix it.
+
+| Command | Purpose |
+| --- | --- |
+| \`npm install\` | Installs ringsim, ioredis, TypeScript and Jest |
+| \`npm run check\` | Checks types |
+| \`npm test\` | Runs \`limiter.test.ts\`, which injects one crash |
+| \`npm run search\` | Runs \`${SCENARIO}\` with many seeds and random faults |
+
+The guide is \`node_modules/ringsim/docs/guides/applications.md\`, and
+\`node_modules/ringsim/examples/apps/rate-limit/fix.mjs\` has the fix.
+`;
+
 /** Each template's own files are in the directory of the same name under `templates`. */
 const TEMPLATES = {
-  membership: {
+  membership: pluginTemplate({
     plugin: 'protocol',
     graded: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
     guide: 'custom-protocols.md',
     solution: 'gossip-membership.ts',
-  },
-  store: {
+  }),
+  store: pluginTemplate({
     plugin: 'store',
     graded: ['create', 'delete', 'read', 'update'],
     guide: 'custom-stores.md',
     solution: 'quorum-store.ts',
+  }),
+  app: {
+    name: 'my-app',
+    readme: APP_README,
+    scripts: { search: `ringsim search ${SCENARIO} --faults --seeds 100` },
+    packages: ['@types/node', 'ioredis'],
   },
-};
+} satisfies Record<string, Template>;
 
 type TemplateName = keyof typeof TEMPLATES;
-type Template = (typeof TEMPLATES)[TemplateName];
 
 export const TEMPLATE_NAMES = Object.keys(TEMPLATES) as TemplateName[];
 
 const COMPILER_OPTIONS = {
   target: 'ES2023',
   module: 'node20',
-  types: ['jest'],
   strict: true,
   isolatedModules: true,
   skipLibCheck: true,
@@ -42,10 +74,12 @@ const TOOLS = ['@types/jest', 'jest', 'ts-jest', 'typescript'];
 export function projectFiles(name: TemplateName): Map<string, string> {
   const directory = join(PACKAGE_ROOT, 'templates', name);
   const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
+  const template: Template = TEMPLATES[name];
+  const types = template.packages.includes('@types/node') ? ['jest', 'node'] : ['jest'];
   const files = new Map([
-    ['README.md', readme(TEMPLATES[name])],
-    ['package.json', json(manifest(TEMPLATES[name]))],
-    ['tsconfig.json', json({ compilerOptions: COMPILER_OPTIONS })],
+    ['README.md', `${template.readme}\n${LOCATION_NOTE}`],
+    ['package.json', json(manifest(template))],
+    ['tsconfig.json', json({ compilerOptions: { ...COMPILER_OPTIONS, types } })],
     ['.gitignore', 'node_modules\n*.log\n*.run.html\n'],
   ]);
   for (const file of readdirSync(directory).sort())
@@ -53,32 +87,32 @@ export function projectFiles(name: TemplateName): Map<string, string> {
   return files;
 }
 
-function manifest({ plugin, graded }: Template): object {
+function manifest({ name, scripts, packages }: Template): object {
   const own = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as {
     devDependencies: Record<string, string>;
   };
-  const flag = `--${plugin} ${plugin}.ts`;
-  const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
+  const versions = [...TOOLS, ...packages].sort().map((each) => [each, own.devDependencies[each]] as const);
   return {
-    name: `my-${plugin}`,
+    name,
     private: true,
-    scripts: {
-      check: 'tsc',
-      test: 'jest',
-      grade: `ringsim grade ${scenarios} --seeds 5 ${flag}`,
-      search: `ringsim search ${SCENARIO} --faults --seeds 100 ${flag}`,
-    },
+    scripts: { check: 'tsc', test: 'jest', ...scripts },
     jest: { preset: 'ts-jest' },
     devDependencies: {
-      ...Object.fromEntries(TOOLS.map((tool) => [tool, own.devDependencies[tool]])),
+      ...Object.fromEntries(versions),
       // The project depends on this copy by path, because ringsim is not published on npm.
       ringsim: `file:${PACKAGE_ROOT}`,
     },
   };
 }
 
-function readme({ plugin, guide, solution }: Template): string {
-  return `# My ${plugin}
+function pluginTemplate({ plugin, graded, guide, solution }: Readonly<Record<'plugin' | 'guide' | 'solution', string>> & { readonly graded: readonly string[] }): Template {
+  const flag = `--${plugin} ${plugin}.ts`;
+  const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
+  const scripts = {
+    grade: `ringsim grade ${scenarios} --seeds 5 ${flag}`,
+    search: `ringsim search ${SCENARIO} --faults --seeds 100 ${flag}`,
+  };
+  const readme = `# My ${plugin}
 
 Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`grade\` and \`search\` fail.
 
@@ -92,8 +126,6 @@ Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`grade\` and \`se
 
 The guide is \`node_modules/ringsim/docs/guides/${guide}\`, and
 \`node_modules/ringsim/examples/${solution}\` is a complete solution.
-
-\`package.json\` refers to ringsim by its path on this computer. On another computer, run
-\`npm install --save-dev PATH\` with the path of a ringsim clone.
 `;
+  return { name: `my-${plugin}`, readme, scripts, packages: [] };
 }
