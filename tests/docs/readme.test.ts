@@ -10,9 +10,8 @@ import {
 } from '../support/documents';
 
 const BLOCKS = codeBlocksOf('README.md');
-const TRANSCRIPTS = BLOCKS.filter(({ info }) => info === 'console').flatMap(({ content }) =>
-  transcriptsOf(content),
-);
+/** The first example. `readme.integration.ts` runs the second. */
+const TRANSCRIPTS = transcriptsOf(BLOCKS.find(({ info }) => info === 'console')!.content);
 
 const a = tempDirectoryPerTest();
 
@@ -32,6 +31,11 @@ test.each(TRANSCRIPTS)(
 test('the README shows the scenario that it runs', () => {
   const file = readDocument(TRANSCRIPTS[0]!.command.split(' ')[2]!);
   expect(file.replace(/^#.*\n/gm, '')).toBe(BLOCKS.find(({ info }) => info === 'yaml')!.content);
+});
+
+test('the README shows the program that it searches', () => {
+  const { content } = BLOCKS.find(({ info }) => info === 'js')!;
+  expect(content).toBe(readDocument('examples/apps/rate-limit/bug.mjs'));
 });
 
 test('the README links to every page', () => {

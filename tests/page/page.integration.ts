@@ -77,6 +77,24 @@ describeInBrowser('the viewer in a browser', () => {
     expect((await page.locator('.time-line').boundingBox())!.y).toBeLessThan(box.height);
   });
 
+  test('reruns apps, and shows their calls and faults instead of messages', async () => {
+    const { page } = tab;
+    const args = [resolve('examples/apps/resend/bug.yaml'), '--fault-kinds', 'reset'];
+    await open(...args);
+    const { fingerprint } = await runCli(a.here, 'run', ...args, '--no-logs');
+    expect(await page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
+    await page.locator('.sequence').waitFor();
+    const texts = (selector: string) => page.locator(`.sequence ${selector}`).allTextContents();
+    expect(await texts('.lifeline')).toEqual(['c1: bug.mjs', 'cluster']);
+    expect(await texts('.arrow')).toContain('INCR orders (resent) (bug.mjs:9)');
+    expect(await texts('.banner.fault')).toContain(
+      'c1 lost its connection before the reply to INCR orders (bug.mjs:9)',
+    );
+    expect(await texts('.banner.failure')).toEqual([
+      'c1 violated always(no order is counted twice) (bug.mjs:10)',
+    ]);
+  });
+
   test('explains a clicked course test', async () => {
     a.here.write('short.conf', SHORT);
     await open('short.conf');
