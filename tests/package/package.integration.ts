@@ -84,7 +84,9 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'package.json',
     'proto/ringsim.proto',
     'scenario.schema.json',
-    ...['audit.ts', 'limiter.test.ts', 'limiter.ts', 'main.ts', 'scenario.yaml'].map((file) => `templates/app/${file}`),
+    ...['audit.ts', 'limiter.test.ts', 'limiter.ts', 'main.ts', 'scenario.yaml'].map(
+      (file) => `templates/app/${file}`,
+    ),
     'templates/membership/protocol.test.ts',
     'templates/membership/protocol.ts',
     'templates/membership/scenario.yaml',
@@ -281,7 +283,9 @@ test('the app template installs and compiles, and its test passes once the bug i
   project.mustRun(PROGRAM, 'init', 'app', '--template', 'app');
   expect(npm('install', '--prefer-offline', '--no-audit', '--no-fund')).toMatchObject({ code: 0 });
   expect(npm('run', 'check')).toMatchObject({ code: 0 });
-  expect(npm('test').stderr).toMatch(/violated always\(the counter expires\).*^Tests: +\d failed/ms);
+  expect(npm('test').stderr).toMatch(
+    /violated always\(the counter expires\).*^Tests: +\d failed/ms,
+  );
   project.write('app/limiter.ts', withoutExpiryBug(project.read('app/limiter.ts')));
   expect(npm('test')).toMatchObject({ code: 0 });
 }, 180_000);

@@ -79,9 +79,15 @@ describeInBrowser('the viewer in a browser', () => {
 
   test('reruns apps, and shows their calls and faults instead of messages', async () => {
     const { page } = tab;
-    const args = [resolve('examples/apps/resend/bug.yaml'), '--fault-kinds', 'reset'];
-    await open(...args);
-    const { fingerprint } = await runCli(a.here, 'run', ...args, '--no-logs');
+    a.here.write(
+      'app.yaml',
+      `duration: 3s
+cluster: { nodes: 3, preset: production }
+apps: [{ run: ${resolve('examples/apps/resend/bug.mjs')}, at: 2s, env: { REDIS_URL: $REDIS_URL } }]
+faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
+    );
+    await open('app.yaml');
+    const { fingerprint } = await runCli(a.here, 'run', 'app.yaml', '--no-logs');
     expect(await page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
     await page.locator('.sequence').waitFor();
     const texts = (selector: string) => page.locator(`.sequence ${selector}`).allTextContents();

@@ -36,7 +36,10 @@ export function* explainAppEvent(
     appMachines(scenario).map(({ address, app }) => [nodeName(address), fileName(app.run)]),
   );
   const headline = recorder.isOver
-    ? formatHeadline('source' in subject ? { ...subject, source: fileName(subject.source) } : subject, plan)
+    ? formatHeadline(
+        'source' in subject ? { ...subject, source: fileName(subject.source) } : subject,
+        plan,
+      )
     : describeStuck(subject, programs[subject.node!]!, plan);
   const title = `${headline} ${describeFaults(all, id, plan)}`.trimEnd();
   const outages = recorder.disruptions.outagesSince(0);

@@ -91,7 +91,9 @@ function manifest({ name, scripts, packages }: Template): object {
   const own = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as {
     devDependencies: Record<string, string>;
   };
-  const versions = [...TOOLS, ...packages].sort().map((each) => [each, own.devDependencies[each]] as const);
+  const versions = [...TOOLS, ...packages]
+    .sort()
+    .map((each) => [each, own.devDependencies[each]] as const);
   return {
     name,
     private: true,
@@ -105,7 +107,14 @@ function manifest({ name, scripts, packages }: Template): object {
   };
 }
 
-function pluginTemplate({ plugin, graded, guide, solution }: Readonly<Record<'plugin' | 'guide' | 'solution', string>> & { readonly graded: readonly string[] }): Template {
+function pluginTemplate({
+  plugin,
+  graded,
+  guide,
+  solution,
+}: Readonly<Record<'plugin' | 'guide' | 'solution', string>> & {
+  readonly graded: readonly string[];
+}): Template {
   const flag = `--${plugin} ${plugin}.ts`;
   const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
   const scripts = {

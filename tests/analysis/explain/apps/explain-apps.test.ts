@@ -18,7 +18,9 @@ test('a call appears where it took effect, with its line, its reply and its faul
     increasing('n', n + 1);`;
   const interrupt = { with: 'pause', command: 'SET', for: '1s' } as const;
   const story = storyOf([app(worker), app(worker, { at: '1500ms' })], [{ at: '0s', interrupt }]);
-  expect(story).toMatch(/^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\. At T, c1 was paused/);
+  expect(story).toMatch(
+    /^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\. At T, c1 was paused/,
+  );
   expect(story).toContain(`
 | c1 app.mjs:5 GET n -> (nil)
 !| c1 app.mjs:6 was paused for 1 s before sending SET n 1
@@ -43,8 +45,13 @@ test('a long story keeps its first fault, and user text stays within its column'
   const worker = `${IOREDIS}for (let i = 0; i < 40; i++) await redis.incr('n');
     await redis.set('\\u001b[2J' + 'x'.repeat(500), 'a b');
     throw new Error('oops');`;
-  const story = storyOf([app(worker)], [{ at: '0s', interrupt: { with: 'reset', before: 'reply' } }]);
+  const story = storyOf(
+    [app(worker)],
+    [{ at: '0s', interrupt: { with: 'reset', before: 'reply' } }],
+  );
   expect(story).toContain('INCR n -> 1 (not received)\n!| c1 app.mjs:5 lost its connection');
-  expect(story).toMatch(/INCR n \(resent\) -> 2\n.*\.\.\. \d+ steps omitted.*X\| c1 \S+ threw Error: oops/s);
+  expect(story).toMatch(
+    /INCR n \(resent\) -> 2\n.*\.\.\. \d+ steps omitted.*X\| c1 \S+ threw Error: oops/s,
+  );
   expect(story).not.toContain('\u001b');
 });
