@@ -5,6 +5,9 @@ import type { Incident, Target } from '../../scenario/model/fault-plan';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 
+/** How often the operator reads the log of a new node. */
+const OPERATOR_TICKS = 1000;
+
 export interface IncidentContext {
   readonly kernel: Kernel;
   readonly deployment: Deployment;
@@ -52,6 +55,8 @@ export function applyIncident(
     const isJoining = (node: Address) => !isMember(node) || !found.has(node);
     const restarted = [...nodes, ...kernel.upNodes().filter(isJoining)];
     const move = (node: Address) => deployment.server(node).port++;
+    for (const node of kernel.upNodes())
+      if (!restarted.includes(node)) restartIfIsolated(node, kernel, deployment);
     return { changeAddress: whileStopped(restarted, () => change(nodes, 'address changed', move)) };
   }
   const nodes = nodesOf('clone' in step ? step.clone : step.restore).filter((node) => {
@@ -87,4 +92,24 @@ function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
   readonly ifOutdated?: true;
 } {
   return ifOutdated === true ? { ifOutdated } : {};
+}
+
+/**
+ * The peers that know a new node may fail or drop it before they reach it. The node then asks for a
+ * restart with the new --join addresses, and the operator follows that advice.
+ */
+function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment): void {
+  const server = deployment.server(node);
+  const { program } = server;
+  const check = () => {
+    const hasJoined = server.directory.identity?.isMember === true;
+    if (hasJoined || server.program !== program || !kernel.isUp(node)) return;
+    if (program!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
+      kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);
+    else {
+      kernel.crash(node);
+      kernel.start(node);
+    }
+  };
+  check();
 }

@@ -28,6 +28,11 @@ export class RingMonitor {
     return this.blockedChecks >= CHECKS;
   }
 
+  /** Whether this new node has reported that no ring owner responds. */
+  get isIsolated(): boolean {
+    return this.isolatedChecks >= CHECKS;
+  }
+
   onRound(): void {
     if (++this.rounds % CHECK_ROUNDS !== 0) return;
     const facts = this.view.facts();
