@@ -164,7 +164,7 @@ class Socket extends Duplex {
 
 function targetOf([first, second]: unknown[]): Target {
   if (typeof first === 'object') return first as Target;
-  if (Number.isNaN(Number(first))) return { path: String(first) };
+  if (typeof first === 'string' && Number.isNaN(Number(first))) return { path: first };
   return { port: first, host: typeof second === 'string' ? second : undefined };
 }
 

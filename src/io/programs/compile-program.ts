@@ -44,7 +44,8 @@ export function compileProgram(path: string, baseDirectory: string): CompiledPro
   const base = realpathSync(baseDirectory);
   const key = `${base}\0${entry}`;
   let known = compilations.get(key);
-  if (known === undefined || versionsOf(known.inputs) !== known.versions) {
+  if (known !== undefined && versionsOf(known.inputs) !== known.versions) known = undefined;
+  if (known === undefined) {
     try {
       known = compile(entry, base);
     } catch (error) {

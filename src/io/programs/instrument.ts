@@ -172,7 +172,7 @@ class Rewriter {
       return this.wrap(start, node.end, `{${enter} $at(${site}); return (`, `) ${leave}}`);
     }
     const name = parent?.type === 'MethodDefinition' ? parent.key : node.id;
-    const [file, probe] = (name?.type === 'Identifier' && CLIENT_PROBES.get(name.name)) || [];
+    const [file, probe] = CLIENT_PROBES.get(name?.type === 'Identifier' ? name.name : '') ?? [];
     if (probe !== undefined && file!.test(this.originOf(body)?.file ?? '')) {
       const first = params[0]?.type === 'Identifier' ? params[0].name : 'undefined';
       this.insert(body.start + 1, `$sim.${probe.replace('$1', first)};`);

@@ -124,7 +124,7 @@ export class TestMachine implements ProcessHost {
           if (isReset) return;
           const site = sites[Math.min(index, sites.length - 1)];
           const reply = HANDSHAKE[command[0]!] ?? this.respond(command) ?? '+OK\r\n';
-          if (!(command[0]! in HANDSHAKE))
+          if (!Object.hasOwn(HANDSHAKE, command[0]!))
             this.calls.push([site?.line, ...command.slice(0, 2)].join(' '));
           isReset = reply === 'RESET';
           this.deliveries.push(() => {
