@@ -8,6 +8,11 @@ export interface SourceSite {
   readonly line: number;
 }
 
+/** Formats a site as `file:line`, or as an empty string if it is unknown. */
+export function formatSite(site: SourceSite | undefined): string {
+  return site === undefined ? '' : `${site.file}:${site.line}`;
+}
+
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
@@ -17,6 +22,8 @@ export interface CompiledProgram {
   /** The bundled program, which reports its position as an index into `sites`. */
   readonly code: string;
   readonly sites: readonly SourceSite[];
+  /** The calls of `ringsim/check` that some run should reach. */
+  readonly assertions: readonly SourceSite[];
   /** The bundle of `src/apps/runtime`, which every boot evaluates before the program. */
   readonly runtime: string;
 }

@@ -120,6 +120,7 @@ const verdict = object<Verdict>({
   reason: text,
   evidence: list(count),
   sometimes: optional(list(object({ name: text, hasHeld: flag }))),
+  assertions: optional(list(object({ source: text, wasReached: flag }))),
 });
 const anything: Validator = () => undefined;
 const savedRunValidator = (protocols: Protocols): Validator =>

@@ -15,6 +15,8 @@ export interface Verdict {
   readonly evidence: readonly number[];
   /** For `appsPass`, the `sometimes` assertions that the run reached, if any. */
   readonly sometimes?: readonly { readonly name: string; readonly hasHeld: boolean }[];
+  /** For `appsPass`, the assertions in the programs' source, as `file:line`, if any. */
+  readonly assertions?: readonly { readonly source: string; readonly wasReached: boolean }[];
 }
 
 /**

@@ -3,7 +3,9 @@
  * how the seeds were divided among workers or shards.
  */
 
+import { NO_ASSERTION } from '../analysis/checks/apps-pass';
 import type { RunEvaluation } from '../experiment/run-evaluator';
+import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import type { Coverage, KindCount } from './coverage';
@@ -17,6 +19,9 @@ export interface Goal {
   readonly goal: string;
   readonly runs: number;
 }
+
+/** Starts the goal of reaching an assertion in a program. Its `file:line` follows. */
+export const ASSERTION_GOAL = 'the assertion at ';
 
 /** The details of a run that threw an exception or did not return from a handler. */
 export interface Crash {
@@ -72,16 +77,21 @@ export function seedResultOf({
 }: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes')
-      return (verdict.sometimes ?? []).map(({ name, hasHeld }) => ({
-        goal: `sometimes(${name})`,
-        runs: Number(hasHeld),
-      }));
+      return appGoals(verdict);
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
-  if (first === undefined) return { goals };
+  // Faults can keep one run from its assertions. The goals show whether any run reached them.
+  if (first === undefined || (unmet.length === 1 && first.reason.startsWith(NO_ASSERTION))) return { goals };
   const finding = findingOf(first.name, first.reason);
   return first.isUndecided ? { undecided: finding, goals } : { failure: finding, goals };
+}
+
+function appGoals({ sometimes = [], assertions = [] }: Verdict): Goal[] {
+  return [
+    ...sometimes.map(({ name, hasHeld }) => ({ goal: `sometimes(${name})`, runs: Number(hasHeld) })),
+    ...assertions.map(({ source, wasReached }) => ({ goal: ASSERTION_GOAL + source, runs: Number(wasReached) })),
+  ];
 }
 
 /** Formats an event pattern, such as `removed on n3 of n4`. */

@@ -80,6 +80,15 @@ test('search reports a `sometimes` assertion that held in no run', async () => {
   expect(stdout).toMatch(/sometimes\(common\) happened in[^]*sometimes\(rare\) never happened/);
 });
 
+test.each([
+  ['in no run', 'false', 3, /No run reached the assertion at project\/app.mjs:6\n.*is undecided/],
+  ['in only some runs', 'Math.random() < 0.5', 0, /All 6 runs met the expectations/],
+])('search judges an assertion that is reached %s', async (_, condition, code, text) => {
+  writeProject(`${IOREDIS}await redis.get('k');\nif (${condition}) always(true, 'rare');`);
+  const search = await runCli(temp.here, 'search', SCENARIO, '--seeds', '6', '--jobs', '1');
+  expect([search.code, search.stdout]).toEqual([code, expect.stringMatching(text)]);
+});
+
 test('search reports a failure that does not repeat as nondeterminism', async () => {
   writeProject(`import { always } from 'ringsim/check';
     const shared = Object.getPrototypeOf(new WeakSet());

@@ -1,5 +1,6 @@
 /** Checks that no program failed, violated an assertion or was still running when it had to finish. */
 
+import { formatSite } from '../../apps/process-types';
 import {
   EVIDENCE_MAX,
   nothingToCheck,
@@ -9,12 +10,15 @@ import {
 } from '../../history/verdict';
 import { type Address, nodeName } from '../../node/base/address';
 import type { EventSink, EventView } from '../../node/base/events';
-import type { AppAsserted, AppCalled, RecordedAppEvent } from '../../scenario/model/app-events';
+import { programsOf } from '../../scenario/builder/programs';
+import { type AppAsserted, type AppCalled, loggedBug, type RecordedAppEvent } from '../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
 
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
 const LAST_CALLS = 3;
+/** Starts the reason of a run that reached none of the assertions in its programs. */
+export const NO_ASSERTION = 'no assertion was reached';
 
 /** A program with `mustFinish` that has not exited. */
 interface Unfinished {
@@ -24,13 +28,19 @@ interface Unfinished {
 }
 
 export class AppsPass implements EventSink {
-  readonly kinds = ['appStarted', 'appExited', 'appCalled', 'appReplied', 'appAsserted'];
+  readonly kinds = ['appStarted', 'appExited', 'appCalled', 'appReplied', 'appAsserted', 'appLogged'];
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   /** The kinds of failure so far. Only the first failure of each kind is reported. */
   private readonly failures = new Set<string>();
   private calls = 0;
   private assertions = 0;
+  private hasSucceeded = false;
+  /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
+  private errorReply: string | undefined;
+  private errorOutput: string | undefined;
+  /** Whether the run has reached each assertion in the programs' source. */
+  private readonly sources = new Map<string, boolean>();
   private readonly unfinished = new Map<Address, Unfinished>();
   /** Whether each `sometimes` assertion has held. */
   private readonly reached = new Map<string, boolean>();
@@ -38,6 +48,8 @@ export class AppsPass implements EventSink {
   constructor(private readonly scenario: Scenario) {
     for (const { address, app } of appMachines(scenario))
       if (app.mustFinish === true) this.unfinished.set(address, { event: 0, calls: [] });
+    for (const site of programsOf(scenario).flatMap(({ assertions }) => assertions))
+      this.sources.set(formatSite(site), false);
   }
 
   on({ id, time, node, data }: EventView): void {
@@ -51,6 +63,14 @@ export class AppsPass implements EventSink {
     } else if (event.kind === 'appReplied') {
       const answered = waiting?.calls.find(({ call }) => call === event.call);
       if (answered !== undefined) answered.isAnswered = true;
+      if (event.isError) this.errorReply = event.reply;
+      else this.hasSucceeded = true;
+    } else if (event.kind === 'appLogged') {
+      if (event.stream === 'stderr') this.errorOutput = event.text.split('\n')[0];
+      const bug = loggedBug(event);
+      if (bug === undefined) return;
+      const what = `logged ${JSON.stringify(bug)}`;
+      this.fail(id, what, `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;
@@ -64,7 +84,8 @@ export class AppsPass implements EventSink {
   /** @param now the first tick that was not run */
   verdict(now: number): RawVerdict {
     const sometimes = Array.from(this.reached, ([name, hasHeld]) => ({ name, hasHeld }));
-    return { ...this.judge(now), ...(sometimes.length > 0 && { sometimes }) };
+    const assertions = Array.from(this.sources, ([source, wasReached]) => ({ source, wasReached }));
+    return { ...this.judge(now), ...(sometimes.length > 0 && { sometimes }), ...(assertions.length > 0 && { assertions }) };
   }
 
   private judge(now: number): RawVerdict {
@@ -80,17 +101,31 @@ export class AppsPass implements EventSink {
       const problems = [...this.unfinished].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
-    if (this.calls + this.assertions === 0)
-      return nothingToCheck(CHECK, 'program made a call or reached an assertion');
+    const untested = this.assertions === 0 ? this.judgeWithoutAssertions() : undefined;
+    if (untested !== undefined) return untested;
     const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
     const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
     return pass(CHECK, `calls: ${this.calls}, assertions: ${this.assertions}${note}`);
+  }
+
+  /** Returns the verdict of a run that reached no assertion, if it tested nothing. */
+  private judgeWithoutAssertions(): RawVerdict | undefined {
+    const error = this.errorReply ?? this.errorOutput;
+    const hint = error === undefined ? '' : `; the last error was ${JSON.stringify(error)}`;
+    if (this.calls === 0)
+      return nothingToCheck(CHECK, `program made a call or reached an assertion${hint}`);
+    if (!this.hasSucceeded && this.errorReply !== undefined)
+      return nothingToCheck(CHECK, `call succeeded${hint}`);
+    const [first] = this.sources.keys();
+    if (first === undefined) return undefined;
+    return reportProblems(CHECK, 'unknown', [`${NO_ASSERTION} (${first})${hint}`], []);
   }
 
   private onAsserted(event: AppAsserted, id: number, time: number, node: Address): void {
     const { assertion, name, holds, detail, source } = event;
     if (assertion === 'release') return;
     this.assertions++;
+    if (this.sources.has(source)) this.sources.set(source, true);
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;

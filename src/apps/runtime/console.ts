@@ -3,7 +3,7 @@
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
 import { host } from './current-realm';
-import { callHost, currentSite } from './execution';
+import { callHost, currentSite, execution, originOf } from './execution';
 import { ticks } from './jobs';
 import { format, util } from './util';
 
@@ -23,8 +23,19 @@ function outputStream(name: 'stdout' | 'stderr', fd: number) {
 export const stdout = outputStream('stdout', 1);
 export const stderr = outputStream('stderr', 2);
 
-const log = (...args: unknown[]) => void stdout.write(`${format(...args)}\n`);
-const error = (...args: unknown[]) => void stderr.write(`${format(...args)}\n`);
+/** Output that shows an error has the site at which the error was thrown. */
+function printer(stream: typeof stdout) {
+  return (...args: unknown[]): void => {
+    const { site } = execution;
+    const text = format(...args);
+    execution.site = originOf(args.find((arg) => arg instanceof Error), site);
+    stream.write(`${text}\n`);
+    execution.site = site;
+  };
+}
+
+const log = printer(stdout);
+const error = printer(stderr);
 const ignore = () => undefined;
 
 export const virtualConsole = {

@@ -1,12 +1,13 @@
 /** One boot of a user's program on a simulated client machine. */
 
 import { createProcess } from '../../apps/create-process';
-import type {
-  ProcessEnd,
-  ProcessHost,
-  SocketEvents,
-  SourceSite,
-  VirtualProcess,
+import {
+  formatSite,
+  type ProcessEnd,
+  type ProcessHost,
+  type SocketEvents,
+  type SourceSite,
+  type VirtualProcess,
 } from '../../apps/process-types';
 import type { CallDescription, Services } from '../../apps/services';
 import { type Address, clientNumber, nodeName } from '../../node/base/address';
@@ -135,6 +136,10 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     if (unanswered.length > 0) this.lost = unanswered;
   }
 
+  unsupported(message: string, site: SourceSite | undefined): never {
+    throw new UnsupportedError(formatSite(site) || this.app.run, message);
+  }
+
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
     // A step keeps waiting if another one has already stopped the process.
     return this.backlog ? undefined : this.context.interrupts.take(this, call, before);
@@ -195,11 +200,12 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
         }, delayMs);
       },
       connect: this.connect.bind(this),
-      print: (stream, text) => {
+      print: (stream, text, site) => {
         this.record({
           kind: 'appLogged',
           stream,
           text: text.replace(/\n$/, '').slice(0, OUTPUT_MAX),
+          source: formatSite(site),
         });
       },
       ended: this.onEnded.bind(this),
@@ -239,8 +245,7 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
 
   private onEnded(end: ProcessEnd): void {
     const source = formatSite(end.site);
-    if (end.kind === 'unsupported')
-      throw new UnsupportedError(source === '' ? this.app.run : source, end.message);
+    if (end.kind === 'unsupported') this.unsupported(end.message, end.site);
     const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
     const isFailure = end.kind !== 'signal' && code !== 0;
     const error = end.kind === 'uncaught' ? end.message : '';
@@ -250,8 +255,4 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
       this.context.kernel.exit(this.address);
     });
   }
-}
-
-function formatSite(site: SourceSite | undefined): string {
-  return site === undefined ? '' : `${site.file}:${site.line}`;
 }

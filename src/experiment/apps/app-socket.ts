@@ -6,6 +6,7 @@ import { byteStringOf, bytesOf, textOf } from '../../node/redis/protocol/byte-st
 import type { CallDescription } from '../../apps/services';
 import type { AppDisconnected, RecordedAppEvent } from '../../scenario/model/app-events';
 import type { Call, Hit } from './interrupts';
+import { refusalIn } from './refusals';
 import { displayText, formatReply, type Frame, FrameReader, wordsOf } from './resp-frames';
 import type { Endpoint } from './tcp';
 
@@ -21,9 +22,11 @@ interface Pending {
   readonly bytes: string;
   /** Undefined for housekeeping. */
   readonly call: Call | undefined;
+  readonly site: SourceSite | undefined;
 }
 
-export interface UnansweredCall extends Pending {
+export interface UnansweredCall {
+  readonly bytes: string;
   readonly call: Call;
 }
 
@@ -39,6 +42,8 @@ export interface SocketOwner {
   /** Like `turn`, but after the current one. */
   later(action: () => void): void;
   onCall(description: CallDescription, site: SourceSite | undefined, bytes: string): Call;
+  /** Stops the run. */
+  unsupported(message: string, site: SourceSite | undefined): never;
   onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void;
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined;
   /** @param sockets the connections that a `reset` affects */
@@ -79,14 +84,15 @@ export class AppSocket implements HostSocket {
       if (name === undefined) continue;
       const command = name.toUpperCase();
       this.carriesLibrary ||= command === LIBRARY_COMMAND;
+      const site = sites[Math.min(i, sites.length - 1)];
       const call = HOUSEKEEPING.includes(command)
         ? undefined
         : process.onCall(
             { command, key: keyOf(command, args), args: args.slice(0, ARGS_MAX).map(displayText) },
-            sites[Math.min(i, sites.length - 1)],
+            site,
             request.bytes,
           );
-      const pending = { bytes: request.bytes, call };
+      const pending = { bytes: request.bytes, call, site };
       this.unserved.push(pending);
       this.unanswered.push(pending);
       const hit = call && process.takeInterrupt(call, 'send');
@@ -134,7 +140,10 @@ export class AppSocket implements HostSocket {
 
   private onReply(reply: Frame): void {
     const { process } = this;
-    const call = this.unanswered[0]?.call;
+    const { call, site } = this.unanswered[0] ?? {};
+    const refusal = call && refusalIn(reply);
+    if (refusal !== undefined)
+      process.unsupported(`the simulated server is not Redis, and replied: ${refusal}`, site);
     const answered = call ?? this.libraryCallOf(reply);
     const hit = answered && process.takeInterrupt(answered, 'reply');
     if (hit !== undefined) process.interrupt(hit, [this]);

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
-import type { BuildOptions } from 'esbuild';
+import type { BuildOptions, Metafile } from 'esbuild';
 import type { CompiledProgram, SourceSite } from '../../apps/process-types';
 import { InputError } from '../../common/input-error';
 import { compilerErrors, loadEsbuild } from '../compile-module';
@@ -85,7 +85,11 @@ function compile(entry: string, base: string): Compilation {
   const map = JSON.parse(mapText) as SourceMap;
   const inputs = map.sources.map((source) => resolve(base, decodeURIComponent(source)));
   const sites: SourceSite[] = [];
-  const script = instrument(bundle, locator(map, inputs, entry, base, sites));
+  const [misplaced] = importersOf('ringsim', metafile);
+  if (misplaced !== undefined)
+    throw new InputError(displayPath(base, misplaced), 'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client');
+  const checking = importersOf('ringsim/check', metafile);
+  const { script, assertions } = instrument(bundle, locator(map, inputs, entry, base, sites, checking));
   const { code } = esbuild.transformSync(script, {
     supported: LOWERED,
     minifyWhitespace: true,
@@ -104,9 +108,16 @@ function compile(entry: string, base: string): Compilation {
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}return $main();`,
     sites,
+    assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
   };
   return { program, inputs: files, versions: versionsOf(files) };
+}
+
+function importersOf(module: string, { inputs }: Metafile): string[] {
+  return Object.entries(inputs).flatMap(([file, { imports }]) =>
+    imports.some(({ original }) => original === module) ? resolve(file) : [],
+  );
 }
 
 function bundleOptions(entry: string, base: string): BuildOptions {
@@ -149,6 +160,7 @@ function locator(
   entry: string,
   base: string,
   sites: SourceSite[],
+  checking: readonly string[],
 ) {
   const { TraceMap, traceSegment } =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
@@ -162,6 +174,7 @@ function locator(
     return {
       file: displayPath(base, input),
       isEntry: input === entry,
+      hasChecks: checking.includes(input),
       isUsers,
       ids: [] as number[],
     };
@@ -170,9 +183,9 @@ function locator(
     const segment = traceSegment(trace, line - 1, column);
     if (segment === null || segment.length === 1) return undefined;
     const [, source, row] = segment;
-    const { file, isEntry, isUsers, ids } = files[source]!;
+    const { file, isEntry, hasChecks, isUsers, ids } = files[source]!;
     const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
-    return { file, isEntry, site: isUsers ? site : undefined };
+    return { file, isEntry, hasChecks, site: isUsers ? site : undefined };
   };
 }
 

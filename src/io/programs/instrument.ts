@@ -4,13 +4,15 @@
  * The inserted calls are described in `Probes`.
  */
 
-import type { AnyNode, Function as FunctionNode, ImportDeclaration } from 'acorn';
+import type { AnyNode, CallExpression, Function as FunctionNode, ImportDeclaration, NewExpression } from 'acorn';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
   /** In the form of `SourceSite.file`. */
   readonly file: string;
   readonly isEntry: boolean;
+  /** Whether the file imports `ringsim/check`. */
+  readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
   readonly site: (() => number) | undefined;
 }
@@ -19,6 +21,9 @@ type Locate = (line: number, column: number) => Origin | undefined;
 
 /** What the bundler must replace `require.main` with. */
 export const REQUIRE_MAIN = '$requireMain';
+
+/** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
+const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
@@ -39,19 +44,23 @@ const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
 const PROLOGUE = `const { at: $at, step: $step, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = {};
 const { Promise, Buffer } = globalThis;`;
 
-/** Returns a script whose function `$main` runs the program, and which is async only if it must be. */
-export function instrument(code: string, locate: Locate): string {
+/**
+ * Returns a script whose function `$main` runs the program, and which is async only if it must be,
+ * and the sites of the assertions that should be reached.
+ */
+export function instrument(code: string, locate: Locate): { script: string; assertions: number[] } {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
   const { parse } = require('acorn') as typeof import('acorn');
   const rewriter = new Rewriter(code, locate);
   rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
-  const { imports, hasTopLevelAwait } = rewriter;
+  const { imports, hasTopLevelAwait, assertions } = rewriter;
   const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
-  return [PROLOGUE, main, ...imports, rewriter.result(), '}'].join('\n');
+  return { script: [PROLOGUE, main, ...imports, rewriter.result(), '}'].join('\n'), assertions };
 }
 
 class Rewriter {
   readonly imports: string[] = [];
+  readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private functionDepth = 0;
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
@@ -109,6 +118,7 @@ class Rewriter {
         const { callee } = node;
         const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
         if (site === undefined || this.code[node.end - 1] !== ')') return undefined;
+        if (isAssertion(node) && this.originOf(node)?.hasChecks === true) this.assertions.push(site);
         const last = node.arguments.at(-1);
         if (last === undefined)
           return this.wrap(node.end - 1, node.end - 1, '', `...$at(${site}, [])`);
@@ -221,6 +231,15 @@ class Rewriter {
       this.insert(end, close);
     };
   }
+}
+
+/** `always(false, name)` is left out, because it marks a line that must not be reached. */
+function isAssertion({ callee, arguments: args }: CallExpression | NewExpression): boolean {
+  // TypeScript compiles a call of an import to `(0, module.name)(...)`.
+  const target = callee.type === 'SequenceExpression' ? callee.expressions.at(-1)! : callee;
+  const name = target.type === 'MemberExpression' ? target.property : target;
+  if (name.type !== 'Identifier' || !ASSERTION.test(name.name) || args.length !== 2) return false;
+  return args[0]!.type !== 'Literal' || args[0]!.value !== false;
 }
 
 function declarationsOf({ source, specifiers }: ImportDeclaration): string[] {

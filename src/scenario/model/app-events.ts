@@ -93,6 +93,15 @@ export interface AppLogged {
   readonly kind: 'appLogged';
   readonly stream: 'stdout' | 'stderr';
   readonly text: string;
+  /** The line that threw the logged error, or else that wrote, as `file:line`; empty if unknown. */
+  readonly source: string;
+}
+
+/** Returns the logged error that shows a bug in the program, even though it was caught, if any. */
+export function loggedBug({ text }: AppLogged): string | undefined {
+  const [, name, message] =
+    /\b((?:Type|Reference|Assertion)Error)(?: \[\w+\])?: (.*?)(?:\] .*|\])?$/m.exec(text) ?? [];
+  return name && `${name}: ${message!}`;
 }
 
 /** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
@@ -158,7 +167,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       ticks: counter,
     },
   },
-  appLogged: { number: 192, fields: { stream: oneOf('stdout', 'stderr'), text: unhashed } },
+  appLogged: { number: 192, fields: { stream: oneOf('stdout', 'stderr'), text: unhashed, source: unhashed } },
   appAsserted: {
     number: 193,
     fields: {

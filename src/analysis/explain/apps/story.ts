@@ -1,6 +1,7 @@
 /** Selects and words the steps that lead to an event of a user's program. */
 
 import type { SimulationEvent } from '../../../history/event';
+import { loggedBug } from '../../../scenario/model/app-events';
 import { describeEvent } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../format/times';
@@ -54,6 +55,7 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
 
 export function isFailure(event: SimulationEvent): boolean {
   if (event.kind === 'appExited') return event.isFailure;
+  if (event.kind === 'appLogged') return loggedBug(event) !== undefined;
   return event.kind === 'appAsserted' && !event.holds && event.assertion !== 'sometimes';
 }
 

@@ -14,9 +14,12 @@ export function coverageLines({ faults, events }: Coverage): string[] {
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
   const possible = namesOf(faults);
   const excluded = CLUSTER_KINDS.filter((name) => !possible.includes(name));
+  // With `apps`, the last line of the report covers the faults in the cluster.
+  const inApps = faults.filter(({ kind }) => kind in APP_KINDS);
+  const hasApps = inApps.length > 0;
   const lists = {
-    'Faults ruled out by the scenario, `tolerates` or --fault-kinds': excluded,
-    'Faults that never took effect': unreached(faults),
+    'Faults ruled out by the scenario, `tolerates` or --fault-kinds': hasApps ? [] : excluded,
+    'Faults that never took effect': unreached(hasApps ? inApps : faults),
     'Events that never occurred': unreached(events),
   };
   return Object.entries(lists).flatMap(([title, names]) =>

@@ -8,7 +8,7 @@ import {
 } from '../../../experiment/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { FailureGroup, Goal } from '../../../search/results';
+import { ASSERTION_GOAL, type FailureGroup, type Goal } from '../../../search/results';
 import { NONDETERMINISM } from '../../../search/failure-signature';
 import {
   countOf,
@@ -77,12 +77,14 @@ export async function printSearch(
   // A `sometimes` condition must occur in at least one run. Report it as missed only after all
   // seeds have run.
   const isWhole = runs === countOf(search.seeds);
-  const isMissed = isWhole && goals.some((goal) => goal.runs === 0);
+  const conditions = goals.filter(({ goal }) => !goal.startsWith(ASSERTION_GOAL));
+  const isMissed = isWhole && conditions.some((goal) => goal.runs === 0);
+  const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
   const results: RunEvaluation['result'][] = [];
   if (short > 0 || isMissed) results.push('short');
   const injected = injectedKinds(coverage);
   const isVacuous = injected?.length === 0 && short === 0;
-  if (unknown > 0 || missing.length > 0 || isVacuous) results.push('unknown');
+  if (unknown > 0 || missing.length > 0 || isVacuous || unreached.length > 0) results.push('unknown');
   const code = exitCodeOf(results);
   if (isJson) {
     const withCommands = [];
@@ -107,7 +109,8 @@ export async function printSearch(
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
   if (skipped.length > 0) printProse(`Not checked under generated faults: ${skipped.join(', ')}`);
   for (const line of coverageLines(coverage)) printProse(escapeControlCharacters(line));
-  for (const goal of goals) printLine(escapeControlCharacters(goalLine(goal, runs)));
+  for (const goal of conditions) printLine(escapeControlCharacters(goalLine(goal, runs)));
+  for (const { goal } of unreached) printLine(escapeControlCharacters(`No run reached ${goal}`));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   const verdict = [
     ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
@@ -115,6 +118,7 @@ export async function printSearch(
     ...(isMissed
       ? ['A "sometimes" check failed because the expected event did not occur in any run.']
       : []),
+    ...(unreached.length > 0 && !results.includes('short') ? ['The search is undecided, because some assertions were never reached.'] : []),
   ];
   const color = await loadColors();
   const paint = code !== 0 ? color.red : color.green;
