@@ -76,21 +76,27 @@ export function seedResultOf({
   unmet,
 }: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
-    if (expectation.check !== 'sometimes')
-      return appGoals(verdict);
+    if (expectation.check !== 'sometimes') return appGoals(verdict);
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  if (first === undefined || (unmet.length === 1 && first.reason.startsWith(NO_ASSERTION))) return { goals };
+  if (first === undefined || (unmet.length === 1 && first.reason.startsWith(NO_ASSERTION)))
+    return { goals };
   const finding = findingOf(first.name, first.reason);
   return first.isUndecided ? { undecided: finding, goals } : { failure: finding, goals };
 }
 
 function appGoals({ sometimes = [], assertions = [] }: Verdict): Goal[] {
   return [
-    ...sometimes.map(({ name, hasHeld }) => ({ goal: `sometimes(${name})`, runs: Number(hasHeld) })),
-    ...assertions.map(({ source, wasReached }) => ({ goal: ASSERTION_GOAL + source, runs: Number(wasReached) })),
+    ...sometimes.map(({ name, hasHeld }) => ({
+      goal: `sometimes(${name})`,
+      runs: Number(hasHeld),
+    })),
+    ...assertions.map(({ source, wasReached }) => ({
+      goal: ASSERTION_GOAL + source,
+      runs: Number(wasReached),
+    })),
   ];
 }
 

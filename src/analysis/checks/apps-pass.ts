@@ -11,7 +11,12 @@ import {
 import { type Address, nodeName } from '../../node/base/address';
 import type { EventSink, EventView } from '../../node/base/events';
 import { programsOf } from '../../scenario/builder/programs';
-import { type AppAsserted, type AppCalled, loggedBug, type RecordedAppEvent } from '../../scenario/model/app-events';
+import {
+  type AppAsserted,
+  type AppCalled,
+  loggedBug,
+  type RecordedAppEvent,
+} from '../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
 
 const CHECK = 'appsPass';
@@ -28,7 +33,14 @@ interface Unfinished {
 }
 
 export class AppsPass implements EventSink {
-  readonly kinds = ['appStarted', 'appExited', 'appCalled', 'appReplied', 'appAsserted', 'appLogged'];
+  readonly kinds = [
+    'appStarted',
+    'appExited',
+    'appCalled',
+    'appReplied',
+    'appAsserted',
+    'appLogged',
+  ];
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   /** The kinds of failure so far. Only the first failure of each kind is reported. */
@@ -70,7 +82,11 @@ export class AppsPass implements EventSink {
       const bug = loggedBug(event);
       if (bug === undefined) return;
       const what = `logged ${JSON.stringify(bug)}`;
-      this.fail(id, what, `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`);
+      this.fail(
+        id,
+        what,
+        `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`,
+      );
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;
@@ -85,7 +101,11 @@ export class AppsPass implements EventSink {
   verdict(now: number): RawVerdict {
     const sometimes = Array.from(this.reached, ([name, hasHeld]) => ({ name, hasHeld }));
     const assertions = Array.from(this.sources, ([source, wasReached]) => ({ source, wasReached }));
-    return { ...this.judge(now), ...(sometimes.length > 0 && { sometimes }), ...(assertions.length > 0 && { assertions }) };
+    return {
+      ...this.judge(now),
+      ...(sometimes.length > 0 && { sometimes }),
+      ...(assertions.length > 0 && { assertions }),
+    };
   }
 
   private judge(now: number): RawVerdict {

@@ -28,7 +28,10 @@ function printer(stream: typeof stdout) {
   return (...args: unknown[]): void => {
     const { site } = execution;
     const text = format(...args);
-    execution.site = originOf(args.find((arg) => arg instanceof Error), site);
+    execution.site = originOf(
+      args.find((arg) => arg instanceof Error),
+      site,
+    );
     stream.write(`${text}\n`);
     execution.site = site;
   };

@@ -87,9 +87,15 @@ function compile(entry: string, base: string): Compilation {
   const sites: SourceSite[] = [];
   const [misplaced] = importersOf('ringsim', metafile);
   if (misplaced !== undefined)
-    throw new InputError(displayPath(base, misplaced), 'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client');
+    throw new InputError(
+      displayPath(base, misplaced),
+      'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
+    );
   const checking = importersOf('ringsim/check', metafile);
-  const { script, assertions } = instrument(bundle, locator(map, inputs, entry, base, sites, checking));
+  const { script, assertions } = instrument(
+    bundle,
+    locator(map, inputs, entry, base, sites, checking),
+  );
   const { code } = esbuild.transformSync(script, {
     supported: LOWERED,
     minifyWhitespace: true,

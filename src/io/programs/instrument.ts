@@ -4,7 +4,13 @@
  * The inserted calls are described in `Probes`.
  */
 
-import type { AnyNode, CallExpression, Function as FunctionNode, ImportDeclaration, NewExpression } from 'acorn';
+import type {
+  AnyNode,
+  CallExpression,
+  Function as FunctionNode,
+  ImportDeclaration,
+  NewExpression,
+} from 'acorn';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -118,7 +124,8 @@ class Rewriter {
         const { callee } = node;
         const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
         if (site === undefined || this.code[node.end - 1] !== ')') return undefined;
-        if (isAssertion(node) && this.originOf(node)?.hasChecks === true) this.assertions.push(site);
+        if (isAssertion(node) && this.originOf(node)?.hasChecks === true)
+          this.assertions.push(site);
         const last = node.arguments.at(-1);
         if (last === undefined)
           return this.wrap(node.end - 1, node.end - 1, '', `...$at(${site}, [])`);

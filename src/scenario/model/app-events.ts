@@ -167,7 +167,10 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       ticks: counter,
     },
   },
-  appLogged: { number: 192, fields: { stream: oneOf('stdout', 'stderr'), text: unhashed, source: unhashed } },
+  appLogged: {
+    number: 192,
+    fields: { stream: oneOf('stdout', 'stderr'), text: unhashed, source: unhashed },
+  },
   appAsserted: {
     number: 193,
     fields: {

@@ -84,7 +84,8 @@ export async function printSearch(
   if (short > 0 || isMissed) results.push('short');
   const injected = injectedKinds(coverage);
   const isVacuous = injected?.length === 0 && short === 0;
-  if (unknown > 0 || missing.length > 0 || isVacuous || unreached.length > 0) results.push('unknown');
+  if (unknown > 0 || missing.length > 0 || isVacuous || unreached.length > 0)
+    results.push('unknown');
   const code = exitCodeOf(results);
   if (isJson) {
     const withCommands = [];
@@ -118,7 +119,9 @@ export async function printSearch(
     ...(isMissed
       ? ['A "sometimes" check failed because the expected event did not occur in any run.']
       : []),
-    ...(unreached.length > 0 && !results.includes('short') ? ['The search is undecided, because some assertions were never reached.'] : []),
+    ...(unreached.length > 0 && !results.includes('short')
+      ? ['The search is undecided, because some assertions were never reached.']
+      : []),
   ];
   const color = await loadColors();
   const paint = code !== 0 ? color.red : color.green;
