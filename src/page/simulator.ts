@@ -18,7 +18,7 @@ import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
-import { faultBands } from './data/fault-bands';
+import { faultBands, interruptBands } from './data/fault-bands';
 import { ProgramError } from '../simulation/execution-context';
 import {
   explainFailure,
@@ -138,7 +138,10 @@ function runOnce(given: ViewerRun): void {
       return (check.event ?? 0) < history.length ? check : { ...check, event: undefined };
     }),
     conflict: conflicts.find((conflict) => conflict !== undefined),
-    faults: faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
+    faults: [
+...faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
+...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
+],
     ring: ringOrder(scenario),
     columns,
     fingerprints: Int32Array.from(prints),

@@ -1,8 +1,10 @@
 /** Converts the faults injected during a run into labeled time intervals for the timeline. */
 
+import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
 import { nodesIn } from '../../analysis/explain/trace/fault-steps';
+import type { History } from '../../history/history';
 import { nodeName } from '../../node/base/address';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 
@@ -57,6 +59,15 @@ export function faultBands(
     const text = describeFault(step, tickMicros);
     return text === '' || 'heal' in step ? [] : [{ text, from, to: from }];
   });
+}
+
+/** Returns the faults that hit the calls of apps. The plan has only the times at which they were armed. */
+export function interruptBands(history: History, tickMicros?: number): FaultBand[] {
+  return history.where({ kind: 'appInterrupted' }).map((event) => ({
+    text: describeEvent(event, { faults: [], tickMicros }),
+    from: event.time,
+    to: event.time + (event.fault === 'pause' ? event.ticks : 0),
+  }));
 }
 
 function targetOf(step: ResolvedFault, action: string): readonly number[] {
