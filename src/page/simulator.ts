@@ -139,9 +139,9 @@ function runOnce(given: ViewerRun): void {
     }),
     conflict: conflicts.find((conflict) => conflict !== undefined),
     faults: [
-...faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
-...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
-],
+      ...faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
+      ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
+    ],
     ring: ringOrder(scenario),
     columns,
     fingerprints: Int32Array.from(prints),

@@ -137,10 +137,12 @@ function generateForApps(
 
 /**
  * The cluster's faults end early, so that clients keep running afterward and can observe whether
- * their writes survived, and so that the cluster has recovered when an audit starts.
+ * their writes survived. Before an audit, the cluster must also have time to recover. A restart or
+ * a delay can outlast the returned tick by half of the time that faults have, so that is reserved.
  */
 function lastFaultTickOf(scenario: Scenario): number {
-  const beforeAudit = auditTickOf(scenario) - recoveryTicksOf(scenario);
+  const spareTicks = auditTickOf(scenario) - recoveryTicksOf(scenario) - BOOTSTRAP_TICKS;
+  const beforeAudit = BOOTSTRAP_TICKS + Math.floor((2 * spareTicks) / 3);
   return Math.min(Math.floor(scenario.durationTicks * 0.75), beforeAudit);
 }
 
@@ -197,10 +199,14 @@ function faultsFor(
   const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
   // A scenario with `apps` keeps its slow failure detector, so few faults of that scale would fit.
   const maxTicks = apps ? Math.ceil((targets.lastTick - targets.firstTick) / 2) : Infinity;
+  const shortTicks = Math.min(
+    targets.shortTicks,
+    isFinite(auditTickOf(scenario)) ? maxTicks : Infinity,
+  );
   return generateFaults(random, {
     prefix: prefixFor(scenario.faults),
     shape,
-    targets: shape === 'liveness' ? withOutsiders(targets, random) : targets,
+    targets: { ...(shape === 'liveness' ? withOutsiders(targets, random) : targets), shortTicks },
     tolerance,
     mayStartNodes,
     required: expect.some(({ check }) => check === 'failedRemoved')

@@ -39,8 +39,7 @@ test('faults leave the audit alone, and end in time for it', () => {
       const down = step.interrupt === 'crash' ? 1000 : 0;
       expect(start + step.withinTicks! + length + down).toBeLessThanOrEqual(11_750);
     } else {
-      // The blackout starts at the limit, and its restart takes part of the recovery time.
-      expect(start + (step.id.endsWith('blackout') ? 0 : length)).toBeLessThanOrEqual(5000);
+      expect(start + length).toBeLessThanOrEqual(5000);
       expect(JSON.stringify(targetsOf(step))).not.toContain(String(clientAddress(2)));
     }
   }
