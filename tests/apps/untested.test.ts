@@ -45,6 +45,11 @@ test.each([
     'if ((await redis.set("k", "v", "NX")) === true) await exclusively("job", () => {});',
     /^unknown: no assertion was reached \(app.mjs:5\)$/,
   ],
+  [
+    'await exclusively("job", async () => { redis.incr("k"); });',
+    /^unknown: exclusively\(job\) took no time \(app.mjs:5\)/,
+  ],
+  ['await exclusively("job", () => sleep(1)); await exclusively("job", () => {});', /^pass/],
   ['if (await redis.get("k")) always(false, "unreachable");', /^pass/],
   ['console.error("no config")', /^unknown: no program .*; the last error was "no config"$/],
 ])('%s', (source, verdict) => {

@@ -56,6 +56,8 @@ export class AppsPass implements EventSink {
   private readonly unfinished = new Map<Address, Unfinished>();
   /** Whether each `sometimes` assertion has held. */
   private readonly reached = new Map<string, boolean>();
+  /** For each name of `exclusively`, its first line, the works in progress and their total time. */
+  private readonly sections = new Map<string, { source: string; open: number; ticks: number }>();
 
   constructor(private readonly scenario: Scenario) {
     for (const { address, app } of appMachines(scenario))
@@ -123,6 +125,12 @@ export class AppsPass implements EventSink {
     }
     const untested = this.assertions === 0 ? this.judgeWithoutAssertions() : undefined;
     if (untested !== undefined) return untested;
+    const instant = [...this.sections].flatMap(([name, { source, open, ticks }]) =>
+      open === 0 && ticks === 0
+        ? `exclusively(${name}) took no time${inParentheses(source)}, so nothing could overlap it; await the work inside`
+        : [],
+    );
+    if (instant.length > 0) return reportProblems(CHECK, 'unknown', instant, []);
     const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
     const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
     return pass(CHECK, `calls: ${this.calls}, assertions: ${this.assertions}${note}`);
@@ -143,6 +151,13 @@ export class AppsPass implements EventSink {
 
   private onAsserted(event: AppAsserted, id: number, time: number, node: Address): void {
     const { assertion, name, holds, detail, source } = event;
+    if (assertion === 'exclusively' || assertion === 'release') {
+      const section = this.sections.get(name) ?? { source, open: 0, ticks: 0 };
+      const change = assertion === 'release' ? -1 : 1;
+      section.open += change;
+      section.ticks -= change * time;
+      this.sections.set(name, section);
+    }
     if (assertion === 'release') return;
     this.assertions++;
     if (this.sources.has(source)) this.sources.set(source, true);
