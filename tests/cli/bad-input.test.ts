@@ -1,6 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { RUN_FILE } from '../../src/cli/files/saved-run-file';
+// This sets the program's name, so it must precede the modules of the CLI.
 import { runCli } from '../support/run-cli';
+import { RUN_FILE } from '../../src/cli/files/saved-run-file';
 import {
   type TempDirectory,
   tempDirectoryPerTest,
