@@ -56,6 +56,13 @@ test('a crash can split a pipeline', () => {
   expect(outputOf(run)).toEqual(['n is 1']);
 });
 
+test('a distinct step counts each source line once, however often it is called', () => {
+  const poller = app(`${IOREDIS}for (let i = 0; i < 5; i++) await redis.get('poll');
+    await redis.get('rare');`);
+  const { events } = interrupted({ with: 'crash', skip: 1, distinct: true }, [poller]);
+  expect(events.where({ kind: 'appInterrupted' })).toMatchObject([{ call: 6, key: 'rare' }]);
+});
+
 test.each([{ key: 'other' }, { command: 'SET' }, { within: '500ms' }, { skip: 2 }] as const)(
   'a step with %j matches no call, and is reported',
   (filter) => {

@@ -6,7 +6,7 @@ import { runGenerated } from './run-generated';
 test.each([
   ['rate-limit', '1', 'the counter expires'],
   ['unlock', '8', 'only its owner releases a lock'],
-  ['fencing', '36', 'the balance never falls'],
+  ['fencing', '50', 'the balance never falls'],
   ['resend', '7', 'no order is counted twice'],
   ['session', '7', 'the cart keeps every item'],
 ])('%s: the faults of seed %s expose the bug, and the fix survives them', (name, seed, rule) => {

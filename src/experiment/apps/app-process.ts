@@ -40,6 +40,7 @@ export interface ProcessContext {
 
 export class AppProcess implements Program, AppMachine, SocketOwner {
   readonly address: Address;
+  private readonly sources = new WeakMap<Call, string>();
   readonly libraryCalls = new Map<number, Call>();
   /** The delay before the next boot, if this one crashes or fails. */
   restartAfter: number | undefined;
@@ -127,7 +128,9 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     const call = { call: ++this.context.calls, command: description.command, key: description.key };
     const { args } = description;
     const resends = earlier?.call.call ?? 0;
-    this.record({ kind: 'appCalled', ...call, args, source: formatSite(site), resends });
+    const source = formatSite(site);
+    this.sources.set(call, source);
+    this.record({ kind: 'appCalled', ...call, args, source, resends });
     return call;
   }
 
@@ -142,7 +145,8 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
 
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
     // A step keeps waiting if another one has already stopped the process.
-    return this.backlog ? undefined : this.context.interrupts.take(this, call, before);
+    if (this.backlog) return undefined;
+    return this.context.interrupts.take(this, call, this.sources.get(call)!, before);
   }
 
   interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {

@@ -27,6 +27,8 @@ export interface Hit extends ArmedInterrupt {
 
 interface Waiting extends ArmedInterrupt {
   readonly lastTick: number;
+  /** For a `distinct` step, the commands and source lines that it has matched. */
+  readonly seen: Set<string>;
   skip: number;
 }
 
@@ -37,11 +39,16 @@ export class Interrupts {
 
   arm(armed: ArmedInterrupt): void {
     const { skip = 0, withinTicks = Infinity } = armed.step;
-    this.waiting.add({ ...armed, skip, lastTick: this.kernel.now + withinTicks });
+    this.waiting.add({ ...armed, skip, seen: new Set(), lastTick: this.kernel.now + withinTicks });
   }
 
   /** Counts a call against the waiting steps. Removes and returns the first one that is due. */
-  take({ address, app }: AppMachine, call: Call, before: Interrupt['before']): Hit | undefined {
+  take(
+    { address, app }: AppMachine,
+    call: Call,
+    source: string,
+    before: Interrupt['before'],
+  ): Hit | undefined {
     let hit: Hit | undefined;
     for (const waiting of this.waiting) {
       const { apps, command = call.command, key = call.key } = waiting.step;
@@ -51,6 +58,7 @@ export class Interrupts {
         (apps?.includes(address) ?? app.mustFinish !== true) &&
         command.toUpperCase() === call.command.toUpperCase() &&
         key === call.key &&
+        isCounted(waiting, `${call.command} ${source}`) &&
         waiting.skip-- <= 0 &&
         hit === undefined
       ) {
@@ -60,4 +68,11 @@ export class Interrupts {
     }
     return hit;
   }
+}
+
+function isCounted({ step, seen }: Waiting, origin: string): boolean {
+  if (step.distinct !== true) return true;
+  const isNew = !seen.has(origin);
+  seen.add(origin);
+  return isNew;
 }

@@ -735,6 +735,8 @@ export interface ActionWords {
     readonly key?: string;
     /** Number of matching calls to let pass first. Default: 0. */
     readonly skip?: Count;
+    /** Match only the first call of each command from each source line. Default: false. */
+    readonly distinct?: boolean;
     /** Time after which the step stops waiting. Default: unlimited. */
     readonly within?: Duration;
     /** Duration of a `pause`. */

@@ -416,6 +416,8 @@ export interface Faults {
     readonly key?: string;
     /** Number of matching calls to let pass first. Default: 0. */
     readonly skip?: number;
+    /** Match only the first call of each command from each source line. Default: false. */
+    readonly distinct?: boolean;
     /** Time after which the step stops waiting. Default: unlimited. */
     readonly withinTicks?: number;
     /** Duration of a `pause`. */
@@ -540,6 +542,7 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
     command: optional(text),
     key: optional(text),
     skip: optional(natural),
+    distinct: optional(flag),
     withinTicks: optional(whole(1)),
     for: optional(whole(1)),
     restartAfter: optional(whole(1)),

@@ -16,10 +16,10 @@ interface AppFaultKind {
   readonly action: (draw: Stream, maxTicks: number) => Omit<Interrupt, 'before'>;
 }
 
-/** Maximum number of faults of one kind in a run. */
-const FAULTS_MAX = 15;
+/** The faults of one kind in a run. Those aimed at lines all fall early, and could mask each other. */
+const FAULTS_MAX = { atCalls: 15, atLines: 3 };
 /** The calls that a fault may let pass, counted from the program's start or from a random time. */
-const SKIPPED_MAX = { fromStart: 62, later: 3 };
+const SKIPPED_MAX = { fromStart: 62, later: 3, distinct: 11 };
 const CLOCK_STEP_TICKS = { min: 16, max: 65_535 };
 
 export const APP_KINDS: Readonly<Record<string, AppFaultKind>> = {
@@ -88,9 +88,13 @@ export function generateAppFaults(
   // One fault can mask the bug that another exposes, so most runs have only some kinds.
   const choice = random.stream('search: app faults');
   const count = choice.integer(1, Math.max(1, possible.length));
+  const [aim, faultsMax] =
+    random.stream('search: app aim').below(3) === 0
+      ? [aimAtLine, FAULTS_MAX.atLines]
+      : [aimAtCall, FAULTS_MAX.atCalls];
   for (const { title, kind, victims } of someOf(choice, possible, count)) {
     const draw = random.stream(`search: ${title}`);
-    for (let n = logUniform(draw, 1, FAULTS_MAX), i = 1; i <= n; i++) {
+    for (let n = logUniform(draw, 1, faultsMax), i = 1; i <= n; i++) {
       const { address, firstTick, ticks, restartAfter } = oneOf(draw, victims);
       const action = kind.action(draw, ticks - 1);
       const openTicks = ticks - (action.interrupt === 'crash' ? restartAfter : (action.for ?? 0));
@@ -106,11 +110,18 @@ export function generateAppFaults(
  * Picks a call within `ticks` of a program's start. Counting from the start reaches the calls of a
  * short program. Starting later reaches those of a busy one.
  */
-function aim(draw: Stream, firstTick: number, ticks: number) {
+function aimAtCall(draw: Stream, firstTick: number, ticks: number) {
   const before = oneOf(draw, ['send', 'reply'] as const);
   const [delay, skip] =
     draw.below(2) === 0
       ? [0, logUniform(draw, 1, SKIPPED_MAX.fromStart + 1) - 1]
       : [draw.below(ticks), draw.integer(0, SKIPPED_MAX.later)];
   return { at: firstTick + delay, withinTicks: ticks - delay, skip, before };
+}
+
+/** Picks a line of the program instead, so that frequent polls cannot hide a rare call. */
+function aimAtLine(draw: Stream, firstTick: number, ticks: number) {
+  const before = oneOf(draw, ['send', 'reply'] as const);
+  const skip = logUniform(draw, 1, SKIPPED_MAX.distinct + 1) - 1;
+  return { at: firstTick, withinTicks: ticks, skip, distinct: true, before };
 }

@@ -23,7 +23,14 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('interrupt' in step && 'at' in step)) continue;
     const whole = trials.smallest;
-    const { skip: _skip, withinTicks: _within, apps: _apps, key: _key, ...plain } = step;
+    const {
+      skip: _skip,
+      distinct: _distinct,
+      withinTicks: _within,
+      apps: _apps,
+      key: _key,
+      ...plain
+    } = step;
     const candidates: FaultStep[] = [];
     const on = ({ node, time, data }: EventView) => {
       const { step: id, command, key } = data as AppInterrupted;

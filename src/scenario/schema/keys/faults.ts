@@ -261,6 +261,7 @@ export const FAULTS = {
       command: text('Match only this Redis command or method of `ringsim/client`.'),
       key: text('Match only calls on this key.'),
       skip: count('Number of matching calls to let pass first.', { implicitDefault: 0 }),
+      distinct: flag('Match only the first call of each command from each source line.'),
       within: duration('Time after which the step stops waiting.', {
         implicitDefault: 'unlimited',
         field: 'withinTicks',
