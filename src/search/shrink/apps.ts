@@ -47,3 +47,24 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
     }
   }
 }
+
+/**
+ * Replaces several pauses with one of their total length. Each may be needed only because none of
+ * them outlasts a TTL by enough, so removing them one at a time makes no progress.
+ * @param durationTicks the original duration, which leaves room for a longer pause
+ */
+export function* oneLongPause(trials: Trials, durationTicks: number): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const pauses = whole.faults.flatMap((step) =>
+    'interrupt' in step && step.interrupt === 'pause' ? step : [],
+  );
+  if (pauses.length < 2) return;
+  const total = pauses.reduce((sum, pause) => sum + pause.for!, 0);
+  for (const pause of pauses) {
+    const faults = [
+      ...whole.faults.filter((step) => !('interrupt' in step)),
+      { ...pause, for: total },
+    ];
+    if (yield* trials.attempt(() => ({ ...whole, durationTicks, faults }))) return;
+  }
+}

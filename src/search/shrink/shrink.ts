@@ -13,7 +13,7 @@ import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
-import { namedCalls, withoutAudits } from './apps';
+import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import { withNodes } from './remove-nodes';
 
 /**
@@ -59,12 +59,14 @@ function isolateFailingCheck(
 
 function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
+  const { durationTicks } = trials.smallest;
   yield* withoutAudits(trials);
   yield* shorter(trials);
   const { run } = trials;
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
   yield* fewerSteps(trials);
   yield* namedCalls(trials);
+  yield* oneLongPause(trials, durationTicks);
   yield* asOperations(trials);
   // Repeat until no reduction makes progress. Skip a reduction if the scenario has not changed
   // since it last ran.
