@@ -723,9 +723,9 @@ export interface CheckOptions {
   /** The invariants of a custom store always hold. */
   readonly invariants: object;
   /**
-   * No app violates an assertion of `ringsim/check`, throws an uncaught error or exits with a
-   * nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check
-   * automatically.
+   * No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a
+   * `TypeError`, `ReferenceError` or `AssertionError`, or exits with a nonzero code, and those
+   * with `mustFinish` exit. A scenario with `apps` gets this check automatically.
    */
   readonly appsPass: object;
   /** An event, matched with the keys of `when`, occurs in at least one run of a `search`. */
