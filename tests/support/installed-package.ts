@@ -18,8 +18,10 @@ import { ENVIRONMENT, Result, ROOT } from './cli-program';
 
 const TARBALL = 'ringsim.tgz';
 
-/** npm's configuration variables, which include the registry address. */
-const NPM = Object.entries(process.env).filter(([name]) => /^npm_config_/i.test(name));
+/** The variables that npm needs to reach the registry and to trust its certificate. */
+const NPM = Object.entries(process.env).filter(([name]) =>
+  /^(npm_config_|NODE_EXTRA_CA_CERTS$)/i.test(name),
+);
 
 /** An empty project whose only dependency is this package. */
 export class InstalledPackage {
