@@ -58,11 +58,20 @@ export const count: ValidatorOf<number> = (value, place) => {
     reject(place, value, 'a non-negative integer');
 };
 
+/** The number of allowed values that an error lists, which keeps it to a few lines. */
+const LISTED_MAX = 20;
+
+function abridged(allowed: readonly unknown[]): readonly unknown[] {
+  const more = allowed.length - LISTED_MAX;
+  return more > 1 ? [...allowed.slice(0, LISTED_MAX), `${more} others`] : allowed;
+}
+
 export function oneOf<T extends string | number | boolean>(
   ...allowed: readonly T[]
 ): ValidatorOf<T> {
   return (value, place) => {
-    if (!allowed.some((word) => word === value)) reject(place, value, formatChoices(allowed));
+    if (!allowed.some((word) => word === value))
+      reject(place, value, formatChoices(abridged(allowed)));
   };
 }
 
@@ -102,7 +111,7 @@ export function object<T>(fields: FieldsOf<NoInfer<T>>): ValidatorOf<T> {
     const given = asObject(value, place);
     for (const name of Object.keys(given)) {
       if (Object.hasOwn(shapes, name)) continue;
-      const allowed = Object.keys(shapes).join(', ');
+      const allowed = abridged(Object.keys(shapes)).join(', ');
       throw new InputError(child(place, name), `unknown field, expected one of ${allowed}`);
     }
     for (const [name, shape] of Object.entries(shapes)) shape(given[name], child(place, name));
@@ -128,7 +137,7 @@ export function selectByKey<T>(
   const given = asObject(value, place);
   const [name, ...more] = Object.keys(choices).filter((each) => Object.hasOwn(given, each));
   if (name !== undefined && more.length === 0) return choices[name]!;
-  const allowed = Object.keys(choices).join(', ');
+  const allowed = abridged(Object.keys(choices)).join(', ');
   throw new InputError(place, `needs exactly one of ${allowed}`);
 }
 
