@@ -46,8 +46,10 @@ export function applyChange(
   const { value } = update;
   const number = change.returns === 'token' ? token : (update.number ?? '');
   const isGone = value === undefined || (expiresAt ?? Infinity) <= now;
+  // A stored time must be positive, even if the clock was set to before 1970.
+  const stored = expiresAt === undefined ? undefined : Math.max(1, expiresAt);
   return {
-    entry: isGone ? undefined : { value, expiresAt },
+    entry: isGone ? undefined : { value, expiresAt: stored },
     result: { status: 'applied', existed, previous, number },
   };
 }

@@ -113,7 +113,7 @@ export function isExternal({ stamp }: Command): boolean {
 
 /** When the value that a change sets expires, on the wall clock; 0 if it never does. */
 export function expiryTimeOf({ expiry, time }: Change, now: number): number {
-  if (expiry === 'after') return Math.min(now + time, Number.MAX_SAFE_INTEGER);
+  if (expiry === 'after') return Math.max(1, Math.min(now + time, Number.MAX_SAFE_INTEGER));
   return expiry === 'at' ? time : 0;
 }
 

@@ -58,3 +58,8 @@ test('an expiry time that has passed deletes the key, and the previous value is 
     result: { status: 'applied', existed: true, previous: 'a', number: '' },
   });
 });
+
+test('an expiry time can be stored even if the clock is before 1970', () => {
+  const change = changeOf({ action: 'set', operand: 'v', expiry: 'after', time: 500 });
+  expect(applyChange(change, undefined, -3_000).entry).toEqual({ value: 'v', expiresAt: 1 });
+});
