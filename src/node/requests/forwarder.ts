@@ -29,6 +29,8 @@ export interface Route<M extends Message> {
   withTimeout?(message: M, ticks: number): M;
   /** The message that withdraws an attempt from a coordinator, if the engine has one. */
   cancellationOf?(message: M): Message;
+  /** Whether another node has coordinated a write of the key since the attempt began. */
+  isOvertaken?(message: M): boolean;
   /** The ID with which the response refers to an attempt. */
   idOf(message: M): RequestId;
   /** Coordinates an attempt on this node. The response must not arrive synchronously. */
@@ -172,10 +174,12 @@ export class Forwarder {
     if (this.pending.size > 0) this.scheduleSweep();
   }
 
-  private isOverdue({ heardAt }: Pending, coordinator: Address): boolean {
+  private isOverdue({ heardAt, route, message }: Pending, coordinator: Address): boolean {
     const { context } = this;
     const silence = context.host.monotonicNow() - heardAt;
     if (silence < FAILOVER_SWEEPS * context.sweepTicks) return false;
+    // A distant node loses every round to a nearby one that has taken over.
+    if (coordinator === context.host.self && route.isOvertaken?.(message) === true) return true;
     // A second coordinator would only interrupt the rounds of one that is slow.
     return (
       !context.isReachable(coordinator) || silence >= FAILOVER_ROUNDS * context.roundTime.ticks

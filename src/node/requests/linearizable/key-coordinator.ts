@@ -8,12 +8,10 @@ import type { Done } from '../command';
 import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
-import { KeyQueue, type QueueContext } from './key-queue';
-import type { AcceptorReply, AtomicMessage, KeyCancel, KeyCommand, KeyResponse } from './messages';
+import { BUSY, KeyQueue, type QueueContext } from './key-queue';
+import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
 import { ProgramRunner } from './program-runner';
 import { IdleRounds } from './watch';
-
-const BUSY: AtomicMessage = { kind: 'keyBusy' };
 
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
@@ -81,7 +79,7 @@ export class KeyCoordinator {
       type === 'read' ? type : isRetry ? 'retry' : 'first',
       respond,
       (done) => {
-        this.queueOf(key).add(command, done);
+        this.queueOf(key).add(from, command, done);
       },
     );
   }

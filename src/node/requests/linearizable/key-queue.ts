@@ -52,6 +52,9 @@ interface Queued {
   isProposed: boolean;
 }
 
+/** Postpones the failover of the commands that a node has forwarded to this one. */
+export const BUSY: AtomicMessage = { kind: 'keyBusy' };
+
 const BATCH_MAX = 1_024;
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
@@ -76,13 +79,19 @@ export class KeyQueue {
   private conflict = NO_VERSION;
   private failures = 0;
   private lastChosen = NO_VERSION;
+  /** When the queue was created or last completed a round. */
+  private progressAt: number;
+  private readonly senders = new Set<Address>();
 
   constructor(
     private readonly context: QueueContext,
     private readonly key: string,
-  ) {}
+  ) {
+    this.progressAt = this.now;
+  }
 
-  add(command: KeyCommand, done: Done): void {
+  add(from: Address, command: KeyCommand, done: Done): void {
+    this.senders.add(from);
     const endsAt = this.now + (command.timeoutTicks ?? this.context.options.operationTimeoutTicks);
     this.waiting.push({ command, done, endsAt, isProposed: false });
     this.advance();
@@ -109,12 +118,23 @@ export class KeyQueue {
       );
     }
     this.giveUp(({ endsAt }) => endsAt <= now);
+    this.reportProgress();
     if (step instanceof Round) step.check();
     else if (typeof step === 'object') {
       const { roundTime } = this.context;
       const isSlow = ++step.sweeps > FAST_PATH_SWEEPS + roundTime.boundedTicks / sweepTicks;
       if (isSlow && this.waiting.length > 0) this.fallBack(step.batch);
     } else this.advance();
+  }
+
+  /** Only replicas see that disks are slow. Other nodes would fail over, and interrupt the rounds. */
+  private reportProgress(): void {
+    const { context } = this;
+    const ticks = context.roundTime.boundedTicks;
+    if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
+    const { replicas } = this;
+    for (const node of this.senders)
+      if (!replicas.includes(node) && context.isCurrent(node)) context.host.send(node, BUSY);
   }
 
   /** Fails the matching commands, except those of a step that has already sent them to replicas. */
@@ -363,6 +383,7 @@ export class KeyQueue {
     for (const [i, response] of output.responses.entries())
       if (response !== undefined) this.respond(batch[i]!, response);
     this.lastChosen = prepare.ballot;
+    this.progressAt = this.now;
     this.needsRound = false;
     this.failures = 0;
     this.endStep(batch.filter((_, i) => output.responses[i] === undefined));

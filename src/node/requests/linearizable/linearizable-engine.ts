@@ -7,7 +7,7 @@ import type { Address } from '../../base/address';
 import { applyChange, type Entry } from '../../data/apply-change';
 import { type Change, digestOfChange } from '../../data/change';
 import { isProgram } from '../../data/program';
-import { isAlive, type Version } from '../../data/record';
+import { covers, isAlive, NO_VERSION, type Version } from '../../data/record';
 import {
   blindWriteOptions,
   operationOptions,
@@ -21,6 +21,7 @@ import type { Engine } from '../dispatcher';
 import type { Forwarder, Route } from '../forwarder';
 import { endOfOperation } from '../operations';
 import { type RequestContext, stampFor } from '../request-context';
+import { isBallot } from './ballot';
 import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
 import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
@@ -40,6 +41,11 @@ export class LinearizableEngine implements Engine {
       transientReasons: ['clock skew', 'clock ahead'],
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
+      isOvertaken: ({ key, stamp }) => {
+        const version = context.replica.stateOf(key)?.version ?? NO_VERSION;
+        const isForeign = isBallot(version) && version.storageId !== context.host.storageId;
+        return isForeign && covers(version, stamp);
+      },
       messageOf: this.keyCommandOf.bind(this),
       asRetry: (message) => ({ ...message, isRetry: true }),
       withTimeout: (message, timeoutTicks) => ({ ...message, timeoutTicks }),
