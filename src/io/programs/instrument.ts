@@ -246,7 +246,7 @@ function isAssertion({ callee, arguments: args }: CallExpression | NewExpression
   const target = callee.type === 'SequenceExpression' ? callee.expressions.at(-1)! : callee;
   const name = target.type === 'MemberExpression' ? target.property : target;
   if (name.type !== 'Identifier' || !ASSERTION.test(name.name) || args.length !== 2) return false;
-  return args[0]!.type !== 'Literal' || args[0]!.value !== false;
+  return args[0]!.type !== 'Literal' || args[0].value !== false;
 }
 
 function declarationsOf({ source, specifiers }: ImportDeclaration): string[] {
