@@ -1,20 +1,27 @@
+import type { ScenarioWords } from '../../src';
 import { app, IOREDIS, outputOf, runApps } from '../support/app-runs';
 
-const PROGRAM = app(`${IOREDIS}
-const report = (reply) => reply.then(() => 'OK', (error) => error.message.split(' ')[0]);
-console.log(
-  await report(redis.eval('return 1', 1, 'a')),
-  await report(redis.multi().incr('a').exec()),
-  await report(redis.multi().incr('a').incr('b').exec()),
-);`);
-
-test.each([
-  [{}, 'OK OK EXECABORT'],
-  [{ redis: { scripting: false, multiKeyTransactions: true } }, 'ERR OK OK'],
-  [{ replication: { clock: 'vector' } }, 'ERR EXECABORT EXECABORT'],
-] as const)(
-  'with %j, a script and transactions on one and two keys get %s',
-  (settings, replies) => {
-    expect(outputOf(runApps([PROGRAM], { duration: '2s', ...settings }))).toEqual([replies]);
-  },
+const SCRIPT = app(`${IOREDIS}console.log(await redis.eval('return 7', 1, 'a'));`);
+const TWO_KEYS = app(
+  `${IOREDIS}console.log((await redis.multi().incr('a').incr('b').exec()).length);`,
 );
+
+function outputWith(program: typeof SCRIPT, settings: Partial<ScenarioWords> = {}): string[] {
+  return outputOf(runApps([program], { duration: '2s', ...settings }));
+}
+
+test('scripts run unless the scenario turns them off', () => {
+  expect(outputWith(SCRIPT)).toEqual(['7']);
+  expect(() => outputWith(SCRIPT, { redis: { scripting: false } })).toThrow(
+    'ERR scripting is disabled',
+  );
+});
+
+test('a transaction on two keys runs only if the scenario allows it', () => {
+  expect(() => outputWith(TWO_KEYS)).toThrow(/EXECABORT .* only one key/);
+  expect(outputWith(TWO_KEYS, { redis: { multiKeyTransactions: true } })).toEqual(['2']);
+});
+
+test('with vector clocks, a script stops the run', () => {
+  expect(() => outputWith(SCRIPT, { replication: { clock: 'vector' } })).toThrow('not atomic');
+});

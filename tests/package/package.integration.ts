@@ -286,7 +286,7 @@ test('the app template installs and compiles, and its test passes once the bug i
   expect(npm('test').stderr).toMatch(
     /violated always\(the counter expires\).*^Tests: +\d failed/ms,
   );
-  project.write('app/limiter.ts', withoutExpiryBug(project.read('app/limiter.ts')));
+  project.write('app/limiter.ts', withoutExpiryBug(project.read('templates/app/limiter.ts')));
   expect(npm('test')).toMatchObject({ code: 0 });
 }, 180_000);
 
