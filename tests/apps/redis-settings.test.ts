@@ -1,7 +1,7 @@
 import type { ScenarioWords } from '../../src';
 import { app, IOREDIS, outputOf, runApps } from '../support/app-runs';
 
-const SCRIPT = app(`${IOREDIS}console.log(await redis.eval('return 7', 1, 'a'));`);
+const SCRIPT = app(`${IOREDIS}console.log(await redis.eval('return 7', 1, 'a').catch(String));`);
 const TWO_KEYS = app(
   `${IOREDIS}console.log((await redis.multi().incr('a').incr('b').exec()).length);`,
 );
@@ -22,6 +22,8 @@ test('a transaction on two keys runs only if the scenario allows it', () => {
   expect(outputWith(TWO_KEYS, { redis: { multiKeyTransactions: true } })).toEqual(['2']);
 });
 
-test('with vector clocks, a script stops the run', () => {
-  expect(() => outputWith(SCRIPT, { replication: { clock: 'vector' } })).toThrow('not atomic');
+test('with vector clocks, a script is rejected', () => {
+  expect(outputWith(SCRIPT, { replication: { clock: 'vector' } })).toEqual([
+    expect.stringMatching(/ERR .*not atomic/),
+  ]);
 });
