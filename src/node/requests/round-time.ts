@@ -31,7 +31,7 @@ export class RoundTime {
     return Math.min(this.ticks, Math.floor(this.timeoutTicks / 4));
   }
 
-  /** Starts timing the write of a promise. Returns the function to call when it ends. */
+  /** Starts timing the write of a promise or an accept. Returns the function to call when it ends. */
   beginWrite(): () => void {
     const write = { startedAt: this.host.monotonicNow() };
     this.writes.add(write);

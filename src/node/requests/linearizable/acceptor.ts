@@ -77,7 +77,7 @@ export class Acceptor {
 
   onAccept(from: Address, accept: Accept): void {
     const { key, record } = accept;
-    const { replica } = this.context;
+    const { replica, roundTime } = this.context;
     const ballot = record.version;
     if (!this.admits(from, accept, ballot)) return;
     const growth = recordBytes(key, record) - recordBytes(key, replica.stateOf(key));
@@ -86,7 +86,9 @@ export class Acceptor {
       return;
     }
     this.context.scheduleSweep();
+    const onWritten = roundTime.beginWrite();
     replica.accept(from, key, record, (isStored) => {
+      onWritten();
       if (!isStored) {
         this.refuse(from, accept, ballot, 'full');
         return;
