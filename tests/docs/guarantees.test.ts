@@ -1,6 +1,6 @@
 /** The table in limits.md names real checks, and scenarios whose searches evaluate them. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import { scenarioOf } from '../support/yaml-files';
 
@@ -25,12 +25,12 @@ function namesIn(cell: string): string[] {
   return [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name!);
 }
 
-test.each(rows)('a search tests "%s" as the table says', (_, checks, scenarios) => {
-  const isUntested = checks === 'Untested';
-  expect([namesIn(checks).length === 0, namesIn(scenarios).length === 0]).toEqual([
-    isUntested,
-    isUntested,
-  ]);
+const searched = rows.filter(([, checks]) => checks !== 'None');
+const unsearched = rows.filter(([, checks]) => checks === 'None');
+
+test.each(searched)('a search tests "%s" as the table says', (_, checks, scenarios) => {
+  expect(namesIn(checks)).not.toEqual([]);
+  expect(namesIn(scenarios)).not.toEqual([]);
   for (const file of namesIn(scenarios)) {
     const scenario = scenarioOf(readFileSync(file, 'utf8'));
     const evaluated = ['1', '2', '3', '4'].flatMap((seed) =>
@@ -38,6 +38,12 @@ test.each(rows)('a search tests "%s" as the table says', (_, checks, scenarios) 
     );
     expect(evaluated).toEqual(expect.arrayContaining(namesIn(checks)));
   }
+});
+
+test.each(unsearched)('"%s" has no check, and names its unit test', (_, __, tests) => {
+  expect(namesIn(tests).map((file) => file.endsWith('.test.ts') && existsSync(file))).toEqual([
+    true,
+  ]);
 });
 
 test('the table has a row for each guarantee', () => {
