@@ -5,6 +5,7 @@ import { averaging } from './averaging';
 import { courseRun, startUp } from './course';
 import { linearizability } from './linearizability';
 import { formatNumber, IS_QUICK, printHeader, printRow } from './report';
+import { runawayScripts } from './scripts';
 import { search } from './search';
 import { swim } from './swim';
 
@@ -26,6 +27,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   ...bySize([10_000, 100_000], 'SWIM, # nodes', swim),
   ...bySize([10_000, 1_000_000], 'Averaging gossip, # nodes', averaging),
   ...bySize([1, 100], 'Linearizability check, #-key history', linearizability),
+  ['Runaway Lua scripts, until a limit stops them', runawayScripts],
 ];
 
 const [, script, row] = process.argv;
