@@ -7,8 +7,8 @@ import { ClientHistoryBuilder } from './client-histories';
 export class CommandHistoryBuilder<S extends EventSink> extends ClientHistoryBuilder<S> {
   private commands = 1_000;
 
-  asks(tick: number, name: string, change: Partial<Change>, client = 1) {
-    const command = { name, change: changeOf(change) };
+  asks(tick: number, name: string, change: Partial<Change>, client = 1, watch?: string) {
+    const command = { name, change: changeOf(change), watch };
     const asked = {
       client,
       request: ++this.commands,

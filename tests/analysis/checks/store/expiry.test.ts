@@ -141,3 +141,16 @@ describe('a gRPC write that was applied twice', () => {
     expect(appendedTwice(end, (h) => h.does(kind, 1))).toBe('fail');
   });
 });
+
+test('a gRPC WATCH that was retried after a crash still guards its transaction', () => {
+  const verdictWith = (isWritten: boolean) =>
+    verdictOf((h) => {
+      const watch = h.asks(1, 'WATCH', { returns: 'token' }, 2);
+      h.at(2).does('crashed', 1).does('retried', 1, watch);
+      h.answers(3, watch, { existed: false, number: '7' });
+      if (isWritten) put(h);
+      const exec = h.asks(30, 'EXEC', { action: 'set', operand: 'b' }, 2, '7');
+      h.proposes(undefined, 'b').proposes('a', 'b').answers(31, exec, { existed: isWritten });
+    }).verdict;
+  expect([verdictWith(false), verdictWith(true)]).toEqual(['pass', 'fail']);
+});
