@@ -65,7 +65,8 @@ test.each(COMMANDS)(
   },
 );
 
-test('the guide has a short example protocol and commands that use it', () => {
+test('the guide quotes a short example protocol, and has commands that use it', () => {
+  expect(BEATS).toContain(BLOCKS.find(({ info }) => info === 'js')!.content);
   expect(BEATS.split('\n').length).toBeLessThan(150);
   expect(COMMANDS.length).toBeGreaterThan(1);
 });

@@ -11,7 +11,7 @@ const fences = [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
 export const BLOCKS = fences.map(([, info, content]) => ({ info: info!, content: content! }));
 
 /** The source of the example protocol. */
-export const BEATS = BLOCKS.find(({ info }) => info === 'js')!.content;
+export const BEATS = readFileSync(join(ROOT, 'examples', 'beats.js'), 'utf8');
 
 /** Returns the protocol with `part` replaced. Throws if the protocol does not contain `part`. */
 export function patchedProtocol(part: string, instead: string, module = BEATS): string {
