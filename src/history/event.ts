@@ -55,7 +55,7 @@ export interface LifecycleEvent extends NodeEvent {
   readonly ending?: 'exited' | 'unrecorded';
 }
 
-/** A client's request reached a node, which then coordinates it. */
+/** A client's request reached a node, which coordinates or forwards it. */
 export interface CommandEvent extends Omit<InvokedEvent, 'kind'> {
   readonly kind: 'command';
 }

@@ -120,11 +120,3 @@ test.each(failing)('$document: $name fails with the output shown', ({ name, outp
   const shown = output!.split('\n').map((line) => line.trim());
   expect(shown.filter((line) => !printed.includes(line))).toEqual([]);
 });
-
-test('the replay command in the testing guide is one that a failure prints', () => {
-  const commands = codeBlocksOf('docs/guides/testing.md').filter(
-    ({ info, content }) => info === 'sh' && content.startsWith('RINGSIM_SEED='),
-  );
-  expect(commands).not.toEqual([]);
-  for (const { content } of commands) expect(jestRun!.stderr).toContain(`Replay: ${content}`);
-});

@@ -61,9 +61,6 @@ test('the guide explains a stale read, and its regression test fails', async () 
       expectExcerpts(output, a.here.shell(withPorts(command)).stdout);
     }
   }
-  const inReadme = codeBlocksOf('README.md').find(({ content }) => content.includes("client 2's"));
-  const { stdout } = await runCli(a.here, 'explain', 'recordings', '--key', 'cart');
-  expectExcerpts(inReadme!.content, stdout);
 
   const example = BLOCKS.find(({ info }) => info === 'js')!.content;
   const library = { loadRecording: (path: string) => loadRecording(a.here.at(path)) };

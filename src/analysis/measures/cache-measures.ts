@@ -17,6 +17,7 @@ export interface CacheMeasures {
   readonly staleTicks: { readonly mean: number; readonly max: number } | undefined;
   /** Number of invalidations that clients received. */
   readonly invalidations: number;
+  /** Number of keys that clients read ahead. */
   readonly prefetches: number;
   /** Number of prefetches that never led to a hit. */
   readonly wastedPrefetches: number;

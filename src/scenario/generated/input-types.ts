@@ -72,7 +72,7 @@ export interface ReplicationWords {
    */
   readonly clock?: 'wall' | 'hybrid' | 'vector';
   /**
-   * Make every operation linearizable, and allow `setIfAbsent`, `compareAndSet` and `increment`.
+   * Make every operation linearizable, and allow atomic operations, scripts and transactions.
    * Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the
    * production preset. Default: false, but with `serve` or the production preset, true if the
    * other settings allow it.

@@ -110,7 +110,7 @@ const settings = map(
       { implicitDefault: 'wall' },
     ),
     atomic: flag(
-      'Make every operation linearizable, and allow `setIfAbsent`, `compareAndSet` and `increment`. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
+      'Make every operation linearizable, and allow atomic operations, scripts and transactions. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
       {
         implicitDefault:
           'false, but with `serve` or the production preset, true if the other settings allow it',
