@@ -5,6 +5,7 @@
 
 import type { Address } from '../node/base/address';
 import type { Message } from '../node/base/message';
+import { unwrap } from './envelope';
 import type { ExecutionContext } from './execution-context';
 import type { MutationDetector } from './mutation-detector';
 import type { World } from './simulated-host';
@@ -39,7 +40,7 @@ export class Delivery {
     }
     const id = net.arrive(from, to, type, sentId);
     this.context.enter(to, id);
-    this.sent?.onDeliver(message);
+    this.sent?.onDeliver(unwrap(message));
     const known = program.onMessage(from, message);
     this.context.exit();
     if (!known) net.dropUnknown(from, to, type, sentId);

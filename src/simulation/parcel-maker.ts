@@ -5,6 +5,7 @@
 
 import { Digest } from '../node/base/fields';
 import type { Catalog, Message } from '../node/base/message';
+import { unwrap } from './envelope';
 import type { Parcel } from './network/emulnet';
 import type { MutationDetector } from './mutation-detector';
 
@@ -13,6 +14,8 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class ParcelMaker {
   private readonly digest = new Digest();
   private readonly isDigested: boolean;
+  /** The message that `parcel` describes. */
+  private latest: Message | undefined;
   /**
    * One wrapper object that is reused for every message, because the network does not retain it.
    */
@@ -41,9 +44,11 @@ export class ParcelMaker {
   }
 
   /** Wraps a message with its size, digest and type. The result is valid until the next call. */
-  of(message: Message): Parcel {
+  of(content: Message): Parcel {
     const { parcel, digest } = this;
-    if (parcel.content === message) return parcel;
+    const message = unwrap(content);
+    parcel.content = content;
+    if (this.latest === message) return parcel;
     const kind = this.messages.kindOf(message);
     if (this.isDigested) {
       digest.reset();
@@ -51,7 +56,7 @@ export class ParcelMaker {
     }
     parcel.kind = message.kind;
     parcel.isDivisible = kind.isDivisible;
-    parcel.content = message;
+    this.latest = message;
     parcel.encodedBytes = this.messages.size(message, kind);
     parcel.bytes = this.bytesOf?.(message) ?? parcel.encodedBytes;
     parcel.type = kind.number;

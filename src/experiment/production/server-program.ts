@@ -12,6 +12,7 @@ import type { ClientOperation } from '../../node/client/client-events';
 import type { RequestId } from '../../node/messages/store-messages';
 import type { RedisOptions } from '../../node/redis/redis-service';
 import { ReplyCache } from '../../node/replica/reply-cache';
+import { Envelope } from '../../simulation/envelope';
 import type { ActionTimer } from './action-timer';
 import { commandOfClient, responseTo } from './client-commands';
 import { RedisPort } from '../apps/redis-port';
@@ -95,7 +96,7 @@ export class ServerProgram implements Program {
   }
 
   onMessage(from: Address, message: Message): boolean {
-    if ('route' in message) {
+    if (message instanceof Envelope) {
       this.main.onPacket(from, message as Packet);
       this.clone?.run((clone) => {
         clone.onPacket(from, message as Packet);

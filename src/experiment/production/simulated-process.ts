@@ -9,6 +9,7 @@ import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
 import type { Contact } from '../../node/base/contact';
 import type { Host, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
+import { Envelope } from '../../simulation/envelope';
 import { runProgram } from './run-program';
 import type { DataDirectory } from './data-directory';
 
@@ -29,7 +30,7 @@ interface Route {
   readonly dialed?: Contact | undefined;
 }
 
-export type Packet = Message & { readonly route: Route };
+export type Packet = Envelope<Route>;
 
 /**
  * The disk, timers and lifecycle hooks of a simulated process. A node's main process and a
@@ -54,6 +55,8 @@ export class SimulatedProcess {
   private unsaved: StoredIdentity | undefined;
   private saves = 0;
   private readonly resolving: string[] = [];
+  /** Caches `parseAddress`, which every message needs. */
+  private readonly machines = new Map<string, Address | undefined>();
 
   constructor(
     private readonly machine: Host,
@@ -77,9 +80,9 @@ export class SimulatedProcess {
    */
   onPacket(from: Address, packet: Packet): void {
     const { node } = this;
-    const { fromPort, fromSession, toPort, toSession = node.session.id, dialed } = packet.route;
+    const { fromPort, fromSession, toPort, toSession = node.session.id, dialed } = packet.header;
     if (toPort !== this.port || toSession !== node.session.id) return;
-    const message = packet as Message as GreetingMessage;
+    const message = packet.message as GreetingMessage;
     switch (message.kind) {
       case 'greeting':
         this.requests.greet(message.body, (body) => {
@@ -91,8 +94,8 @@ export class SimulatedProcess {
         node.handle({ kind: 'greetingReply', contact: dialed!, reply: message.body });
         return;
       default:
-        if (fromSession === toSession) node.handle({ kind: 'ownMessage', message: packet });
-        else node.handle({ kind: 'message', from, session: fromSession, message: packet });
+        if (fromSession === toSession) node.handle({ kind: 'ownMessage', message });
+        else node.handle({ kind: 'message', from, session: fromSession, message });
     }
   }
 
@@ -118,6 +121,11 @@ export class SimulatedProcess {
     this.node.handle({ kind: 'saved', count: this.saves });
   }
 
+  private machineAt(host: string): Address | undefined {
+    const machine = this.machines.get(host);
+    return machine ?? this.machines.set(host, parseAddress(host)).get(host);
+  }
+
   private send(
     to: Address,
     toPort: number,
@@ -132,9 +140,7 @@ export class SimulatedProcess {
       toSession,
       dialed,
     };
-    // Object.assign is several times faster than spread syntax here, as messages have many shapes.
-    const packet: Packet = Object.assign({}, message, { route });
-    this.machine.send(to, packet);
+    this.machine.send(to, new Envelope(message, route));
   }
 
   private clusterHost(): ClusterHost {
@@ -149,7 +155,7 @@ export class SimulatedProcess {
       halt: environment.abort,
       runProgram: (input) => runProgram(input, this.options.settings.redis?.scripting),
       greet: (contact, body) => {
-        const to = parseAddress(environment.lookup?.(contact.host)[0] ?? contact.host);
+        const to = this.machineAt(environment.lookup?.(contact.host)[0] ?? contact.host);
         if (to !== undefined)
           this.send(to, contact.port, undefined, { kind: 'greeting', body }, contact);
       },
@@ -158,7 +164,7 @@ export class SimulatedProcess {
         environment.setTimer(1, RESOLVED);
       },
       sendTo: ({ host, port, session }, message) => {
-        this.send(parseAddress(host)!, port, session, message);
+        this.send(this.machineAt(host)!, port, session, message);
       },
       sendToSelf: (message) => {
         this.send(machine.self, this.port, this.node.session.id, message);

@@ -7,6 +7,7 @@
  * which delivery is suspended. Later changes to a link do not affect messages already in flight.
  */
 
+import { unwrap } from '../envelope';
 import type { Delay } from './delay';
 import {
   DROP_REASONS,
@@ -239,7 +240,7 @@ export class EmulNet {
       to,
       bytes,
       type,
-      content,
+      unwrap(content),
       parcel.digestLow,
       parcel.digestHigh,
     );
