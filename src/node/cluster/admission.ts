@@ -48,6 +48,8 @@ export interface AdmissionListener {
   owners(): Address[] | undefined;
 }
 
+type OwnProfile = Profile & { readonly member: MemberProfile };
+
 export class Admission {
   private state: MemberProfile['state'] | 'activating' = 'starting';
   private readonly peers: PeerTable;
@@ -69,6 +71,8 @@ export class Admission {
    * When a peer last reported that it is connected to another node with the same id as this one.
    */
   private duplicateAt = -Infinity;
+  /** The latest value of `profile`, and all that it was built from. */
+  private built: { readonly inputs: readonly unknown[]; readonly profile: OwnProfile } | undefined;
 
   constructor(
     private readonly session: NodeSession,
@@ -169,22 +173,27 @@ export class Admission {
     return this.identityStore.identity;
   }
 
-  private get profile(): Profile & { readonly member: MemberProfile } {
-    const { cluster, number, restores, storageId } = this.identity;
+  /** Stays the same object while nothing in it changes, so results derived from it can be cached. */
+  private get profile(): OwnProfile {
+    const { identity, durable, isAtomic } = this.identityStore;
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.store()?.isRebuilding === true;
     const conditions = this.listener.conditions();
+    const inputs = [identity, durable, isAtomic, state, isRebuilding, conditions?.join()];
+    if (this.built?.inputs.every((input, i) => input === inputs[i])) return this.built.profile;
+    const { cluster, number, restores, storageId } = identity;
     const member = {
       cluster,
       number,
       state,
-      ...this.identityStore.durable,
+      ...durable,
       restores,
       isRebuilding,
-      isAtomic: this.identityStore.isAtomic || undefined,
+      isAtomic: isAtomic || undefined,
       conditions: conditions?.length === 0 ? undefined : conditions,
     };
-    return { ...this.session.profile(storageId), member };
+    this.built = { inputs, profile: { ...this.session.profile(storageId), member } };
+    return this.built.profile;
   }
 
   /**

@@ -2,14 +2,14 @@
 
 import { cacheEvents } from '../client/cache/cache-events';
 import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
-import { json } from '../base/fields';
+import { type Field, json } from '../base/fields';
 import { Catalog } from '../base/message';
 import { customStoreEvents } from '../custom-store/custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
 import { scanMessages } from '../requests/cluster-scan';
 import { dedupeMessages } from '../requests/eventual/dedupe-messages';
 import { clusterEvents } from './cluster-events';
-import type { Greeting, GreetingReply } from './greeting';
+import type { Greeting, GreetingReply, Profile } from './greeting';
 import { progressMessages } from './ring-progress';
 
 /** The catalog of all messages that running cluster nodes exchange. */
@@ -24,13 +24,33 @@ export type GreetingMessage =
   | { readonly kind: 'greeting'; readonly body: Greeting }
   | { readonly kind: 'greetingReply'; readonly body: GreetingReply };
 
+/** The JSON lengths of profiles, which are immutable and sent many times each. */
+const profileLengths = new WeakMap<Profile, number>();
+
+/** Like `json`, but measures each sender's profile only once. */
+function greetingBody<T extends Greeting | GreetingReply>(): Field<T> {
+  const placeholder = 0;
+  const rest = json<Omit<T, 'sender'>>();
+  return {
+    ...json<T>(),
+    size: (body) => {
+      let length = profileLengths.get(body.sender);
+      if (length === undefined) {
+        length = JSON.stringify(body.sender).length;
+        profileLengths.set(body.sender, length);
+      }
+      return rest.size({ ...body, sender: placeholder }) - String(placeholder).length + length;
+    },
+  };
+}
+
 export const clusterNodeMessages = Catalog.union(
   peerMessages,
   clientRequestMessages,
   nodeReplyMessages,
   Catalog.of<GreetingMessage>({
-    greeting: { number: 244, fields: { body: json() }, isDivisible: true },
-    greetingReply: { number: 245, fields: { body: json() }, isDivisible: true },
+    greeting: { number: 244, fields: { body: greetingBody() }, isDivisible: true },
+    greetingReply: { number: 245, fields: { body: greetingBody() }, isDivisible: true },
   }),
 );
 
