@@ -16,8 +16,9 @@ export function valueKey(value: unknown): string | undefined {
     return listKey(tag, [...(value as Iterable<unknown>)]);
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return undefined;
-  const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return listKey('#', fields.flat());
+  const fields: unknown[] = [];
+  for (const name of Object.keys(value).sort()) fields.push(name, Reflect.get(value, name));
+  return listKey('#', fields);
 }
 
 function listKey(prefix: string, items: readonly unknown[]): string | undefined {

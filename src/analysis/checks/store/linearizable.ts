@@ -43,6 +43,8 @@ export class LinearizableCheck {
   readonly history: OperationRecorder;
   private readonly proposals = new Proposals();
   private readonly rules: ExpiryRules;
+  /** The verdict on the events recorded so far. A search asks for it repeatedly as a run ends. */
+  private known: RawVerdict | undefined;
 
   constructor(
     private readonly scenario: Scenario,
@@ -66,12 +68,17 @@ export class LinearizableCheck {
     this.recorder = {
       kinds: sinks.flatMap(({ kinds }) => kinds),
       on: (event) => {
+        this.known = undefined;
         sinks.find(({ kinds }) => kinds.includes(event.kind))!.on(event);
       },
     };
   }
 
   verdict(): RawVerdict {
+    return (this.known ??= this.computeVerdict());
+  }
+
+  private computeVerdict(): RawVerdict {
     const operations = this.history.operations();
     const result = this.check(operations);
     if (result.verdict === 'fail')

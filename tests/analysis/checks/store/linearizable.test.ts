@@ -26,6 +26,15 @@ test('a stale read fails, with the read as its first evidence', () => {
   });
 });
 
+test('a later verdict includes the operations since the previous one', () => {
+  const check = new LinearizableCheck(SCENARIO, {});
+  const history = new ClientHistoryBuilder(check.recorder);
+  history.writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a');
+  expect(check.verdict().verdict).toBe('pass');
+  history.reads(5, 6, 'k', undefined);
+  expect(check.verdict().verdict).toBe('fail');
+});
+
 test('operations within one tick keep their order', () => {
   expect(verdictOf((h) => h.writes(1, 2, 'k', 'a').reads(2, 2, 'k', undefined)).verdict).toBe(
     'fail',
