@@ -66,6 +66,8 @@ export class TokenRing {
    * `count`.
    */
   private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
+  /** Caches the results of `rangesOf` by address, for the replication factor `count`. */
+  private rangeCache: { count: number; ranges: Map<Address, readonly TokenRange[]> } | undefined;
 
   /**
    * @param owners sorted by address, or in arrival order if ties are broken by arrival
@@ -168,7 +170,14 @@ export class TokenRing {
    * Returns the sorted, disjoint token ranges that a node replicates with replication factor
    * `count`. The result is empty if the node is not on the ring.
    */
-  rangesOf(address: Address, count: number): TokenRange[] {
+  rangesOf(address: Address, count: number): readonly TokenRange[] {
+    if (this.rangeCache?.count !== count) this.rangeCache = { count, ranges: new Map() };
+    const ranges = this.rangeCache.ranges.get(address) ?? this.computeRanges(address, count);
+    this.rangeCache.ranges.set(address, ranges);
+    return ranges;
+  }
+
+  private computeRanges(address: Address, count: number): TokenRange[] {
     const index = this.indexOf(address);
     if (index < 0) return [];
     if (count >= this.owners.length) return [{ first: 0, last: this.space.size - 1 }];
@@ -187,6 +196,7 @@ export class TokenRing {
     const { tokens } = this;
     const found = new Set<Owner>();
     for (const { first, last } of this.rangesOf(address, count)) {
+      if (found.size === this.owners.length) break;
       // Check one position per token, because all positions between two adjacent tokens have the
       // same replicas.
       let position = first;
@@ -218,6 +228,7 @@ export class TokenRing {
       const renewed = new TokenRing(this.space, owners, this.tokens, this.holders, this.recent);
       renewed.sum = this.sum;
       renewed.buckets = this.buckets;
+      renewed.rangeCache = this.rangeCache;
       return renewed;
     }
     return this.mergeTokens(owners, moved, this.sortedTokens(owners, added));

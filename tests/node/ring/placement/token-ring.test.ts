@@ -245,6 +245,8 @@ describe('token ranges', () => {
         fc.integer({ min: 1, max: 4 }),
         (world, owners, node, count) => {
           const ring = TokenRing.of(world.space, owners);
+          // The cached result for another replication factor must not be reused.
+          ring.rangesOf(node, count + 1);
           const arcs = ring.rangesOf(node, count);
           const expected = range(0, SIZE - 1).filter((at) =>
             walk(world, owners, at, count).some(({ address }) => address === node),
