@@ -13,6 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/base/events';
+import type { RequestId } from '../../node/messages/store-messages';
 import type { Version } from '../../node/data/record';
 import { isAppEvent } from './apps/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
@@ -146,7 +147,10 @@ function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Passes<Explain
     if (event.outcome !== 'unknown') yield* firstPass(scenario, event.id, [latest]);
     return new CustomStoreExplainer(event, latest.write, undefined);
   }
-  if (isOperationEnd(event) && store?.atomic === true) return new AtomicOutcomeExplainer(event);
+  if (store?.atomic === true) {
+    const end = isOperationEnd(event) ? event : yield* findResponse(scenario, event);
+    if (end !== undefined) return new AtomicOutcomeExplainer(end);
+  }
   const key = keyOf(event);
   const hints = key === undefined ? undefined : yield* collectHints(scenario, key);
   return explainerFor(scenario, ancestry, hints);
@@ -154,6 +158,24 @@ function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Passes<Explain
 
 function isOperationEnd(event: SimulationEvent): event is OperationEndEvent {
   return event.kind === 'answered' || event.kind === 'completed';
+}
+
+/** A command such as INCR has no `completed` event, so a node's response stands for its end. */
+function* findResponse(
+  scenario: Scenario,
+  event: SimulationEvent,
+): Passes<OperationEndEvent | undefined> {
+  if (event.kind !== 'sent' || event.type !== 'answer') return undefined;
+  const { id, time, node, cause, message } = event;
+  let asked: SimulationEvent | undefined;
+  const on = (view: EventView) => {
+    const { client, request } = view.data as RequestId;
+    if (client === message?.['client'] && request === message['request'])
+      asked = toSimulationEvent(view);
+  };
+  yield* firstPass(scenario, id, [{ kinds: ['asked'], on }]);
+  const end = { ...asked, ...message, id, time, node, cause, kind: 'answered' };
+  return asked && (end as OperationEndEvent);
 }
 
 /** Returns the ID of the event that reports the write of a version, or 0 if there is none. */

@@ -1,10 +1,13 @@
 /** Explanations name the restarts, pauses, delays and retries that the history shows. */
 
 import raft from '../../../examples/raft-store';
+import { History } from '../../../src/history/history';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
-import { explainedCheck, explanationOf, unwrap } from '../../support/explained-runs';
+import { explained, explainedCheck, explanationOf, unwrap } from '../../support/explained-runs';
+import { runWith } from '../../support/random-plans';
+import { scenarioOf } from '../../support/yaml-files';
 
 test('a paused replacement is not called down, and the node that it replaces is not blamed', () => {
   const text = explanationOf(
@@ -103,4 +106,17 @@ expect: [acknowledgedWritesSurvive]`,
     /returned 6 siblings: "\S+" 6 times\. The put of "k1" \(request \d+\) was retried 5 times, and 6 of/,
   );
   expect(text).toContain('delayed 6 messages (dotReply)');
+});
+
+test("a node's response to a command is explained like the end of an operation", () => {
+  const scenario = scenarioOf(`duration: 9s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 1, from: 3s, keys: 1, mix: { change: 100% }, thinkTime: 10s }
+faults: [{ at: 2s, pause: { nodes: [n2, n3] } }]`);
+  const history = new History('messages');
+  runWith(scenario, '1', [history]);
+  const response = [...history].find((event) => event.kind === 'sent' && event.type === 'answer')!;
+  expect(unwrap(explained(scenario, '1', response.id))).toMatch(
+    /reported reason was "no quorum".* No node heard from n2 and n3 about the key/,
+  );
 });
