@@ -16,9 +16,10 @@ import { logUniform, oneOf, someOf } from './random-choice';
 
 /** A cluster accepts a step of most clocks as the new time. Steps above 10 s trip the clock guard. */
 const CLOCK_STEP_TICKS = { min: 1_000, max: 3_600_000 };
-/** More requests than a key's recent history or a client's concurrency limit can hold. */
+/** More requests than a key's recent history can hold. */
 const BURST_REQUESTS = 150;
-const OVERLOAD_REQUESTS = 700;
+/** More requests than the client library runs at once, and more than a node admits at once. */
+const OVERLOAD_REQUESTS = [700, 1_300];
 
 const WRITES = ['put', 'put', 'increment', 'increment', 'delete'] as const;
 
@@ -124,7 +125,8 @@ export const SINGLE_FAULTS: FaultKinds = {
     steps: (draw, { id, at }, { clients }) => {
       const keys = Array.from({ length: 16 }, (_, i) => `load${i + 1}`);
       const overTicks = oneOf(draw, [0, 10]);
-      return [{ id, at, burst: [oneOf(draw, clients)], keys, count: OVERLOAD_REQUESTS, overTicks }];
+      const burst = [oneOf(draw, clients)];
+      return [{ id, at, burst, keys, count: oneOf(draw, OVERLOAD_REQUESTS), overTicks }];
     },
   },
 };
