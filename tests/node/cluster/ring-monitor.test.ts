@@ -29,6 +29,18 @@ faults: [{ at: 2s, start: n4 }, { at: 2s, link: { messages: [streamKeys], loss: 
   expect(queriesOf(1).status().ring!.owners).toHaveLength(4);
 });
 
+test('a join that waits for the disk of the joining node is reported as stalled', () => {
+  const { application, events } = simulate(
+    `duration: 40s
+cluster: { nodes: 4, preset: production, later: [n4] }
+workload: { clients: 1, from: 1s, to: 2s, thinkTime: 50ms, keys: 10, mix: { put: 100% } }
+faults: [{ at: 2s, start: n4 }, { when: ringChanged, from: 2s, disk: { nodes: n4, slowSync: 60s } }]`,
+    'ringChangeStalled',
+  );
+  application.advance();
+  expect(events.map(({ node }) => node)).toEqual(expect.arrayContaining([1, 2, 3]));
+});
+
 test('a joining node that has lost contact with the owners logs what to do', () => {
   const { application, events } = simulate(
     `duration: 25s
