@@ -85,6 +85,11 @@ export function readScenarioFile(
       throw new InputError('--part', `this flag applies only to .conf files, not to ${file}`);
     return parseYamlFile(file, readYamlBytes(file), [], plugins);
   }
+  if (/\.[cm]?[jt]s$/.test(file))
+    throw new InputError(
+      file,
+      'this is a program: pass a YAML scenario that lists it under `apps`, or load a plug-in with --protocol or --store',
+    );
   const { scenario, warnings } = readCourseFile(file, part, plugins);
   return { scenarioFor: () => scenario, drawnFor: () => ({}), warnings };
 }

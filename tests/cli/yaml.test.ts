@@ -200,6 +200,10 @@ test('reports every error in a file, one per line, and runs nothing', async () =
 test.each([
   [['grade', 'x.yaml'], 'x.yaml: only .conf scenarios can be graded: use the run command for YAML'],
   [['x.yaml', '--part', 'store'], '--part: this flag applies only to .conf files, not to x.yaml'],
+  [
+    ['run', 'app.mjs'],
+    'app.mjs: this is a program: pass a YAML scenario that lists it under `apps`, or load a plug-in with --protocol or --store',
+  ],
   [['missing.yaml'], 'missing.yaml:1:1: cannot be read: no such file or directory'],
 ])('%j is rejected', async (args, problem) => {
   a.here.write('x.yaml', SMALL);

@@ -41,7 +41,9 @@ export class RingMonitor {
   }
 
   private checkRingChange(facts: RingFacts): void {
-    const awaitsDisk = facts.awaited.some((node) => facts.conditionsOf(node).includes('diskStalled'));
+    const awaitsDisk = facts.awaited.some((node) =>
+      facts.conditionsOf(node).includes('diskStalled'),
+    );
     const isBlocked = isMoving(facts.state) && (awaitsDisk || diagnose(facts).some(isBlocking));
     this.blockedChecks = isBlocked ? this.blockedChecks + 1 : 0;
     if (this.blockedChecks !== CHECKS) return;
