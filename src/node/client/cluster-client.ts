@@ -401,7 +401,7 @@ export class ClusterClient {
   }
 
   /**
-   * A commit goes to the primary replica, which coordinates all writes of the key. Other steps go to
+   * A commit goes to the primary replica, which coordinates it. Other steps go to
    * as few nodes as possible, so that they share network writes, unless that would overload a node.
    */
   private replicasFor({ kind, key }: Exclude<ClientStep, ClientScan>): string[] {

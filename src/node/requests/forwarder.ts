@@ -1,7 +1,8 @@
 /**
  * Sends a command to its key's coordinator: the first replica that is reachable. With one
  * coordinator, commands for a key are ordered instead of competing. Safety does not depend on that,
- * so if the coordinator is silent, the same attempt is sent to the next replica.
+ * so if the coordinator is silent, the same attempt is sent to the next replica, and an uncontended
+ * command need not be forwarded at all.
  */
 
 import type { Address } from '../base/address';
@@ -29,6 +30,8 @@ export interface Route<M extends Message> {
   withTimeout?(message: M, ticks: number): M;
   /** The message that withdraws an attempt from a coordinator, if the engine has one. */
   cancellationOf?(message: M): Message;
+  /** Whether a first attempt is unlikely to compete with others, so that it need not be forwarded. */
+  isUncontended?(message: M): boolean;
   /** Whether another node has coordinated a write of the key since the attempt began. */
   isOvertaken?(message: M): boolean;
   /** The ID with which the response refers to an attempt. */
@@ -101,7 +104,9 @@ export class Forwarder {
     };
     this.pending.add(pending);
     this.scheduleSweep();
-    this.send(pending, this.coordinatorsOf(pending)[0]!);
+    const { self } = context.host;
+    const isLocal = !isRetry && !context.isStopping(self) && route.isUncontended?.(first) === true;
+    this.send(pending, isLocal ? self : this.coordinatorsOf(pending)[0]!);
   }
 
   /** @param toResult converts the response, given the command and whether it was sent before */

@@ -13,6 +13,9 @@ import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messag
 import { ProgramRunner } from './program-runner';
 import { IdleRounds } from './watch';
 
+/** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
+const UNCONTENDED_REPLICAS_MAX = 3;
+
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
   readonly fastPath: FastPath;
@@ -45,6 +48,24 @@ export class KeyCoordinator {
 
   get isBusy(): boolean {
     return this.attempts.isBusy;
+  }
+
+  /**
+   * Whether this node can expect to store a put in one round trip. A wrong guess costs a round that
+   * competes with the usual coordinator's, so the key must be idle and rounds must be fast.
+   */
+  isUncontendedPut({ type, key, stamp }: KeyCommand): boolean {
+    const { context } = this;
+    const { host, options, store, sweepTicks } = context;
+    if (type !== 'put' || options.replicas > UNCONTENDED_REPLICAS_MAX) return false;
+    if (context.ring().next !== undefined || context.hasOldPeer()) return false;
+    if (context.roundTime.ticks >= sweepTicks || this.queues.has(key)) return false;
+    return (
+      store.guard.replicasOf(key).includes(host.self) &&
+      store.recovery.isIntact(key) &&
+      this.acceptor.promises.openOf(key) === undefined &&
+      stamp.timestamp - context.floorOf(key).timestamp > sweepTicks
+    );
   }
 
   onCommand(from: Address, command: KeyCommand): void {

@@ -41,6 +41,7 @@ export class LinearizableEngine implements Engine {
       transientReasons: ['clock skew', 'clock ahead'],
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
+      isUncontended: (command) => this.coordinator.isUncontendedPut(command),
       isOvertaken: ({ key, stamp }) => {
         const version = context.replica.stateOf(key)?.version ?? NO_VERSION;
         const isForeign = isBallot(version) && version.storageId !== context.host.storageId;

@@ -46,6 +46,32 @@ test('uncontended puts and reads need no round of consensus', () => {
   }
 });
 
+test('a replica coordinates a put of an idle key, and forwards the next one', () => {
+  const sim = start();
+  const [first, , third] = replicasOf(sim);
+  const send = jest.spyOn(sim.active(third)!.host, 'send');
+  const forwarded = () => send.mock.calls.filter(([, { kind }]) => kind === 'keyCommand');
+  sim.request(third, 'put', 'k', 'idle');
+  expect(forwarded()).toEqual([]);
+  sim.request(third, 'put', 'k', 'busy');
+  expect(forwarded().map(([to]) => to)).toEqual([first]);
+});
+
+test('puts of an idle key that all replicas coordinate at once succeed', () => {
+  const sim = start();
+  const results = sim.await<Result[]>((done) => {
+    const all: Result[] = [];
+    for (const node of [1, 2, 3])
+      sim.submit(node, putCommand('k', `v${node}`), (result) => {
+        if (all.push(result) === 3) done(all);
+      });
+  });
+  expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok']);
+  const value = sim.request(1, 'read', 'k');
+  expect(value).toMatch(/^v[123]$/);
+  expect([2, 3].map((node) => sim.request(node, 'read', 'k'))).toEqual([value, value]);
+});
+
 test('increments of one key from all nodes are batched, and each gets its own sum', () => {
   const sim = start();
   const responses = sim.await<Result[]>((done) => {

@@ -120,6 +120,8 @@ describe('an increment whose response was lost', () => {
 describe('a plain put that is retried', () => {
   test('is not applied again after it was read and overwritten', () => {
     const { sim, first, second, third } = start();
+    // A recent write makes the next put go to the primary replica.
+    sim.request(first, 'put', 'k', 'recent');
     const results = begin(
       sim.inject(lose('keyResponse', first, [third])),
       third,
@@ -134,6 +136,8 @@ describe('a plain put that is retried', () => {
 
   test('is applied if no replica stored it, although its stamp is below a completed put', () => {
     const { sim, first, second, third } = start();
+    // A recent write makes the next put go to the primary replica.
+    sim.request(first, 'put', 'k', 'recent');
     const results = begin(
       sim.inject(lose('keyCommand', third, [first])),
       third,
