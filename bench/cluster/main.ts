@@ -86,6 +86,9 @@ async function main(): Promise<void> {
       started.push(processes);
       const cluster = { system, processes, ports: await system.start(processes) };
       await drive(cluster, { clients: 64, reads: 0.5, duration: PLAN.warmUp, fill: true });
+      // Atomic writes run other code, which the JIT compiler has not seen yet.
+      if (system.lacks?.includes('cas') !== true)
+        await drive(cluster, { clients: 64, reads: 0, write: 'cas', duration: PLAN.warmUp });
       clusters.push(cluster);
     }
     await compare(clusters);
