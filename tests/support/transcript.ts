@@ -26,6 +26,7 @@ import type {
 } from '../../src/node/messages/store-messages';
 import { isBallot } from '../../src/node/requests/linearizable/ballot';
 import type { AtomicMessage, Lineage } from '../../src/node/requests/linearizable/messages';
+import { unwrap } from '../../src/simulation/envelope';
 import { ProductionCluster } from './production-cluster';
 
 const SEPARATOR = '\n----';
@@ -61,7 +62,7 @@ class Session {
       const { host } = this.programOf(node);
       const send = host.send.bind(host);
       host.send = (to, message) => {
-        const isLost = this.show(node, to, message);
+        const isLost = this.show(node, to, unwrap(message));
         if (!isLost && message.kind !== 'answer') send(to, message);
       };
     }
