@@ -5,6 +5,7 @@ module.exports = {
   testEnvironmentOptions: { customExportConditions: ['umd', 'node', 'node-addons'] },
   // By default, jest would leave one of two cores idle.
   maxWorkers: '100%',
+  runtime: '<rootDir>/scripts/jest-runtime.js',
   roots: ['<rootDir>/tests'],
   setupFiles: ['<rootDir>/tests/support/fixed-seed.ts'],
   // Long enough for any test on a busy machine.
