@@ -9,7 +9,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
-build: $(BUNDLES) dist/licences.txt
+build: $(BUNDLES) dist/course.js.cache dist/licences.txt
 
 $(DEPENDENCIES): package-lock.json
 	npm ci --ignore-scripts --no-audit --no-fund
@@ -36,9 +36,13 @@ CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-wi
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
 
-# This bundle runs only .conf files, so it omits the YAML reader.
+# This bundle runs only .conf files, so it omits the YAML reader. Cached code cannot use import().
 dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
-	$(BUNDLE) src/cli/course-main.ts $(CLI) --external:'*/formats/yaml/read' $(METAFILE) --outfile=$@
+	$(BUNDLE) src/cli/course-main.ts $(CLI) --external:'*/formats/yaml/read' \
+	  --supported:dynamic-import=false $(METAFILE) --outfile=$@
+
+dist/course.js.cache: dist/course.js entry/code-cache.js scripts/course-cache.js
+	node scripts/course-cache.js > /dev/null
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@

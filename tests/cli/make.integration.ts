@@ -27,6 +27,7 @@ beforeAll(() => {
     'package-lock.json',
     'src',
     'scripts',
+    'entry',
     'Application',
     'testcases',
   ];
@@ -64,6 +65,11 @@ test('make builds without network access', () => {
   expect(existsSync(bundle())).toBe(false);
   run('make');
   expect(existsSync(bundle())).toBe(true);
+});
+
+test('make writes a code cache that V8 accepts', () => {
+  const load = "require('./entry/code-cache.js')(path.resolve('dist/course.js'))";
+  expect(run('node', '-p', `${load}.isCached`)).toBe('true\n');
 });
 
 test('a second make has nothing to do', () => {

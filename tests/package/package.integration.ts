@@ -64,6 +64,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'entry/built.js',
     'entry/check.js',
     'entry/client.js',
+    'entry/code-cache.js',
     'entry/index.js',
     'entry/jest.js',
     'entry/vitest.mjs',

@@ -1,0 +1,99 @@
+/** The launcher's fast path for course runs: its argument parser and its code cache. */
+
+import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { QUICK, type Result, ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+const withoutTime = ({ code, stdout, stderr }: Result) => ({
+  code,
+  stdout: stdout.replace(/(wall time|"wallSeconds":).*/g, ''),
+  stderr,
+});
+
+test.each([
+  ['run', 'a.conf', '--seed', '007', '--out', 'log'],
+  ['--json', '--seed', 'serve', 'a.conf', '--quiet', 'a.conf'],
+  ['a.conf', '--seed', 'x'.repeat(201)],
+  ['a.conf', '--seed', '1', '--seed', '2'],
+  ['a.conf', '--out', '--quiet'],
+  ['a.conf', '--out', ''],
+  ['--out', 'a.conf'],
+].map((args) => [args]))('the launcher agrees with the full parser: %j', async (args) => {
+  const { here } = a;
+  here.write('a.conf', QUICK);
+  expect(withoutTime(here.run(...args))).toEqual(withoutTime(await runCli(here, ...args)));
+});
+
+describe('the code cache', () => {
+  interface Loaded {
+    readonly exports: () => string;
+    readonly isCached: boolean;
+    saveCache(): void;
+  }
+  const loadBundle = jest.requireActual<(file: string) => Loaded>('../../entry/code-cache.js');
+  const CACHE = 'bundle.js.cache';
+  const writeBundle = (word: string) =>
+    a.here.write('bundle.js', `module.exports = () => '${word}';`);
+  const cache = () => readFileSync(a.here.at(CACHE));
+
+  function load(): [word: string, isCached: boolean] {
+    const { exports, isCached } = loadBundle(a.here.at('bundle.js'));
+    return [exports(), isCached];
+  }
+
+  beforeEach(() => {
+    const first = loadBundle(a.here.at(writeBundle('old')));
+    first.exports();
+    first.saveCache();
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  test('is used if it matches the bundle', () => {
+    expect(load()).toEqual(['old', true]);
+  });
+
+  test('is ignored after a change that keeps the length of the bundle', () => {
+    writeBundle('new');
+    expect(load()).toEqual(['new', false]);
+  });
+
+  test('is ignored by another version of Node.js', () => {
+    const { version } = process;
+    Object.defineProperty(process, 'version', { value: 'v0.0.0' });
+    try {
+      expect(load()).toEqual(['old', false]);
+    } finally {
+      Object.defineProperty(process, 'version', { value: version });
+    }
+  });
+
+  test.each<[string, () => unknown]>([
+    ['empty', () => a.here.write(CACHE, '')],
+    ['half written', () => a.here.write(CACHE, cache().subarray(0, 200))],
+    ['damaged', () => a.here.write(CACHE, cache().fill(0xff, 200, 204))],
+    ['too long', () => { appendFileSync(a.here.at(CACHE), 'x'); }],
+    ['missing', () => { rmSync(a.here.at(CACHE)); }],
+    ['unreadable', () => { rmSync(a.here.at(CACHE)); mkdirSync(a.here.at(CACHE)); }],
+  ])('is ignored if it is %s', (_, spoil) => {
+    spoil();
+    expect(load()).toEqual(['old', false]);
+  });
+});
+
+test('runs never write to the installation, so it can be read-only or shared', () => {
+  const { here } = a;
+  for (const part of ['Application', 'entry', 'dist/course.js']) {
+    cpSync(join(ROOT, part), here.at('copy', part), { recursive: true });
+  }
+  here.write('copy/dist/course.js.cache', 'damaged');
+  here.write('a.conf', QUICK);
+  const modified = () => statSync(here.at('copy/dist')).mtimeMs;
+  const before = modified();
+  const run = (out: string) => `copy/Application a.conf --quiet --out ${out}`;
+  const { stdout } = here.shell(`${run('one')} & ${run('two')}; wait`);
+  expect(stdout.match(/earned all 3 points/g)).toHaveLength(2);
+  expect([modified(), here.read('copy/dist/course.js.cache')]).toEqual([before, 'damaged']);
+});
