@@ -60,6 +60,29 @@ export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWr
 /** The size of a message's header, which holds the number that identifies the message kind. */
 const KIND_BYTES = 1;
 
+/** A run uses few of the declared kinds, so each compiles its codec on first use. */
+function declareKind(name: string, declaration: AnyDeclaration): DeclaredKind {
+  const { number, fields, isDivisible = false } = declaration;
+  let compiled: DeclaredKind | undefined;
+  const compile = (): DeclaredKind => (compiled ??= Object.assign(kind, compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name)));
+  const kind: DeclaredKind = {
+    name,
+    number,
+    isDivisible,
+    fieldNames: Object.keys(fields),
+    fieldTypes: Object.values(fields),
+    size: (value) => compile().size(value),
+    digest: (value, digest) => {
+      compile().digest(value, digest);
+    },
+    write: (value, writer) => {
+      compile().write(value, writer);
+    },
+    read: (reader) => compile().read(reader),
+  };
+  return kind;
+}
+
 export class Catalog {
   private readonly byName = new Map<string, DeclaredKind>();
   private readonly byNumber = new Map<number, DeclaredKind>();
@@ -90,14 +113,7 @@ export class Catalog {
   static of<U extends Kinded>(declarations: Declarations<U>): Catalog {
     return new Catalog(
       Object.entries(declarations as unknown as Record<string, AnyDeclaration>).map(
-        ([name, { number, fields, isDivisible = false }]) => ({
-          name,
-          number,
-          isDivisible,
-          fieldNames: Object.keys(fields),
-          fieldTypes: Object.values(fields),
-          ...compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name),
-        }),
+        ([name, declaration]) => declareKind(name, declaration),
       ),
     );
   }
