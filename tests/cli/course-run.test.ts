@@ -13,15 +13,17 @@ const withoutTime = ({ code, stdout, stderr }: Result) => ({
   stderr,
 });
 
-test.each([
-  ['run', 'a.conf', '--seed', '007', '--out', 'log'],
-  ['--json', '--seed', 'serve', 'a.conf', '--quiet', 'a.conf'],
-  ['a.conf', '--seed', 'x'.repeat(201)],
-  ['a.conf', '--seed', '1', '--seed', '2'],
-  ['a.conf', '--out', '--quiet'],
-  ['a.conf', '--out', ''],
-  ['--out', 'a.conf'],
-].map((args) => [args]))('the launcher agrees with the full parser: %j', async (args) => {
+test.each(
+  [
+    ['run', 'a.conf', '--seed', '007', '--out', 'log'],
+    ['--json', '--seed', 'serve', 'a.conf', '--quiet', 'a.conf'],
+    ['a.conf', '--seed', 'x'.repeat(201)],
+    ['a.conf', '--seed', '1', '--seed', '2'],
+    ['a.conf', '--out', '--quiet'],
+    ['a.conf', '--out', ''],
+    ['--out', 'a.conf'],
+  ].map((args) => [args]),
+)('the launcher agrees with the full parser: %j', async (args) => {
   const { here } = a;
   here.write('a.conf', QUICK);
   expect(withoutTime(here.run(...args))).toEqual(withoutTime(await runCli(here, ...args)));
@@ -74,9 +76,25 @@ describe('the code cache', () => {
     ['empty', () => a.here.write(CACHE, '')],
     ['half written', () => a.here.write(CACHE, cache().subarray(0, 200))],
     ['damaged', () => a.here.write(CACHE, cache().fill(0xff, 200, 204))],
-    ['too long', () => { appendFileSync(a.here.at(CACHE), 'x'); }],
-    ['missing', () => { rmSync(a.here.at(CACHE)); }],
-    ['unreadable', () => { rmSync(a.here.at(CACHE)); mkdirSync(a.here.at(CACHE)); }],
+    [
+      'too long',
+      () => {
+        appendFileSync(a.here.at(CACHE), 'x');
+      },
+    ],
+    [
+      'missing',
+      () => {
+        rmSync(a.here.at(CACHE));
+      },
+    ],
+    [
+      'unreadable',
+      () => {
+        rmSync(a.here.at(CACHE));
+        mkdirSync(a.here.at(CACHE));
+      },
+    ],
   ])('is ignored if it is %s', (_, spoil) => {
     spoil();
     expect(load()).toEqual(['old', false]);

@@ -64,7 +64,11 @@ const KIND_BYTES = 1;
 function declareKind(name: string, declaration: AnyDeclaration): DeclaredKind {
   const { number, fields, isDivisible = false } = declaration;
   let compiled: DeclaredKind | undefined;
-  const compile = (): DeclaredKind => (compiled ??= Object.assign(kind, compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name)));
+  const compile = (): DeclaredKind =>
+    (compiled ??= Object.assign(
+      kind,
+      compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name),
+    ));
   const kind: DeclaredKind = {
     name,
     number,

@@ -143,6 +143,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
 
   inspect(): unknown {
     const { table } = this;
+    for (let row = 0; row < table.size; row++) table.refresh(row);
     return Array.from({ length: table.size }, (_, row) => ({
       member: table.address[row],
       state: this.stateOf(table.address[row]!),
@@ -174,6 +175,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     this.suspects = [];
     for (let row = 1; row < size; row++) {
       if (table.stateOf(row) === REMOVED) continue;
+      table.refresh(row);
       const silence = now - heardAt[row]!;
       if (silence >= removePeriods) this.removeNode(row);
       else if (silence < failPeriods) this.peers[this.peerCount++] = row;
@@ -269,34 +271,9 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   /** Merges received member table rows, keeping the newer information about each member. */
   private merge({ words, start, end }: Rows): void {
     for (let i = start; i < end; i += ROW_WORDS) {
-      i = this.mergeHeartbeats(words, i, end);
+      i = this.table.mergeHeartbeats(words, i, end);
       if (i < end) this.mergeChange(words[i]!, words[i + 1]!, words[i + 2]!);
     }
-  }
-
-  /**
-   * Merges received rows for as long as they concern live members with an unchanged incarnation,
-   * which is the common case. Returns the offset of the first row that needs `mergeChange` instead,
-   * or `end` if there is none.
-   */
-  private mergeHeartbeats(words: Int32Array, start: number, end: number): number {
-    const { table } = this;
-    const { address, liveIncarnation, heartbeat, heardAt } = table;
-    const now = heartbeat[OWN_ROW]!;
-    let row = OWN_ROW;
-    for (let i = start; i < end; i += ROW_WORDS) {
-      row++; // Senders list their members in much the same order.
-      if (address[row] !== words[i]) row = table.find(words[i]!);
-      if (row < 0 || liveIncarnation[row] !== words[i + 1]) return i;
-      const known = heartbeat[row]!;
-      const reported = words[i + 2]!;
-      // The mask is all ones if the received heartbeat is newer, and 0 otherwise. This is the
-      // hottest loop in a large cluster, and a branch here would be mispredicted half the time.
-      const newerMask = (known - reported) >> 31;
-      heartbeat[row] = known ^ ((known ^ reported) & newerMask);
-      heardAt[row]! ^= (heardAt[row]! ^ now) & newerMask;
-    }
-    return end;
   }
 
   /**
@@ -310,6 +287,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
       this.addNode(table.add(member), incarnation, heartbeat);
       return;
     }
+    table.refresh(row);
     const known = table.incarnation[row]!;
     const isNewer = incarnation === known && heartbeat > table.heartbeat[row]!;
     if (row === OWN_ROW) {
@@ -393,6 +371,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     const row = table.find(member);
     if (row <= OWN_ROW || table.incarnation[row]! > incarnation) return;
     if (table.stateOf(row) === REMOVED) return;
+    table.refresh(row);
     table.incarnation[row] = incarnation;
     table.setState(row, REMOVED);
     this.viewSize--;

@@ -3,6 +3,7 @@
  */
 
 import type { Address } from '../../base/address';
+import { ROW_WORDS } from './heartbeat-messages';
 
 export const ALIVE = 1;
 export const SUSPECTED = 2;
@@ -12,7 +13,7 @@ export const REMOVED = 3;
 export const OWN_ROW = 0;
 
 const NO_ROW = -1;
-export const NOT_ALIVE = -1;
+const UNTRACKED = -1;
 const FIRST_CAPACITY = 16;
 
 export class MemberTable {
@@ -25,16 +26,18 @@ export class MemberTable {
   heartbeat = new Int32Array(FIRST_CAPACITY);
   /** When each member's heartbeat last advanced, measured by the local node's heartbeat counter. */
   heardAt = new Int32Array(FIRST_CAPACITY);
-  /**
-   * The incarnation of each live peer. NOT_ALIVE for all other rows, including the local node's.
-   */
-  liveIncarnation = new Int32Array(FIRST_CAPACITY).fill(NOT_ALIVE);
   private state = new Uint8Array(FIRST_CAPACITY);
   /**
    * An open-addressing hash table that maps addresses to rows. Addresses are mostly consecutive
    * integers, so they need no hash function.
    */
   private index = new Int32Array(2 * FIRST_CAPACITY).fill(NO_ROW);
+  /**
+   * By address, the newest heartbeat of each live peer in incarnation 0, and otherwise UNTRACKED.
+   * Merging gossip is the hottest loop in a large cluster and is limited by cache misses, so it
+   * touches only this array. `refresh` updates `heartbeat` and `heardAt` from it later.
+   */
+  private received = new Int32Array(2 * FIRST_CAPACITY).fill(UNTRACKED);
 
   /** Returns the table row of the member with this address, or -1 if the member is unknown. */
   find(address: Address): number {
@@ -48,10 +51,30 @@ export class MemberTable {
     }
   }
 
+  /**
+   * Merges received rows for as long as they concern live peers with an unchanged incarnation.
+   * Returns the offset of the first other row, or `end` if there is none.
+   */
+  mergeHeartbeats(words: Int32Array, start: number, end: number): number {
+    for (let i = start; i < end; i += ROW_WORDS) {
+      i = this.mergeTracked(words, i, end);
+      if (i === end) break;
+      const row = this.find(words[i]!);
+      if (row < 0 || !this.isLivePeer(row) || this.incarnation[row] !== words[i + 1]) return i;
+      this.advance(row, words[i + 2]!);
+    }
+    return end;
+  }
+
+  /** Applies merged heartbeats to a row, before it is read or the local heartbeat changes. */
+  refresh(row: number): void {
+    const address = this.address[row]!;
+    if (address < this.received.length) this.advance(row, this.received[address]!);
+  }
+
   /** Adds an address that is not in the table; returns its row. */
   add(address: Address): number {
-    // Keep one spare row, so that the merge loop can read one row past the end.
-    if (this.size + 1 === this.address.length) this.grow();
+    if (this.size === this.address.length) this.grow();
     const row = this.size++;
     this.address[row] = address;
     this.addToIndex(row);
@@ -64,8 +87,35 @@ export class MemberTable {
 
   setState(row: number, state: number): void {
     this.state[row] = state;
-    const isAlive = state === ALIVE && row !== OWN_ROW;
-    this.liveIncarnation[row] = isAlive ? this.incarnation[row]! : NOT_ALIVE;
+    const address = this.address[row]!;
+    if (address >= this.received.length) return;
+    const isTracked = this.isLivePeer(row) && this.incarnation[row] === 0;
+    this.received[address] = isTracked ? this.heartbeat[row]! : UNTRACKED;
+  }
+
+  private isLivePeer(row: number): boolean {
+    return this.state[row] === ALIVE && row !== OWN_ROW;
+  }
+
+  /** Like `mergeHeartbeats`, but stops at the first member that `received` does not track. */
+  private mergeTracked(words: Int32Array, start: number, end: number): number {
+    const { received } = this;
+    for (let i = start; i < end; i += ROW_WORDS) {
+      const address = words[i]!;
+      if (address >= received.length || words[i + 1] !== 0) return i;
+      const known = received[address]!;
+      if (known < 0) return i;
+      // Computes the maximum without a branch, which would often be mispredicted.
+      const lead = (words[i + 2]! - known) | 0;
+      received[address] = known + (lead & ~(lead >> 31));
+    }
+    return end;
+  }
+
+  private advance(row: number, heartbeat: number): void {
+    if (heartbeat <= this.heartbeat[row]!) return;
+    this.heartbeat[row] = heartbeat;
+    this.heardAt[row] = this.heartbeat[OWN_ROW]!;
   }
 
   private addToIndex(row: number): void {
@@ -76,21 +126,24 @@ export class MemberTable {
   }
 
   private grow(): void {
+    for (let row = 0; row < this.size; row++) this.refresh(row);
     const capacity = 2 * this.address.length;
-    const { address, incarnation, heartbeat, heardAt, liveIncarnation, state } = this;
+    const { address, incarnation, heartbeat, heardAt, state } = this;
     this.address = new Int32Array(capacity);
     this.incarnation = new Int32Array(capacity);
     this.heartbeat = new Int32Array(capacity);
     this.heardAt = new Int32Array(capacity);
-    this.liveIncarnation = new Int32Array(capacity).fill(NOT_ALIVE);
     this.state = new Uint8Array(capacity);
     this.address.set(address);
     this.incarnation.set(incarnation);
     this.heartbeat.set(heartbeat);
     this.heardAt.set(heardAt);
-    this.liveIncarnation.set(liveIncarnation);
     this.state.set(state);
     this.index = new Int32Array(2 * capacity).fill(NO_ROW);
-    for (let row = 0; row < this.size; row++) this.addToIndex(row);
+    this.received = new Int32Array(2 * capacity).fill(UNTRACKED);
+    for (let row = 0; row < this.size; row++) {
+      this.addToIndex(row);
+      this.setState(row, state[row]!);
+    }
   }
 }

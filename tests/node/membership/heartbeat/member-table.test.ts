@@ -4,7 +4,6 @@ import { ADDRESS_MAX } from '../../../../src/node/base/address';
 import {
   ALIVE,
   MemberTable,
-  NOT_ALIVE,
   OWN_ROW,
 } from '../../../../src/node/membership/heartbeat/member-table';
 
@@ -57,8 +56,48 @@ describe('MemberTable', () => {
       expect(columns.map((column) => column[row])).toEqual([id, 2 * id, 3 * id]);
       expect(table.stateOf(row)).toBe(id % 4);
       const isAliveOther = id % 4 === ALIVE && row !== OWN_ROW;
-      expect(table.liveIncarnation[row]).toBe(isAliveOther ? id : NOT_ALIVE);
+      const merged = table.mergeHeartbeats(Int32Array.of(id * 7, id, 0), 0, 3);
+      expect(merged).toBe(isAliveOther ? 3 : 0);
     }
+  });
+
+  test('merges heartbeats like a table without a fast path', () => {
+    const report = fc.tuple(
+      fc.oneof(fc.integer({ min: 1, max: 70 }), fc.constant(ADDRESS_MAX)),
+      fc.nat(1),
+      fc.oneof(fc.nat(50), fc.constant(0x7fffffff)),
+    );
+    fc.assert(
+      fc.property(fc.array(fc.array(report), { size: 'large', maxLength: 30 }), (periods) => {
+        const table = new MemberTable();
+        table.setState(table.add(1000), ALIVE);
+        const model = new Map<number, [incarnation: number, heartbeat: number, heardAt: number]>();
+        for (const [now, reports] of periods.entries()) {
+          table.heartbeat[OWN_ROW] = now;
+          for (const [address, incarnation, heartbeat] of reports) {
+            const known = model.get(address);
+            const isSame = known?.[0] === incarnation;
+            if (!isSame || heartbeat > known[1]) model.set(address, [incarnation, heartbeat, now]);
+            const words = Int32Array.of(address, incarnation, heartbeat);
+            expect(table.mergeHeartbeats(words, 0, 3)).toBe(isSame ? 3 : 0);
+            if (isSame) continue;
+            const row = known === undefined ? table.add(address) : table.find(address);
+            table.incarnation[row] = incarnation;
+            table.heartbeat[row] = heartbeat;
+            table.heardAt[row] = now;
+            table.setState(row, ALIVE);
+          }
+          const columns = [table.incarnation, table.heartbeat, table.heardAt];
+          const actual = [...model.keys()].map((address) => {
+            const row = table.find(address);
+            table.refresh(row);
+            return columns.map((column) => column[row]);
+          });
+          expect(actual).toEqual([...model.values()]);
+        }
+      }),
+      { numRuns: 30 },
+    );
   });
 
   test('holds a million members', () => {
