@@ -44,7 +44,8 @@ export class PeerTable {
   }
 
   named(id: string): Peer | undefined {
-    return this.all.find((peer) => peer.id === id);
+    for (const peer of this.records.values()) if (peer.id === id) return peer;
+    return undefined;
   }
 
   /**

@@ -29,6 +29,8 @@ export class NodeSession {
    * every retry.
    */
   private readonly failures = new Map<string, string>();
+  /** Peers' settings that match this node's. Settings are immutable. */
+  private readonly matching = new WeakSet<SharedSettings>();
   private lastReport = '';
   private saves = 0;
   /** The callbacks of the saves that are not durable yet, oldest first. */
@@ -85,7 +87,9 @@ export class NodeSession {
    * unknown.
    */
   greet(contacts: readonly Contact[], sender: Profile, wantsPeers = true): void {
-    for (const contact of new Map(contacts.map((each) => [addressOf(each), each])).values()) {
+    const distinct =
+      contacts.length < 2 ? contacts : new Map(contacts.map((each) => [addressOf(each), each]));
+    for (const contact of distinct.values()) {
       if (contact.port === 0) continue;
       const greeting = { sender, sentAt: this.now, wantsPeers, isListed: this.isListed(contact) };
       this.host.greet(contactOf(contact), greeting);
@@ -93,7 +97,10 @@ export class NodeSession {
   }
 
   settingsMismatch({ settings, id }: Profile): string | undefined {
-    return describeMismatch(this.settings, settings, id, this.options.id);
+    if (this.matching.has(settings)) return undefined;
+    const mismatch = describeMismatch(this.settings, settings, id, this.options.id);
+    if (mismatch === undefined) this.matching.add(settings);
+    return mismatch;
   }
 
   report(step: StartupEvent['step'], text: string): void {

@@ -6,6 +6,13 @@ import { murmur3 } from '../../base/murmur3';
 import type { RingSettings, RingTies } from './ring-settings';
 
 const CACHE_MAX = 4096;
+/** The highest address whose tokens all token spaces share. */
+const SHARED_ADDRESS_MAX = 16;
+/**
+ * Tokens by their count and owner, which are all that they depend on. Every boot of a simulated
+ * server and client creates a token space, and would otherwise hash the same tokens again.
+ */
+const sharedTokens = new Map<number, Map<Address, Uint32Array>>();
 
 export interface TokenSpace {
   /** The number of ring positions. They range from 0 to size - 1. */
@@ -54,8 +61,11 @@ function cachePositions(positionOf: TokenSpace['positionOf']): TokenSpace['posit
 
 /** Returns a function that computes each node's tokens once and caches them. */
 function hashedTokens(count: number): TokenSpace['tokensOf'] {
-  const known = new Map<Address, Uint32Array>();
+  const own = new Map<Address, Uint32Array>();
+  const shared = sharedTokens.get(count) ?? new Map<Address, Uint32Array>();
+  sharedTokens.set(count, shared);
   return (address) => {
+    const known = address <= SHARED_ADDRESS_MAX ? shared : own;
     const found = known.get(address);
     if (found !== undefined) return found;
     const tokens = Uint32Array.from({ length: count }, (_, i) =>
