@@ -31,6 +31,8 @@ export class Queue<Item> {
     const link = this.first;
     if (link === undefined) return undefined;
     this.first = link.next;
+    // A dead link in the old generation would keep all later ones alive until a full collection.
+    link.next = undefined;
     if (this.first === undefined) this.last = undefined;
     this.length--;
     return link.item;

@@ -3,6 +3,8 @@
  * shedding, a standing queue starts every call just before its deadline, and none succeeds.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
+
 /**
  * Limits on the calls in progress. Further calls wait here, because in a socket's buffer their
  * attempts would time out and be sent again.
@@ -44,7 +46,7 @@ interface Arrival {
 
 export class CallQueue<Call extends QueuedCall> {
   /** When each call in progress started. */
-  private readonly active = new Map<Call, number>();
+  private readonly active = new InFlightMap<Call, number>();
   private readonly waiting = new Map<Call, Arrival>();
   /** Yields the waiting calls in order. It must not be advanced past the last one. */
   private readonly cursor = this.waiting.entries();

@@ -10,6 +10,7 @@
  * version acknowledges the commit, because that version belongs to a concurrent or later write.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { Host, TimerId, TimerKind } from '../host/host';
 import type { Reason } from '../messages/store-messages';
 import type { ClientCacheable } from '../messages/cache-messages';
@@ -140,7 +141,7 @@ export class ClusterClient {
   private ring: ClientRing | undefined;
   private readonly retries: RetryLoop<Call, string>;
   /** All unfinished calls, keyed by request number. */
-  private readonly calls = new Map<number, Call>();
+  private readonly calls = new InFlightMap<number, Call>();
   /** One queue for each primary replica, so that unavailable keys do not hold up the others. */
   private readonly queues = new Map<string, CallQueue<Call>>();
   /** A moving average of the duration of a commit. */
@@ -212,7 +213,7 @@ export class ClusterClient {
    * Ends calls without waiting for their results, and asks the nodes to withdraw their writes.
    * @param requests the calls, oldest first; by default, all that are in progress
    */
-  abandon(requests: readonly number[] = [...this.calls.keys()]): void {
+  abandon(requests: readonly number[] = this.calls.keys()): void {
     // Start with the queued calls, which would otherwise be sent as the active ones end.
     for (const request of requests.toReversed()) {
       const call = this.calls.get(request);

@@ -3,6 +3,7 @@
  * that node has failed recently. After a timeout or a rejection, it tries another contact.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { Host, TimerId, TimerKind } from '../host/host';
 import type { Reason } from '../messages/store-messages';
 
@@ -40,7 +41,7 @@ export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
 
 export class RetryLoop<Call, Contact> {
   /** The calls in progress, keyed by request number. */
-  private readonly pending = new Map<number, Pending<Call, Contact>>();
+  private readonly pending = new InFlightMap<number, Pending<Call, Contact>>();
   /** The monotonic time until which each failed contact is skipped. */
   private readonly skippedUntil = new Map<Contact, number>();
 

@@ -3,6 +3,7 @@
  * routes client requests and key scans.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import { type Address, nodeName, parseAddress } from '../base/address';
 import { ReaderTable } from './client-service/reader-table';
 import { ClientService } from './client-service/client-service';
@@ -51,7 +52,7 @@ export class ActiveNode {
   readonly blockedKeys: BlockedKeys;
   readonly drain: Drain;
   /** The commands from the host that can still be canceled, by their IDs. */
-  readonly cancelable = new Map<number, Cancel>();
+  readonly cancelable = new InFlightMap<number, Cancel>();
   /** The latest report on a ring change from the node that coordinates it. */
   progress: ProgressMessage | undefined;
   private readonly ownership: Ownership;

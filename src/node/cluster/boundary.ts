@@ -4,6 +4,7 @@
  * and host results therefore does the same things again.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import type { DiskResult, DiskToken, TimerKind } from '../host/host';
 import type { Message } from '../base/message';
@@ -58,7 +59,7 @@ export interface NodeBoundary {
 
 /** Turns requests into numbered inputs, and passes each reply to the callback of its request. */
 export class NodeRequests {
-  private readonly callbacks = new Map<number, (reply: never) => void>();
+  private readonly callbacks = new InFlightMap<number, (reply: never) => void>();
   private lastId = 0;
 
   constructor(private readonly deliver: (input: NodeInput) => void) {}

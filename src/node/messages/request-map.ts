@@ -3,6 +3,7 @@
  * one number, and building a string key for each lookup is many times slower.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { RequestId } from './store-messages';
 
 interface ClientRequests<T> {
@@ -11,7 +12,7 @@ interface ClientRequests<T> {
    * with it avoids the map lookup for most new requests.
    */
   highest: number;
-  readonly byNumber: Map<number, T>;
+  readonly byNumber: InFlightMap<number, T>;
 }
 
 export class RequestMap<T> {
@@ -28,10 +29,10 @@ export class RequestMap<T> {
   }
 
   set({ client, request }: RequestId, value: T): void {
-    const known = this.clients.get(client);
+    let known = this.clients.get(client);
     if (known === undefined) {
-      this.clients.set(client, { highest: request, byNumber: new Map([[request, value]]) });
-      return;
+      known = { highest: request, byNumber: new InFlightMap() };
+      this.clients.set(client, known);
     }
     if (request > known.highest) known.highest = request;
     known.byNumber.set(request, value);

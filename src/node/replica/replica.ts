@@ -7,6 +7,7 @@
  * The exception is a tombstone that is being purged, which reads still return.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import type { Host, TimerKind } from '../host/host';
 import { HashTrie } from '../base/hash-trie';
@@ -161,8 +162,8 @@ export class Replica {
   /** The records that storage has acknowledged, by key. In memory, only `setRecord` modifies them. */
   private readonly records: HashTrie<StoredRecord> | DiskRecords;
   /** The last submitted write of each key, until storage completes it. Each is also in `writes`. */
-  private readonly accepted = new Map<string, WriteInProgress>();
-  private readonly writes = new Map<StorageToken, WriteInProgress>();
+  private readonly accepted = new InFlightMap<string, WriteInProgress>();
+  private readonly writes = new InFlightMap<StorageToken, WriteInProgress>();
   /**
    * Keys whose removal is in flight. They are still in `records`, but `get` and `keys` hide them.
    */

@@ -5,6 +5,7 @@
  * command need not be forwarded at all.
  */
 
+import { InFlightSet } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import type { Message } from '../base/message';
 import { isProgram } from '../data/program';
@@ -69,7 +70,7 @@ const BACKOFF_TICKS = 5;
 
 export class Forwarder {
   private readonly byId = new RequestMap<Pending>();
-  private readonly pending = new Set<Pending>();
+  private readonly pending = new InFlightSet<Pending>();
   private readonly canceled = new WeakSet<Command>();
   private isSweepScheduled = false;
 
@@ -147,16 +148,18 @@ export class Forwarder {
   /** Withdraws a command, which need not have been forwarded yet. */
   cancel(command: Command): void {
     this.canceled.add(command);
-    for (const pending of this.pending) if (pending.command === command) this.withdraw(pending);
+    for (const pending of this.pending.values())
+      if (pending.command === command) this.withdraw(pending);
   }
 
   onBusy(peer: Address): void {
     const now = this.context.host.monotonicNow();
-    for (const pending of this.pending) if (pending.coordinator === peer) pending.heardAt = now;
+    for (const pending of this.pending.values())
+      if (pending.coordinator === peer) pending.heardAt = now;
   }
 
   onDisconnected(peer: Address): void {
-    for (const pending of [...this.pending])
+    for (const pending of this.pending.values())
       if (pending.coordinator === peer) this.failOver(pending, peer);
   }
 
@@ -165,7 +168,7 @@ export class Forwarder {
     const { host, sweepTicks } = this.context;
     const now = host.monotonicNow();
     this.isSweepScheduled = false;
-    for (const pending of [...this.pending]) {
+    for (const pending of this.pending.values()) {
       const { coordinator, endsAt } = pending;
       // The coordinator has the same deadline. Wait one more sweep for its response, which may show
       // that the command had no effect.

@@ -4,6 +4,7 @@
  * resends its request.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import { invariant } from '../base/invariant';
 import type { VersionClock } from '../clock/hybrid-clock';
@@ -94,7 +95,7 @@ const CALL_OVERHEAD_BYTES = 1_500;
 export class QuorumCalls {
   private readonly byId = new RequestMap<QuorumCall>();
   /** The same calls, in start order. */
-  private readonly byNumber = new Map<number, QuorumCall>();
+  private readonly byNumber = new InFlightMap<number, QuorumCall>();
   private readonly fullReplicas: FullReplicas;
   private readonly readRules: QuorumRules;
   /** Estimated memory use of all calls, in bytes. */
@@ -248,7 +249,7 @@ export class QuorumCalls {
   }
 
   inspect(): unknown {
-    return [...this.byNumber.values()].map(({ request, replies }) => ({
+    return this.byNumber.values().map(({ request, replies }) => ({
       operation: request,
       answers: Object.fromEntries(replies.map(({ from, reply }) => [from, reply.ok])),
     }));

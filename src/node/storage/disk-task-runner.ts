@@ -5,6 +5,7 @@
  * written.
  */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type {
   DiskOperation,
   DiskResult,
@@ -26,7 +27,7 @@ const BACKOFF: TimerKind = { name: 'diskBackoff', layer: 'store' };
 const BACKOFF_TICKS = 200;
 
 export class DiskTaskRunner {
-  private readonly inFlight = new Map<DiskToken, InFlight>();
+  private readonly inFlight = new InFlightMap<DiskToken, InFlight>();
   private readonly paused: InFlight['resume'][] = [];
   private readonly backingOff: InFlight['resume'][] = [];
 

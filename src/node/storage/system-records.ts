@@ -1,5 +1,6 @@
 /** Stores a node's own state (hints, ring, identity) alongside client data, under reserved keys. */
 
+import { InFlightMap } from '../base/in-flight-map';
 import type { RecordCollection, Storage, StorageToken } from './storage';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 
@@ -19,7 +20,7 @@ export type StoredCallback = (ok: boolean) => void;
 const REMOVALS_MAX = 4_000;
 
 export class SystemRecords {
-  private readonly storing = new Map<StorageToken, StoredCallback>();
+  private readonly storing = new InFlightMap<StorageToken, StoredCallback>();
   private readonly removals = new Set<StorageToken>();
 
   constructor(private readonly storage: Storage) {}

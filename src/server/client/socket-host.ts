@@ -1,6 +1,7 @@
 /** Runs a `ClusterClient` with real timers and connections, for the client library and the proxy. */
 
 import { randomInt } from 'node:crypto';
+import { InFlightMap } from '../../node/base/in-flight-map';
 import { CLIENTS_MAX } from '../../node/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
 import type { ClientRequestMessage } from '../../node/messages/client-messages';
@@ -30,7 +31,7 @@ export class SocketHost implements ClientHost {
    */
   private lastRequest = randomInt(2 ** 20) * 2 ** 32 + randomInt(2 ** 32);
   private readonly connections = new Map<string, NodeConnection>();
-  private readonly timers = new Map<TimerId, NodeJS.Timeout>();
+  private readonly timers = new InFlightMap<TimerId, NodeJS.Timeout>();
   private lastTimer = 0;
 
   constructor(private readonly options: SocketHostOptions) {

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
+import { InFlightMap } from '../../node/base/in-flight-map';
 import { type NodeBoundary, type NodeInput, NodeRequests } from '../../node/cluster/boundary';
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
 import type { Greeting } from '../../node/cluster/greeting';
@@ -63,7 +64,7 @@ export class MachineHost implements ClusterHost {
   readonly random = { below: (bound: number) => randomInt(bound) };
   private readonly dialer: Dialer;
   private readonly identity: IdentityWriter;
-  private readonly timers = new Map<TimerId, NodeJS.Timeout | NodeJS.Immediate>();
+  private readonly timers = new InFlightMap<TimerId, NodeJS.Timeout | NodeJS.Immediate>();
   private lastTimer = 0;
   /** Messages that the node sent to itself and that have not been delivered yet. */
   private toSelf: Message[] = [];

@@ -6,6 +6,7 @@
  * deadlines.
  */
 
+import { InFlightMap, InFlightSet } from '../../base/in-flight-map';
 import { Queue } from '../../base/queue';
 import type { Reason } from '../../messages/store-messages';
 import type { Cancel } from '../../requests/command';
@@ -41,9 +42,9 @@ interface Entry extends Applicant {
 export class ConnectionQueue {
   isCanceled = false;
   /** Maps each key that has an operation in progress to the later operations on that key. */
-  private readonly keys = new Map<string, Queue<Entry>>();
+  private readonly keys = new InFlightMap<string, Queue<Entry>>();
   private readonly awaitingAdmission = new Queue<Entry>();
-  private readonly unfinished = new Set<Entry>();
+  private readonly unfinished = new InFlightSet<Entry>();
   private unfinishedBytes = 0;
   /** When the client last sent an operation or got a result. */
   private activeAt = 0;
@@ -91,7 +92,7 @@ export class ConnectionQueue {
     this.admission.withdraw(this.awaitingAdmission);
     const queues = [this.awaitingAdmission, ...this.keys.values()];
     this.keys.clear();
-    for (const entry of [...this.unfinished]) entry.cancel?.();
+    for (const entry of this.unfinished.values()) entry.cancel?.();
     for (const queue of queues) while (queue.length > 0) queue.shift()!.reject('canceled');
   }
 

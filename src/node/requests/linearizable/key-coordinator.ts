@@ -1,5 +1,6 @@
 /** Coordinates the commands that nodes forward to this one, with a queue for each busy key. */
 
+import { InFlightMap } from '../../base/in-flight-map';
 import type { Address } from '../../base/address';
 import { isProgram } from '../../data/program';
 import { isSameVersion } from '../../data/record';
@@ -21,7 +22,7 @@ export class KeyCoordinator {
   readonly fastPath: FastPath;
   readonly programs: ProgramRunner;
   private readonly context: QueueContext;
-  private readonly queues = new Map<string, KeyQueue>();
+  private readonly queues = new InFlightMap<string, KeyQueue>();
   private readonly attempts: Attempts;
   /** The nodes that have forwarded a program to this one. */
   private readonly programSenders = new Set<Address>();
@@ -37,7 +38,7 @@ export class KeyCoordinator {
     this.context = {
       ...context,
       fastPath: this.fastPath,
-      rounds: new Map(),
+      rounds: new InFlightMap(),
       floorOf: (key) => this.acceptor.promises.floorOf(key),
       histories,
       programs: this.programs,
@@ -117,13 +118,13 @@ export class KeyCoordinator {
 
   /** Restarts the rounds that use the previous ring version. */
   onRing(): void {
-    for (const round of [...this.context.rounds.values()]) round.check();
+    for (const round of this.context.rounds.values()) round.check();
   }
 
   private sweep(): void {
     const { acceptor, queues } = this;
     this.isSweepScheduled = false;
-    for (const queue of [...queues.values()]) queue.sweep();
+    for (const queue of queues.values()) queue.sweep();
     if (this.programs.waitTicks > -this.context.sweepTicks)
       for (const node of this.programSenders) this.context.host.send(node, BUSY);
     acceptor.sweep((key) => {

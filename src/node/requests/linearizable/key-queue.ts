@@ -3,6 +3,7 @@
  * arrive meanwhile share the next round, so a hot key costs two disk writes per batch.
  */
 
+import type { InFlightMap } from '../../base/in-flight-map';
 import type { Reason } from '../../messages/store-messages';
 import {
   laterVersion,
@@ -33,7 +34,7 @@ import type { Address } from '../../base/address';
 export interface QueueContext extends AtomicContext {
   readonly fastPath: FastPath;
   /** The rounds in progress on this node, by the counter of their ballots. */
-  readonly rounds: Map<number, Round>;
+  readonly rounds: InFlightMap<number, Round>;
   readonly histories: KeyHistories;
   readonly programs: ProgramRunner;
   readonly idleRounds: IdleRounds;
