@@ -14,9 +14,11 @@ const RUNS = IS_QUICK ? 1 : 15;
 /** Times the CLI from start to exit, alternating with `node -e 0`. */
 export function startUp(flags: readonly string[]): string {
   const cwd = mkdtempSync(join(tmpdir(), 'ringsim-bench-'));
+  // Loading extra certificates slows down `node -e 0`, which would flatter the ratio.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
   const time = (args: string[]) => {
     const startedAt = performance.now();
-    execFileSync(process.execPath, args, { cwd });
+    execFileSync(process.execPath, args, { cwd, env });
     return performance.now() - startedAt;
   };
   const command = [resolve('Application'), resolve('testcases/create.conf'), ...flags];
