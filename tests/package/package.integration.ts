@@ -77,6 +77,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
         'fix.yaml',
       ].map((file) => `examples/apps/${name}/${file}`),
     ),
+    'examples/beats.js',
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',
