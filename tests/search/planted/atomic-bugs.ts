@@ -40,7 +40,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     file: 'requests/linearizable/key-queue.ts',
     right: 'const { base, changes, effects, responses, record, receipts } = output;',
     wrong: `const { base, changes, effects, responses, record, receipts } = output;
-      responses.forEach((each, i) => each.result?.status === 'unmet' && batch[i]!.done(each));`,
+      responses.forEach((each, i) => each?.status === 'unmet' && batch[i]!.done(each));`,
   },
   {
     name: 'expiry not stored',
