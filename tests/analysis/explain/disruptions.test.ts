@@ -120,3 +120,17 @@ faults: [{ at: 2s, pause: { nodes: [n2, n3] } }]`);
     /reported reason was "no quorum".* No node heard from n2 and n3 about the key/,
   );
 });
+
+test('an unfinished ring change is described although no node is down', () => {
+  const text = explanationOf(
+    `duration: 8s
+cluster: { nodes: 4, later: [n4], replication: {}, ring: { policy: operator, pending: inflate } }
+faults:
+  - { at: 1s, start: n4 }
+  - { at: 1s, link: { messages: [streamKeys], loss: 100% } }
+  - { at: 4s, addOwner: { node: n4, by: n1 } }
+expect: [{ ringChangesFinish: { within: 1s } }]`,
+    'ringChangesFinish',
+  );
+  expect(text).toMatch(/A ring change had not finished \(.*n4/);
+});

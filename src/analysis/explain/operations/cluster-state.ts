@@ -6,14 +6,14 @@ import { describeConditions } from '../format/node-condition';
 import { timeOf } from '../format/times';
 import type { ExplainContext, Section } from '../types';
 
-/** Returns a sentence about a ring change that is blocked, or nothing if none is. */
+/** Returns a sentence about the unfinished ring change, if there is one, and what blocks it. */
 export function describeStuckRingChange({ trace, changes, tickMicros }: ExplainContext): string[] {
   const change = trace.ring.unfinished();
-  const blockers = change === undefined ? [] : describeBlockers(change, changes);
-  if (blockers.length === 0) return [];
-  return [
-    `A ring change was stuck (${describeRingChange(change!, tickMicros)}): ${blockers.join('; ')}.`,
-  ];
+  if (change === undefined) return [];
+  const what = describeRingChange(change, tickMicros);
+  const blockers = describeBlockers(change, changes);
+  if (blockers.length === 0) return [`A ring change had not finished (${what}).`];
+  return [`A ring change was stuck (${what}): ${blockers.join('; ')}.`];
 }
 
 /** Builds the section about unfinished ring changes, and about nodes that could not serve requests. */
