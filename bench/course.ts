@@ -42,5 +42,5 @@ export function courseRun(nodes: number): string {
   new Application(scenario, '1', [log]).advance();
   if (characters === 0) throw new Error('The run wrote no log.');
   const seconds = (performance.now() - startedAt) / 1000;
-  return `${seconds.toPrecision(2)} s, ${formatNumber(process.resourceUsage().maxRSS / 1024)} MB`;
+  return `${Number(seconds.toPrecision(2))} s, ${formatNumber(process.resourceUsage().maxRSS / 1024)} MB`;
 }
