@@ -1,6 +1,6 @@
 /** @type {import('jest').Config} */
 module.exports = {
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/scripts/jest-environment.js',
   // `umd` selects the only D3 builds that can be required. The other conditions are jest's defaults.
   testEnvironmentOptions: { customExportConditions: ['umd', 'node', 'node-addons'] },
   // By default, jest would leave one of two cores idle.
@@ -12,29 +12,10 @@ module.exports = {
   testTimeout: 60_000,
   testMatch: ['**/*.test.ts'],
   ...(process.env.RINGSIM_FAIL_ON_SKIP && { reporters: ['default', './scripts/fail-on-skip.js'] }),
-  // Global lookups are slow in jest's sandbox, and would double the time of a simulation. Do not
-  // list globals that the leak guard replaces.
-  sandboxInjectedGlobals: [
-    'Array',
-    'DataView',
-    'Float64Array',
-    'Infinity',
-    'Int32Array',
-    'JSON',
-    'Map',
-    'Math',
-    'Number',
-    'Object',
-    'Set',
-    'String',
-    'Uint8Array',
-    'Uint32Array',
-    'WeakMap',
-  ],
   // `make lint` checks types. CommonJS output turns import() into require(), which jest can follow.
   transform: {
     '^.+\\.ts$': [
-      'ts-jest',
+      '<rootDir>/scripts/jest-transform.js',
       {
         diagnostics: false,
         tsconfig: {

@@ -30,12 +30,6 @@ const MODULES = join(ROOT, 'node_modules');
 const BUNDLES = { ringsim: 'dist/index.js', 'ringsim/jest': 'dist/jest.js' };
 const TYPES = { ringsim: 'types/index.d.ts', 'ringsim/jest': 'types/jest/index.d.ts' };
 
-/** Settings from ringsim's own Jest configuration that affect only speed. */
-const { sandboxInjectedGlobals } = jest.requireActual<{ sandboxInjectedGlobals: string[] }>(
-  '../../jest.config.js',
-);
-const FASTER = { sandboxInjectedGlobals };
-
 /** The tsconfig.json shown in the testing guide. */
 const guideTsconfig = JSON.parse(
   codeBlocksOf('docs/guides/testing.md')
@@ -60,8 +54,8 @@ beforeAll(() => {
     if (info === 'yaml') writeFileSync(join(folder, file!), content);
   }
   const jestConfig = {
-    testEnvironment: 'node',
-    ...FASTER,
+    // Differs from jest's own environment only in speed.
+    testEnvironment: join(ROOT, 'scripts', 'jest-environment.js'),
     // Types are checked once, by the compiler below.
     transform: {
       '^.+\\.ts$': [
