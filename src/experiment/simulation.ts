@@ -15,6 +15,7 @@ import {
 import { InputError } from '../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../common/options';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
+import { resolveSeed } from '../scenario/model/seeding';
 import type { EventSink } from '../node/base/events';
 import type { NodeStatus } from '../node/node';
 import type { OperationStep } from '../scenario/parts/workload';
@@ -27,7 +28,10 @@ import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for running a scenario. */
 export interface SimulationOptions {
-  /** The random seed: any string, so `'007'` and `'7'` differ. Default: `'1'`. */
+  /**
+   * The random seed: any string, so `'007'` and `'7'` differ. It also samples the scenario's ranges,
+   * unless the scenario was built with a seed. Default: that seed, or else `'1'`.
+   */
   readonly seed?: string;
   /** Which events to record. This does not affect the run. Default: `outcomes`. */
   readonly events?: EventLevel;
@@ -83,9 +87,10 @@ export class Simulation implements Observation {
   private steps = 0;
 
   /** @internal Use `simulation`. */
-  constructor(scenario: Scenario, options: SimulationOptions) {
+  constructor(built: Scenario, options: SimulationOptions) {
     requireKnownOptions('simulation', options, ['seed', 'events']);
-    const { seed = '1', events = 'outcomes' } = options;
+    const { events = 'outcomes' } = options;
+    const { scenario, seed = '1' } = resolveSeed(built, options.seed);
     // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different
     // runs.
     if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");

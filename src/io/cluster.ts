@@ -16,6 +16,7 @@ import {
   type PluginOptions,
   type Plugins,
 } from '../scenario/builder/plugins';
+import { withSeeding } from '../scenario/model/seeding';
 import { programLoader } from './app-programs';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
@@ -25,8 +26,8 @@ import { scenarioValidatorWith } from '../scenario/validate/saved-scenario';
 /** Options for building a scenario. */
 export interface BuildOptions extends PluginOptions {
   /**
-   * Random seed for picking a value from ranges such as `1ms..20ms`. Pass the same seed that the
-   * scenario will run with. Default: `'1'`.
+   * The seed that samples ranges such as `1ms..20ms`, and the default seed of the scenario's runs.
+   * Without it, the seed of each run samples the ranges.
    */
   readonly seed?: string;
 }
@@ -107,9 +108,10 @@ export function cluster(
   building: BuildOptions = {},
 ): FluentScenario {
   requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
-  const { seed = '1', ...given } = building;
+  const { seed, ...given } = building;
   // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
-  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
+  if (seed !== undefined && typeof seed !== 'string')
+    throw new InputError('seed', "must be a string, such as '7'");
   const plugins = { ...createPlugins(given), loadProgram: programLoader('.') };
   if (isTimed(options)) return timedScenario(options, seed, plugins);
   const scenario = tickScenario(options, plugins);
@@ -120,7 +122,7 @@ export function cluster(
     every: (...step) => inTime().every(...step),
     when: (...step) => inTime().when(...step),
   };
-  return withHiddenMethods(scenario, steps);
+  return withHiddenMethods(withSeeding(scenario, seed), steps);
 }
 
 /** Builds a scenario from options in ticks, and rejects those that the builder would not use. */
@@ -138,7 +140,11 @@ function tickScenario(options: ClusterOptions, plugins: Plugins): Scenario {
 }
 
 /** Builds a scenario from options in scenario-file syntax. Loads the parser on first use. */
-function timedScenario(options: object, seed: string, plugins: Plugins): FluentScenario {
+function timedScenario(
+  options: object,
+  seed: string | undefined,
+  plugins: Plugins,
+): FluentScenario {
   const timed =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
     require('../scenario/fluent/timed-scenario') as typeof import('../scenario/fluent/timed-scenario');

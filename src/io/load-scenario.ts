@@ -20,6 +20,7 @@ import { InputError } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
+import { withSeeding } from '../scenario/model/seeding';
 import { describeSystemError } from './system-error';
 import { programLoader } from './app-programs';
 import type { Override } from '../scenario/formats/yaml/overrides';
@@ -45,8 +46,8 @@ export interface LoadOptions extends PluginOptions {
    */
   readonly part?: Part;
   /**
-   * The seed used to pick values from ranges in a YAML file. Pass the run's seed. Defaults to
-   * `'1'`.
+   * The seed that samples the ranges of a YAML file, and the default seed of its runs. Without it,
+   * the seed of each run samples the ranges.
    */
   readonly seed?: string;
 }
@@ -62,13 +63,14 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
   const { part, seed = DEFAULT_SEED, protocols = [] } = options;
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
-  const { scenarioFor, warnings } = readScenarioFile(file, part, createPlugins(options));
+  const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, createPlugins(options));
   if (protocols.length > 0 && !isYaml(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';
     process.emitWarning(`${file}: ${problem}`, 'RingsimWarning');
   }
   for (const line of warnings) process.emitWarning(line, 'RingsimWarning');
-  return scenarioFor(seed);
+  const hasRanges = Object.keys(drawnFor(seed)).length > 0;
+  return withSeeding(scenarioFor(seed), options.seed ?? (hasRanges ? scenarioFor : undefined));
 }
 
 /**

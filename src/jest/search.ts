@@ -3,6 +3,7 @@
 import type { RunEvaluation } from '../experiment/run-evaluator';
 import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
+import { resolveSeed } from '../scenario/model/seeding';
 import type { FailureSignature } from '../search/failure-signature';
 import { ResultAccumulator, seedResultOf } from '../search/results';
 import { runAndCheck } from '../search/shrink/trials';
@@ -39,7 +40,8 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
   return (given, options) => {
     requireOptions(options, ['seeds']);
     const list = seedsOf(options.seeds);
-    const scenarioFor = typeof given === 'function' ? given : () => given;
+    const scenarioFor = (context: SeedContext) =>
+      resolveSeed(typeof given === 'function' ? given(context) : given, context.seed).scenario;
     const { name, expect, expectFailure } = scenarioFor({ seed: list[0]! });
     if (expect.length + expectFailure.length === 0) {
       throw new RangeError(

@@ -8,7 +8,7 @@ import {
   withHiddenMethods,
 } from './fluent';
 import { rejectExtraArgument } from '../../common/options';
-import type { Scenario } from '../model/scenario';
+import { withSeeding } from '../model/seeding';
 import { CLUSTER_KEYS } from '../schema/keys/cluster';
 import { duration } from '../schema/core/scalar-kinds';
 import { FILE_SYNTAX_EQUIVALENTS } from './input-types';
@@ -36,6 +36,10 @@ interface BuilderState {
   readonly document: Fields;
   readonly seed: string;
   readonly plugins: Plugins;
+  /** Whether the caller chose `seed`. If not, the seed of a run replaces it. */
+  readonly isSeedGiven: boolean;
+  /** Repeats the calls so far with another seed. Set after `heal`, which samples times at once. */
+  readonly redo?: (seed: string) => BuilderState;
 }
 
 /** Options that a scenario file has at the top level instead of in its `cluster` section. */
@@ -49,7 +53,7 @@ const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !==
  */
 export function timedScenario(
   options: object,
-  seed: string,
+  seed: string | undefined,
   plugins: Plugins = NO_PLUGINS,
 ): FluentScenario {
   const problems: Problem[] = [];
@@ -61,7 +65,10 @@ export function timedScenario(
     else if (TOP_LEVEL_KEYS.includes(key)) document[key] = treeOf(value, [key]);
     else problems.push({ path: [key], text: unknownOption(key) });
   }
-  return fluent({ document, seed, plugins }, problems);
+  return fluent(
+    { document, seed: seed ?? '1', plugins, isSeedGiven: seed !== undefined },
+    problems,
+  );
 }
 
 function unknownOption(key: string): string {
@@ -71,14 +78,29 @@ function unknownOption(key: string): string {
 }
 
 function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
-  const { document: tree, seed, plugins } = state;
-  const read = readTree({ tree, problems, name: PLACE, place: PLACE, plugins, linesOf });
+  const { seed, isSeedGiven, redo } = state;
+  const { scenarioFor, drawnFor } = read(state, problems);
+  const sample = redo ? (other: string) => read(redo(other)).scenarioFor(other) : scenarioFor;
+  const mayVary = redo !== undefined || drawnFor(seed).length > 0;
+  const seeding = isSeedGiven ? seed : mayVary ? sample : undefined;
   const steps: Steps = {
     at: (time, naming) => healableStep(state, { ...naming, at: time }),
     every: (time, more) => plainStep(state, { ...more, every: time }),
     when: (event, more) => plainStep(state, { ...more, when: event }),
   };
-  return withHiddenMethods(read.scenarioFor(seed), steps);
+  return withHiddenMethods(withSeeding(scenarioFor(seed), seeding), steps);
+}
+
+function read({ document: tree, plugins }: BuilderState, problems: readonly Problem[] = []) {
+  return readTree({ tree, problems, name: PLACE, place: PLACE, plugins, linesOf });
+}
+
+/** Applies a change now, and again whenever the scenario is sampled with another seed. */
+function withRedo(
+  state: BuilderState,
+  change: (state: BuilderState) => BuilderState,
+): BuilderState {
+  return { ...change(state), redo: (seed) => change(state.redo?.(seed) ?? { ...state, seed }) };
 }
 
 /** Returns an object with one method per fault action. */
@@ -103,36 +125,36 @@ function healableStep(state: BuilderState, trigger: object): HealableStep {
     const scenario = fluent(more);
     if (name !== 'partition' && name !== 'link') return scenario;
     return withHiddenMethods(scenario, {
-      heal: (time: unknown) => withHeal(more, name, scenario, time),
+      heal: (time: unknown) => fluent(withRedo(more, (each) => withHeal(each, name, time))),
     });
   }) as HealableStep;
 }
 
-function withStep(
-  { document, ...said }: BuilderState,
-  trigger: object,
-  name: string,
-  what: unknown,
-): BuilderState {
-  const faults = (document['faults'] ?? []) as readonly Tree[];
+function withStep(state: BuilderState, trigger: object, name: string, what: unknown): BuilderState {
+  const { length } = stepsOf(state);
   const given = name === 'partition' && Array.isArray(what) ? { groups: what as unknown } : what;
   // Use null, because an undefined action would be omitted and then reported as missing.
-  const step = treeOf({ ...trigger, [name]: given ?? null }, ['faults', faults.length]);
-  return { document: { ...document, faults: [...faults, step] }, ...said };
+  const step = treeOf({ ...trigger, [name]: given ?? null }, ['faults', length]);
+  const add = (each: BuilderState) => ({
+    ...each,
+    document: { ...each.document, faults: [...stepsOf(each), step] },
+  });
+  return state.redo === undefined ? add(state) : withRedo(state, add);
+}
+
+function stepsOf({ document }: BuilderState): readonly Tree[] {
+  return (document['faults'] ?? []) as readonly Tree[];
 }
 
 const HEAL_TIME = duration('Time when the step is undone.').schema;
 
 /**
- * Implements `heal`: returns the scenario with its last partition or link change ending at the
+ * Implements `heal`: returns the state with its last partition or link change ending at the
  * given time.
  */
-function withHeal(
-  { document, ...said }: BuilderState,
-  name: string,
-  built: Scenario,
-  time: unknown,
-) {
+function withHeal(state: BuilderState, name: string, time: unknown): BuilderState {
+  const { document, ...said } = state;
+  const built = read(state).scenarioFor(state.seed);
   const steps = document['faults'] as readonly Fields[];
   const last = steps.length - 1;
   const { [last]: step = {} } = steps;
@@ -140,18 +162,18 @@ function withHeal(
   const path: Path = ['faults', last, 'heal'];
   const values = new ValueResolver(built.tickMicros, seededSampler(said.seed));
   values.name(['faults', last], built.faults[last]!.id);
-  const read = HEAL_TIME.safeParse(treeOf(time, path));
-  const problems = problemsOf(read.error?.issues ?? [], path);
+  const parsed = HEAL_TIME.safeParse(treeOf(time, path));
+  const problems = problemsOf(parsed.error?.issues ?? [], path);
   if ('for' in action) values.report(path, 'cannot be combined with `for`');
   const { at } = built.faults[last] as { readonly at: number };
-  const until = read.success
-    ? values.ticks({ ...read.data, min: at + 1 }, built.durationTicks - 1)
+  const until = parsed.success
+    ? values.ticks({ ...parsed.data, min: at + 1 }, built.durationTicks - 1)
     : NaN;
   problems.push(...values.problems);
   if (problems.length > 0) throw toInputErrors({ place: PLACE, linesOf }, problems);
   const lasting = treeOf(`${until - at} ticks`, ['faults', last, name, 'for']);
   const faults = steps.with(last, { ...step, [name]: { ...action, for: lasting } });
-  return fluent({ document: { ...document, faults }, ...said });
+  return { document: { ...document, faults }, ...said };
 }
 
 /**

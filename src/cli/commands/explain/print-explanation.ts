@@ -121,9 +121,12 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   const last = { handled: 0, hasCrashed: false };
   const on = ({ id }: EventView) => (last.handled = id);
   const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }]);
-  const failure = pickCheckToExplain(await runPasses(passes, () => (last.hasCrashed = true)));
+  const evaluation = await runPasses(passes, () => (last.hasCrashed = true));
+  // A shrunk scenario lists its failure under `expectFailure`.
+  const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
+  const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
   if (last.hasCrashed) await printEvent(request, last.handled);
-  else if (failure !== undefined) await printCheck(request, failure.name);
+  else if (failure !== undefined) await printCheck(request, failure);
   else {
     const siblings = await runPasses(explainSiblings(scenario));
     if (siblings === undefined) return false;
