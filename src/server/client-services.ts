@@ -86,7 +86,10 @@ export class ClientServices {
   }
 
   healthProblem(): string | undefined {
-    return findHealthProblem(nodeName(this.active.self), this.active.status());
+    const { active, options } = this;
+    return (
+      options.tlsFiles?.healthProblem() ?? findHealthProblem(nodeName(active.self), active.status())
+    );
   }
 
   metricsSnapshot(peerTraffic: TrafficCounter): MetricsSnapshot {
@@ -101,6 +104,7 @@ export class ClientServices {
       isRecording: this.recording?.isRecording ?? false,
       outcomes: this.store.outcomes,
       rejections: this.resp.admission.rejections,
+      tlsFiles: this.options.tlsFiles,
       traffic: { clients: this.resp.traffic, nodes: peerTraffic },
     };
   }

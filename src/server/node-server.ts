@@ -100,6 +100,7 @@ export class NodeServer {
     this.node = this.recording?.node ?? new ClusterNode(this.host, nodeOptions);
     this.tcpListener = new NodeListener({
       certificates,
+      hasPassword: options.password !== undefined,
       pendingMax: maxClientConnections(),
       onPeer: (socket, onAccepted) => {
         this.host.peers.accept(socket, onAccepted);

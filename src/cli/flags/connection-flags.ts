@@ -8,7 +8,8 @@ import {
   CONNECTION_REFUSED,
 } from '../../server/client/resp-client';
 import { PROGRAM } from '../process/program-name';
-import { readPassword, readPem } from './credentials';
+import { readPassword } from './credentials';
+import { readPem } from './tls-files';
 
 export function withHostFlag(flags: Argv) {
   return flags.option('host', {

@@ -3,34 +3,31 @@
  * because `ps` would show them.
  */
 
-import { createSecureContext } from 'node:tls';
 import { InputError } from '../../common/input-error';
 import type { Certificates } from '../../server/net/tls';
 import { readLimited } from '../../io/load-scenario';
+import { TlsFiles, type TlsFlags } from './tls-files';
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 const LINE_BYTES_MAX = 4096;
-const PEM_BYTES_MAX = 1_048_576;
 /**
  * Minimum length of the cluster secret. An eavesdropper on a handshake could brute-force a shorter
  * one offline.
  */
 const SECRET_LENGTH_MIN = 16;
 
-export interface CredentialFlags {
+export interface CredentialFlags extends TlsFlags {
   readonly host: string;
   readonly passwordFile?: string | undefined;
   readonly secretFile?: string | undefined;
-  readonly tlsCert?: string | undefined;
-  readonly tlsKey?: string | undefined;
-  readonly tlsCa?: string | undefined;
 }
 
 export interface ServerCredentials {
   readonly password: string | undefined;
   readonly secret: string | undefined;
   readonly certificates: Certificates | undefined;
+  readonly tlsFiles: TlsFiles;
 }
 
 /**
@@ -53,7 +50,8 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
       'a non-loopback address requires --password-file (for clients) and --secret-file (for nodes)',
     );
   }
-  return { password, secret, certificates: readCertificates(flags) };
+  const tlsFiles = new TlsFiles(flags, 'node');
+  return { password, secret, certificates: tlsFiles.certificates, tlsFiles };
 }
 
 /**
@@ -61,11 +59,12 @@ export function readServerCredentials(flags: CredentialFlags): ServerCredentials
  * @throws InputError if a file is unreadable, or a non-loopback host lacks a password
  */
 export function readProxyCredentials(flags: CredentialFlags): Omit<ServerCredentials, 'secret'> {
-  const { host, passwordFile, tlsCert, tlsKey } = flags;
+  const { host, passwordFile } = flags;
   const password = readPassword(passwordFile);
   if (!LOOPBACK.includes(host) && password === undefined)
     throw new InputError(`--host ${host}`, 'a non-loopback address requires --password-file');
-  return { password, certificates: readCertificates({ host, tlsCert, tlsKey }) };
+  const tlsFiles = new TlsFiles(flags, 'proxy');
+  return { password, certificates: tlsFiles.certificates, tlsFiles };
 }
 
 /** Reads the password that clients send with AUTH. */
@@ -93,29 +92,4 @@ function readSingleLine(
   if (text.length > LINE_BYTES_MAX)
     throw new InputError(source, `the value is too long; the limit is ${LINE_BYTES_MAX} bytes`);
   return value;
-}
-
-function readCertificates({ tlsCert, tlsKey, tlsCa }: CredentialFlags): Certificates | undefined {
-  if (tlsCert === undefined && tlsKey === undefined && tlsCa === undefined) return undefined;
-  if (tlsCert === undefined || tlsKey === undefined) {
-    throw new InputError('TLS', 'both --tls-cert and --tls-key are required');
-  }
-  const cert = readPem(tlsCert);
-  const key = readPem(tlsKey);
-  const ca = tlsCa === undefined ? undefined : readPem(tlsCa);
-  try {
-    createSecureContext({ cert, key, ca });
-  } catch (error) {
-    throw new InputError(
-      `--tls-cert ${tlsCert}, --tls-key ${tlsKey}`,
-      `cannot be used: ${(error as Error).message}`,
-    );
-  }
-  return { cert, key, ca };
-}
-
-export function readPem(file: string): Buffer {
-  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
-  if (bytes.includes('-----BEGIN ')) return bytes;
-  throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
 }

@@ -13,7 +13,8 @@ import { Connection, type ConnectionContext } from './connection';
 import type { ByteStream, RedisClock, StreamListener } from './environment';
 import type { KeyValueStore } from './key-value-store';
 import { OrderedStore } from './ordered-store';
-import { error } from './protocol/reply';
+import { OPERATOR_GREETING } from './protocol/operator-greeting';
+import { array, bulk, error } from './protocol/reply';
 import { VALUE_BYTES_MAX } from './protocol/request-parser';
 import { RateCounter } from './rate-counter';
 import type { RedisSettings } from './redis-settings';
@@ -41,6 +42,9 @@ export interface RedisOptions extends RedisSettings {
 }
 
 const CONNECTIONS_MAX = 10_000;
+/** Connections beyond the limit that are reserved for operators. */
+const OPERATOR_CONNECTIONS = 8;
+const OPERATOR_REQUEST = array(OPERATOR_GREETING.map(bulk));
 const CLIENT_BYTES_MAX = 268_435_456;
 const CLIENT_TIMEOUT_MS = 60_000;
 
@@ -81,9 +85,13 @@ export class RedisService {
     };
   }
 
-  /** Serves a client. At the client limit, closes the stream instead and returns undefined. */
-  accept(stream: ByteStream): StreamListener | undefined {
-    if (this.connections.size >= this.connectionsMax) {
+  /**
+   * Serves a client. At the client limit, closes the stream instead and returns undefined.
+   * @param preview the bytes that have already arrived; the stream must still deliver them
+   */
+  accept(stream: ByteStream, preview = ''): StreamListener | undefined {
+    const reserve = preview === OPERATOR_REQUEST ? OPERATOR_CONNECTIONS : 0;
+    if (this.connections.size >= this.connectionsMax + reserve) {
       stream.write(error('ERR max number of clients reached'));
       stream.end();
       return undefined;

@@ -23,7 +23,7 @@ export type Connector = (
 ) => Promise<LoadConnection>;
 
 export const connectResp: Connector = async (server, credentials) => {
-  const client = await RespClient.connect(server, credentials);
+  const client = await RespClient.connect(server, credentials, false);
   return {
     get isConnected() {
       return client.isConnected;

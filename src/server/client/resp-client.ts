@@ -8,6 +8,7 @@ import { InputError } from '../../common/input-error';
 import type { Contact } from '../net/tls';
 import { Queue } from '../../node/base/queue';
 import { toByteString } from '../../node/redis/protocol/byte-string';
+import { OPERATOR_GREETING } from '../../node/redis/protocol/operator-greeting';
 import { array, bulk } from '../../node/redis/protocol/reply';
 import { CONNECTION_LOST, describeSocketError, openSocket } from './client-socket';
 import { type RespReply, ReplyParser } from './reply-parser';
@@ -72,15 +73,20 @@ export class RespClient {
     });
   }
 
-  /** Connects and sends PING or AUTH. Rejects with ConnectionError if that fails. */
+  /**
+   * Connects and authenticates. Rejects with ConnectionError if that fails.
+   * @param isOperator whether the connection may be one of those reserved for operators
+   */
   static async connect(
     server: Contact,
     { password, ca }: ClientCredentials = {},
+    isOperator = true,
   ): Promise<RespClient> {
     const client = new RespClient(server, ca);
-    const greeting = password === undefined ? ['PING'] : ['AUTH', toByteString(password)];
-    const { isError, bytes } = await client.send(...greeting);
+    let { isError, bytes } = await client.send(...(isOperator ? OPERATOR_GREETING : ['PING']));
     client.isGreeted = true;
+    if (password !== undefined && (!isError || String(bytes).startsWith('NOAUTH')))
+      ({ isError, bytes } = await client.send('AUTH', toByteString(password)));
     if (isError) {
       const reply = String(bytes);
       client.disconnect(reply.startsWith('NOAUTH') ? PASSWORD_REQUIRED : reply);

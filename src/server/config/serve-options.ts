@@ -2,7 +2,7 @@ import type { LookupFunction } from 'node:net';
 import type { JoinTarget } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../node/base/contact';
 import type { RecordedEvent } from '../../node/base/message';
-import type { Certificates } from '../net/tls';
+import type { Certificates, CertificateStatus } from '../net/tls';
 import type { WithIds } from '../admin/node-ids';
 import type { ClusterSettings } from './settings';
 import type { RecordingOptions } from '../host/recording-writer';
@@ -40,6 +40,7 @@ export interface ServeOptions {
   /** Shared cluster secret. */
   readonly secret?: string | undefined;
   readonly certificates?: Certificates | undefined;
+  readonly tlsFiles?: CertificateStatus | undefined;
   /** Records the node's inputs and outputs for replay. */
   readonly record?: RecordingOptions | undefined;
   /** Version of this program. */

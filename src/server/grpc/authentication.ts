@@ -25,6 +25,10 @@ export class Authenticator {
     this.token = secret === undefined ? undefined : new Password(clusterToken(secret));
   }
 
+  get hasPassword(): boolean {
+    return this.password !== undefined;
+  }
+
   /** Returns the reason to reject a call, or undefined if the call is allowed. */
   check(path: string, metadata: Metadata): CallError | undefined {
     const { password, token } = this;

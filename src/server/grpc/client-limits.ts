@@ -23,7 +23,7 @@ type Call = ServerInterceptingCallInterface;
 interface Connection {
   readonly socket: Socket;
   /** Closes the connection unless it makes a call with valid credentials first. */
-  readonly authTimer: NodeJS.Timeout;
+  readonly authTimer: NodeJS.Timeout | undefined;
 }
 
 export class ClientLimits {
@@ -38,7 +38,9 @@ export class ClientLimits {
 
   add(socket: Socket): void {
     const peer = `${socket.remoteAddress!}:${socket.remotePort!}`;
-    const authTimer = setTimeout(() => socket.destroy(), TIMEOUT_MS);
+    const authTimer = this.authenticator.hasPassword
+      ? setTimeout(() => socket.destroy(), TIMEOUT_MS)
+      : undefined;
     this.connections.set(peer, { socket, authTimer });
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {

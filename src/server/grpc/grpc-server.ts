@@ -10,7 +10,7 @@ import type { ClientServices } from '../client-services';
 import type { GrpcOptions, ServeOptions } from '../config/serve-options';
 import { maxClientConnections } from '../net/connection-limit';
 import { listen, TCP_OPTIONS } from '../net/listener';
-import type { Certificates } from '../net/tls';
+import { type Certificates, perRenewal } from '../net/tls';
 import { Authenticator } from './authentication';
 import { ClientLimits } from './client-limits';
 import { kvStoreMethods } from './kv-store';
@@ -39,7 +39,8 @@ export interface GrpcNode {
 export class GrpcServer {
   private readonly limits: ClientLimits;
   private readonly health = new HealthImplementation();
-  private readonly injector: ConnectionInjector;
+  /** One for each renewal of the certificate. Earlier ones keep serving their connections. */
+  private readonly injectors: ConnectionInjector[] = [];
   private readonly listener: TcpServer;
   private wasHealthy: boolean | undefined;
   private healthPoll: NodeJS.Timeout | undefined;
@@ -62,12 +63,16 @@ export class GrpcServer {
       addService(server, definitions[name] as ServiceDefinition, methods, () => node.services());
     this.health.addToServer(server);
     addReflection(server, definitions);
-    this.injector = server.createConnectionInjector(credentialsOf(certificates));
-    ignoreLongDeadlines(server);
+    const injector = perRenewal(certificates, () => {
+      const created = server.createConnectionInjector(credentialsOf(certificates));
+      this.injectors.push(created);
+      ignoreLongDeadlines(server);
+      return created;
+    });
     this.listener = createServer(TCP_OPTIONS, (socket) => {
       this.limits.add(socket);
       node.services()?.resp.traffic.add(socket);
-      this.injector.injectConnection(socket);
+      injector().injectConnection(socket);
     });
     this.listener.maxConnections = Math.ceil(maxClientConnections() * CONNECTION_SHARE);
   }
@@ -85,7 +90,7 @@ export class GrpcServer {
     const closed = once(this.listener.close(), 'close');
     const timer = setTimeout(this.disconnect, DRAIN_TICKS);
     this.limits.endStreams();
-    this.injector.destroy();
+    for (const injector of this.injectors) injector.destroy();
     await closed;
     clearTimeout(timer);
   }

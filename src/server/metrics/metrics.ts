@@ -6,6 +6,7 @@ import type { ReaderStatus } from '../../node/cluster/client-service/reader-tabl
 import type { NodeStatus } from '../../node/node';
 import type { TableStatus } from '../../node/storage/storage';
 import type { EngineStatus } from '../host/rocks-table';
+import type { CertificateStatus } from '../net/tls';
 import type { TrafficCounter } from '../net/traffic-counter';
 import { type OperationName, OPERATIONS, type OutcomeCounts } from './instrumented-store';
 import type { GrayFailures } from '../../node/cluster/queries';
@@ -26,6 +27,7 @@ export interface MetricsSnapshot {
   readonly outcomes: OutcomeCounts;
   readonly rejections: AdmissionControl['rejections'];
   readonly traffic: Readonly<Record<'clients' | 'nodes', TrafficCounter>>;
+  readonly tlsFiles?: CertificateStatus | undefined;
 }
 
 /** The values that are read from a proxy at each scrape. */
@@ -33,6 +35,7 @@ export interface ProxySnapshot {
   readonly outcomes: OutcomeCounts;
   readonly rejections: AdmissionControl['rejections'];
   readonly cache: CacheStats | undefined;
+  readonly tlsFiles?: CertificateStatus | undefined;
 }
 
 export function renderProxyMetrics(snapshot: ProxySnapshot): Promise<string> {
@@ -40,6 +43,7 @@ export function renderProxyMetrics(snapshot: ProxySnapshot): Promise<string> {
   const scrape = new Scrape();
   addOperations(scrape, snapshot);
   if (cache !== undefined) addCache(scrape, cache);
+  addExpiries(scrape, snapshot.tlsFiles);
   addProcess(scrape);
   return scrape.registry.metrics();
 }
@@ -105,6 +109,7 @@ export class Metrics {
     );
     for (const [event, count] of this.eventCounts) events.inc({ event }, count);
     addTraffic(scrape, traffic);
+    addExpiries(scrape, snapshot.tlsFiles);
     addProcess(scrape);
     return scrape.registry.metrics();
   }
@@ -269,6 +274,14 @@ function addTraffic(scrape: Scrape, traffic: MetricsSnapshot['traffic']): void {
     received.inc({ of }, counts.received);
     sent.inc({ of }, counts.sent);
   }
+}
+
+function addExpiries(scrape: Scrape, tlsFiles: CertificateStatus | undefined): void {
+  const expiries = tlsFiles?.expiries() ?? [];
+  if (expiries.length === 0) return;
+  const help = 'When the TLS certificate or CA in use expires, since the Unix epoch.';
+  const gauge = scrape.gauge('ringsim_tls_expiry_timestamp_seconds', help, 'file');
+  for (const [file, unixMs] of expiries) gauge.set({ file }, unixMs / 1000);
 }
 
 function addProcess(scrape: Scrape): void {

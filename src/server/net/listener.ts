@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
 import { InputError } from '../../common/input-error';
-import { type Certificates, type Contact, createTlsServer } from './tls';
+import { type Certificates, type Contact, createTlsServer, perRenewal } from './tls';
 import { MAGIC_BYTES } from './handshake';
 import { PendingConnections } from './pending-connections';
 
@@ -20,6 +20,8 @@ export const TCP_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDel
 
 export interface NodeListenerOptions {
   readonly certificates: Certificates | undefined;
+  /** Without a password, a connection may stay silent indefinitely, as the ones in a pool do. */
+  readonly hasPassword: boolean;
   /** Maximum number of connections that are not yet identified as a peer or a client. */
   readonly pendingMax: number;
   /**
@@ -33,7 +35,7 @@ export interface NodeListenerOptions {
 
 export class NodeListener {
   private readonly pending: PendingConnections;
-  private readonly tls: TlsServer | undefined;
+  private readonly tls: (() => TlsServer) | undefined;
   /**
    * The TCP server. It allows half-open connections, so that a client that has finished sending
    * still gets its replies.
@@ -43,8 +45,9 @@ export class NodeListener {
     (socket) => {
       socket.on('error', () => socket.destroy());
       this.pending.add(socket);
+      if (this.options.hasPassword) this.pending.startTimeout(socket);
       if (this.tls === undefined) this.detectProtocol(socket);
-      else this.tls.emit('connection', socket);
+      else this.tls().emit('connection', socket);
     },
   );
 
@@ -53,10 +56,12 @@ export class NodeListener {
     this.pending = new PendingConnections(pendingMax, PENDING_TIMEOUT_MS);
     this.tls =
       certificates &&
-      createTlsServer(certificates, (socket) => {
-        socket.on('error', () => socket.destroy());
-        this.detectProtocol(socket);
-      });
+      perRenewal(certificates, () =>
+        createTlsServer(certificates, (socket) => {
+          socket.on('error', () => socket.destroy());
+          this.detectProtocol(socket);
+        }),
+      );
   }
 
   /**
@@ -84,6 +89,7 @@ export class NodeListener {
     socket.once('end', close);
     socket.once('readable', () => {
       socket.off('end', close);
+      this.pending.startTimeout(socket);
       const chunk = socket.read() as Buffer | null;
       const prefix = chunk === null ? received : Buffer.concat([received, chunk]);
       const isNode = prefix

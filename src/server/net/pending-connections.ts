@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 
 interface PendingConnection {
   readonly socket: Socket;
-  readonly timer: NodeJS.Timeout;
+  timer?: NodeJS.Timeout;
 }
 
 export class PendingConnections {
@@ -29,11 +29,17 @@ export class PendingConnections {
       this.remove(oldest[0]);
     }
     const name = remoteKey(socket);
-    const timer = setTimeout(() => socket.destroy(), this.timeoutMs);
-    this.waiting.set(name, { socket, timer });
+    this.waiting.set(name, { socket });
     socket.on('close', () => {
       if (this.waiting.get(name)?.socket === socket) this.remove(name);
     });
+  }
+
+  /** Starts a connection's time limit, unless it is already running. */
+  startTimeout(socket: Socket): void {
+    const pending = this.waiting.get(remoteKey(socket));
+    if (pending === undefined) return;
+    pending.timer ??= setTimeout(() => pending.socket.destroy(), this.timeoutMs);
   }
 
   /** Stops tracking a connection once it has been accepted as a client or a peer. */

@@ -10,7 +10,10 @@ import {
 } from 'node:tls';
 import type { Contact } from '../../node/base/contact';
 
-/** The node's TLS credentials. All fields are PEM-encoded. */
+/**
+ * The node's PEM-encoded TLS credentials. A renewal replaces every field with a new array, so read
+ * them for each new connection.
+ */
 export interface Certificates {
   readonly cert: Uint8Array;
   readonly key: Uint8Array;
@@ -18,9 +21,25 @@ export interface Certificates {
   readonly ca?: Uint8Array | undefined;
 }
 
+export interface CertificateStatus {
+  /** When the certificate (`cert`) and the CA (`ca`) expire, for those that are in use. */
+  expiries(): readonly (readonly [file: string, unixMs: number])[];
+  healthProblem(): string | undefined;
+}
+
 export type { Contact };
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+
+/** Returns a getter for the result of `create`, which runs again after each renewal. */
+export function perRenewal<T>(certificates: Certificates | undefined, create: () => T): () => T {
+  let cert = certificates?.cert;
+  let current = create();
+  return () => {
+    if (cert !== certificates?.cert) [cert, current] = [certificates?.cert, create()];
+    return current;
+  };
+}
 
 /** Creates a TLS server that does not listen itself: pass it sockets by emitting `connection`. */
 export function createTlsServer(

@@ -5,7 +5,7 @@ import { InstrumentedStore } from '../metrics/instrumented-store';
 import type { ProxySnapshot } from '../metrics/metrics';
 import { maxClientConnections } from '../net/connection-limit';
 import { NodeListener } from '../net/listener';
-import type { Certificates, Contact } from '../net/tls';
+import type { Certificates, CertificateStatus, Contact } from '../net/tls';
 import { RespServer } from '../resp/resp-server';
 import { CacheProbe } from './cache-probe';
 import { ProxyStore } from './proxy-store';
@@ -16,6 +16,7 @@ import type { RedisSettings } from '../../node/redis/redis-settings';
 export interface ProxyOptions extends SocketHostOptions, Contact {
   /** The proxy's own TLS credentials. If they are set, its clients must use TLS. */
   readonly certificates?: Certificates | undefined;
+  readonly tlsFiles?: CertificateStatus | undefined;
   readonly version: string;
   readonly redis?: RedisSettings;
   /** Called if the proxy has a cache that the cluster rejects. The proxy then stays unhealthy. */
@@ -30,7 +31,7 @@ export class ProxyServer {
   private readonly listener: NodeListener;
   private isStopping = false;
 
-  private constructor(options: ProxyOptions) {
+  private constructor(private readonly options: ProxyOptions) {
     const { password, certificates, version, port } = options;
     const connectionsMax = maxClientConnections();
     const info = () => ({ Server: { ringsim_version: version, tcp_port: port } });
@@ -47,6 +48,7 @@ export class ProxyServer {
     });
     this.listener = new NodeListener({
       certificates,
+      hasPassword: password !== undefined,
       pendingMax: connectionsMax,
       onPeer: (socket) => socket.destroy(),
       onClient: (socket, onAccepted) => {
@@ -75,7 +77,8 @@ export class ProxyServer {
   healthProblem(): string | undefined {
     if (this.isStopping) return 'stopping';
     if (this.host.client.owners().length === 0) return 'no node has responded yet';
-    return this.probe?.hasPassed === false ? 'no node has accepted the cache yet' : undefined;
+    if (this.probe?.hasPassed === false) return 'no node has accepted the cache yet';
+    return this.options.tlsFiles?.healthProblem();
   }
 
   metricsSnapshot(): ProxySnapshot {
@@ -83,6 +86,7 @@ export class ProxyServer {
       outcomes: this.store.outcomes,
       rejections: this.resp.admission.rejections,
       cache: this.host.client.cache?.stats(),
+      tlsFiles: this.options.tlsFiles,
     };
   }
 

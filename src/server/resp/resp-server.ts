@@ -92,7 +92,9 @@ export class RespServer {
    */
   accept(socket: Duplex): void {
     const stream = new SocketStream(socket);
-    const connection = this.service.accept(stream);
+    const received = socket.read() as Buffer | null;
+    if (received !== null) socket.unshift(received);
+    const connection = this.service.accept(stream, received?.toString('latin1'));
     if (connection === undefined) return;
     stream.attach(connection);
     this.sockets.add(socket);

@@ -14,11 +14,11 @@ let server: GrpcServer;
 let port: number;
 let isHealthy: boolean;
 
-async function start(): Promise<void> {
+async function start(access: { password?: string } = { password: 'password' }): Promise<void> {
   port = await freePort();
   isHealthy = false;
   server = new GrpcServer(
-    { host: '127.0.0.1', port, protoFile: PROTO_FILE, password: 'password' },
+    { host: '127.0.0.1', port, protoFile: PROTO_FILE, ...access },
     { services: () => undefined, isHealthy: () => isHealthy },
   );
   await server.open();
@@ -167,4 +167,13 @@ test('rejects calls beyond the limit until others have ended', async () => {
   expect(await errorCode(sessions[0]!, PUT)).toBe(status.RESOURCE_EXHAUSTED);
   await once(stalled[0]!.end(EMPTY_MESSAGE), 'response');
   expect(await errorCode(sessions[0]!, PUT)).toBe(status.ABORTED);
+});
+
+test('without a password, a connection that makes no call stays open', async () => {
+  await start({});
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
+  const session = open();
+  await once(session, 'remoteSettings');
+  jest.advanceTimersByTime(3_600_000);
+  expect(await errorCode(session, PUT)).toBe(status.ABORTED);
 });

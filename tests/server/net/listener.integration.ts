@@ -197,7 +197,9 @@ test('pending connections time out, and the oldest is closed at the limit', asyn
   ]);
   pending.close();
   expect(third.destroyed).toBe(true);
-  new PendingConnections(1, 1).add(known);
+  const impatient = new PendingConnections(1, 1);
+  impatient.add(known);
+  impatient.startTimeout(known);
   await once(known, 'close');
   server.close();
 });

@@ -22,6 +22,7 @@ test.each([
 ])('%j', async (chunks, expected) => {
   const listener = new NodeListener({
     certificates: undefined,
+    hasPassword: false,
     pendingMax: 1,
     onPeer: echoAs('peer '),
     onClient: echoAs('client '),

@@ -5,7 +5,7 @@ import { InputError } from '../../../common/input-error';
 import { mapDefined } from '../../../common/omit-undefined';
 import { seedsOf } from '../../../node/cluster/seeds';
 import type { ProxyServer } from '../../../server/proxy/proxy-server';
-import { readPem, readProxyCredentials } from '../../flags/credentials';
+import { readProxyCredentials } from '../../flags/credentials';
 import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { VERSION } from '../../process/program-name';
@@ -24,7 +24,7 @@ export const proxy = command({
   words: '',
   describe: 'Serve Redis clients at one address that survives node failures',
   flags: proxyFlags,
-  run: async ({ join, tlsCa, _: rest, ...flags }) => {
+  run: async ({ join, _: rest, ...flags }) => {
     requireNoPositionals(rest, 'proxy');
     const { host } = flags;
     const port = parsePort('--port', flags.port);
@@ -33,9 +33,10 @@ export const proxy = command({
     // Names are left unresolved, because each connection looks up its name and tries every address.
     const seeds = parseJoinList(join).flatMap((target) => seedsOf(target, []));
     const access = readProxyCredentials(flags);
-    const tls = tlsCa === undefined ? undefined : { ca: readPem(tlsCa) };
-    const { ProxyServer } = await import('../../../server/proxy/proxy-server.js');
+    const tls = flags.tlsCa === undefined ? undefined : access.tlsFiles.pems;
     const log = new ServeLog('proxy', 'text');
+    access.tlsFiles.watch(log.write.bind(log));
+    const { ProxyServer } = await import('../../../server/proxy/proxy-server.js');
     const nodes = new NodeWatcher(seeds, log, redisCliCommand(port, access));
     let stop: (error?: InputError) => void;
     const stopped = new Promise<InputError | undefined>((resolve) => (stop = resolve));

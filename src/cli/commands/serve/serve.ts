@@ -46,10 +46,11 @@ export const serve = command({
     const access = readServerCredentials({ host, ...flags });
     requireNodeId(nodeId);
     const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
+    const log = new ServeLog(nodeId, flags.log);
+    access.tlsFiles.watch(log.write.bind(log));
     const { RunningNode } = await import('../../../server/running-node.js');
     const settings = await loadSettings(flags.config);
     if (settings.storage?.kind === 'lsm') keepHeapCompact();
-    const log = new ServeLog(nodeId, flags.log);
     const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
     log.write(
       'starting',

@@ -1,0 +1,196 @@
+/** The files of `--tls-cert`, `--tls-key` and `--tls-ca`: their validation, renewal and expiry. */
+
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import { InputError } from '../../common/input-error';
+import { mapDefined } from '../../common/omit-undefined';
+import { readLimited } from '../../io/load-scenario';
+import type { Certificates, CertificateStatus } from '../../server/net/tls';
+
+const PEM_BYTES_MAX = 1_048_576;
+const POLL_MS = 10_000;
+const DAY_MS = 86_400_000;
+/** Warnings start this long before expiry, or in the last quarter of a shorter lifetime. */
+const WARNING_MS = 30 * DAY_MS;
+
+export interface TlsFlags {
+  readonly tlsCert?: string | undefined;
+  readonly tlsKey?: string | undefined;
+  readonly tlsCa?: string | undefined;
+}
+
+type Pems = Record<'cert' | 'key' | 'ca', Buffer | undefined>;
+type Log = (event: string, text: string) => void;
+
+interface Loaded {
+  readonly pems: Pems;
+  /** The server's own certificate, followed by its intermediates. */
+  readonly chain: readonly X509Certificate[];
+  readonly authorities: readonly X509Certificate[];
+  /** The authorities that have signed a certificate of the chain. */
+  readonly issuers: readonly X509Certificate[];
+}
+
+export class TlsFiles implements CertificateStatus {
+  /** The server's own credentials, if it has any. The fields change with each renewal. */
+  readonly certificates: Certificates | undefined;
+  /** The fields of `certificates`. A proxy can have a CA alone. */
+  readonly pems: Pems;
+  private loaded: Loaded;
+  private lastProblem: string | undefined;
+  private readonly warnedDays = new Map<string, number>();
+
+  /**
+   * @param role a node's CA must also accept the node itself; a proxy's only verifies the nodes
+   * @throws InputError if the files cannot be used
+   */
+  constructor(
+    private readonly flags: TlsFlags,
+    private readonly role: 'node' | 'proxy',
+  ) {
+    const { tlsCert, tlsKey, tlsCa } = flags;
+    const needsPair = tlsCert ?? tlsKey ?? (role === 'node' ? tlsCa : undefined);
+    if (needsPair !== undefined && (tlsCert === undefined || tlsKey === undefined))
+      throw new InputError('TLS', 'both --tls-cert and --tls-key are required');
+    this.loaded = parse(flags, this.read());
+    this.pems = { ...this.loaded.pems };
+    this.certificates = tlsCert === undefined ? undefined : (this.pems as Certificates);
+  }
+
+  /** Until the process exits, loads renewed files periodically and on SIGHUP, and warns of expiry. */
+  watch(log: Log): void {
+    const poll = () => {
+      const hasNews = this.reload(log);
+      this.warnOfExpiry(log);
+      return hasNews;
+    };
+    process.on('SIGHUP', () => {
+      this.lastProblem = undefined;
+      if (!poll()) log('tlsUnchanged', 'received SIGHUP; no TLS file has changed');
+    });
+    setInterval(poll, POLL_MS).unref();
+    this.warnOfExpiry(log);
+  }
+
+  expiries(): [file: string, unixMs: number][] {
+    return this.limitingCertificates().map(([file, certificate]) => [file, endOf(certificate)]);
+  }
+
+  healthProblem(): string | undefined {
+    const [own] = this.loaded.chain;
+    if (own === undefined || Date.now() <= endOf(own)) return undefined;
+    return `the TLS certificate expired at ${formatTime(endOf(own))}`;
+  }
+
+  private read(): Pems {
+    const { tlsCert, tlsKey, tlsCa } = this.flags;
+    const [cert, key, ca] = [tlsCert, tlsKey, tlsCa].map((file) => mapDefined(file, readPem));
+    return { cert, key, ca };
+  }
+
+  /** Replaces all files or none. Returns whether they differ from those in use. */
+  private reload(log: Log): boolean {
+    try {
+      const pems = this.read();
+      if (isDeepStrictEqual(pems, this.pems)) {
+        this.lastProblem = undefined;
+        return false;
+      }
+      const renewed = parse(this.flags, pems);
+      this.checkRenewal(renewed);
+      this.loaded = renewed;
+      Object.assign(this.pems, pems);
+      this.lastProblem = undefined;
+      this.warnedDays.clear();
+      log('tlsReloaded', 'reloaded the TLS files; new connections use them');
+    } catch (error) {
+      const { message } = error as Error;
+      if (message !== this.lastProblem)
+        log('tlsReloadFailed', `warning: keeping the previous TLS files: ${message}`);
+      this.lastProblem = message;
+    }
+    return true;
+  }
+
+  /** Rejects well-formed files with which new connections would fail. */
+  private checkRenewal({ chain: [own], issuers }: Loaded): void {
+    if (own === undefined) return;
+    const reject = (problem: string) => new InputError(this.flags.tlsCert!, problem);
+    if (Date.now() < startOf(own))
+      throw reject(`the certificate is not valid until ${formatTime(startOf(own))}`);
+    if (Date.now() > endOf(own))
+      throw reject(`the certificate expired at ${formatTime(endOf(own))}`);
+    if (this.role === 'node' && issuers.length === 0 && this.loaded.issuers.length > 0)
+      throw reject('the certificate is not signed by a CA in --tls-ca; add its CA to that file');
+  }
+
+  /** For each file, the certificate whose expiry ends its use. A bundle may hold retired CAs. */
+  private limitingCertificates(): [file: 'cert' | 'ca', X509Certificate][] {
+    const { chain, authorities, issuers } = this.loaded;
+    const byEnd = (list: readonly X509Certificate[]) =>
+      list.toSorted((a, b) => endOf(a) - endOf(b));
+    const cert = byEnd(chain).at(0);
+    const ca = byEnd(issuers.length > 0 ? issuers : authorities).at(-1);
+    const found: ['cert' | 'ca', X509Certificate][] = cert ? [['cert', cert]] : [];
+    return ca ? [...found, ['ca', ca]] : found;
+  }
+
+  /** Logs once a day, and at the moment of expiry. */
+  private warnOfExpiry(log: Log): void {
+    for (const [file, certificate] of this.limitingCertificates()) {
+      const end = endOf(certificate);
+      const left = end - Date.now();
+      const days = Math.floor(left / DAY_MS);
+      const isNear = left < Math.min(WARNING_MS, (end - startOf(certificate)) / 4);
+      if (!isNear || this.warnedDays.get(file) === days) continue;
+      this.warnedDays.set(file, days);
+      const [event, verb] = left < 0 ? ['tlsExpired', 'expired'] : ['tlsExpiring', 'expires'];
+      log(
+        event,
+        `warning: the certificate in --tls-${file} ${verb} at ${formatTime(end)}; renew it`,
+      );
+    }
+  }
+}
+
+export function readPem(file: string): Buffer {
+  const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
+  if (bytes.includes('-----BEGIN ')) return bytes;
+  throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
+}
+
+function parse({ tlsCert = '', tlsKey = '', tlsCa = '' }: TlsFlags, pems: Pems): Loaded {
+  const chain = parseCertificates(tlsCert, pems.cert);
+  const authorities = parseCertificates(tlsCa, pems.ca);
+  try {
+    if (pems.key !== undefined) {
+      // OpenSSL accepts a key of another algorithm than the certificate's, and fails each handshake.
+      if (!chain[0]!.checkPrivateKey(createPrivateKey(pems.key)))
+        throw new Error('the key does not match the certificate');
+      createSecureContext(pems);
+    }
+  } catch (error) {
+    const place = `--tls-cert ${tlsCert}, --tls-key ${tlsKey}`;
+    throw new InputError(place, `cannot be used: ${(error as Error).message}`);
+  }
+  const issuers = authorities.filter(({ publicKey }) => chain.some((c) => c.verify(publicKey)));
+  return { pems, chain, authorities, issuers };
+}
+
+/** Parses every certificate, because OpenSSL ignores the rest of a CA file after a damaged one. */
+function parseCertificates(file: string, pem: Buffer | undefined): X509Certificate[] {
+  if (pem === undefined) return [];
+  const blocks = pem.toString('latin1').split(/(?=-----BEGIN )/);
+  const certificates = blocks.filter((block) => /^-----BEGIN [\w ]*CERTIFICATE-/.test(block));
+  if (certificates.length === 0) throw new InputError(file, 'the file contains no certificate');
+  try {
+    return certificates.map((block) => new X509Certificate(block));
+  } catch {
+    throw new InputError(file, 'the file contains an incomplete or damaged certificate');
+  }
+}
+
+const startOf = ({ validFrom }: X509Certificate) => Date.parse(validFrom);
+const endOf = ({ validTo }: X509Certificate) => Date.parse(validTo);
+const formatTime = (unixMs: number) => new Date(unixMs).toISOString().replace('.000', '');
