@@ -133,17 +133,22 @@ export class KeyState {
   private findOverwrittenPut(stamp: Version): Finding {
     const { replicas } = this.input;
     const majority = majorityOf(replicas);
-    const hasStored = ({ evidence }: Report) =>
-      evidence.witnessed.some((each) => isSameVersion(each, stamp));
-    // The put's coordinator had nothing newer either. If that makes a quorum, no later write had
-    // completed when the put began, so it can count as applied and then overwritten.
-    if (this.reports.filter(hasStored).length + 1 >= Math.max(2, majority)) return APPLIED;
-    // Otherwise it can be applied now, provided that no read can have returned it.
-    const lacking = this.reports.filter(
-      (each) =>
-        replicas.includes(each.from) && !hasStored(each) && !covers(each.evidence.forgotten, stamp),
+    const remembering = this.reports.filter(
+      ({ from, evidence }) => replicas.includes(from) && !covers(evidence.forgotten, stamp),
     );
-    return replicas.length - lacking.length < majority ? 'new' : 'missing';
+    const witnesses = remembering.filter(({ evidence }) =>
+      evidence.witnessed.some((each) => isSameVersion(each, stamp)),
+    ).length;
+    // A lone witness stands for two replicas that had nothing newer: either it is not the put's
+    // coordinator, or it is and got the put back from another replica. Beyond that, the coordinator
+    // must not be added, because it may be one of the witnesses.
+    const hadNothingNewer = witnesses === 1 ? 2 : witnesses;
+    // If they intersect every quorum, no later write had completed when the put began, so it can
+    // count as applied and then overwritten.
+    if (hadNothingNewer + majority > replicas.length) return APPLIED;
+    // Otherwise it can be applied now, provided that no read can have returned it.
+    const lacking = remembering.length - witnesses;
+    return lacking + majority > replicas.length ? 'new' : 'missing';
   }
 
   private learn(receipts: readonly InheritedReceipt[], spans: readonly Span[]): void {

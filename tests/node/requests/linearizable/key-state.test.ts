@@ -1,5 +1,6 @@
 import { changeOf } from '../../../../src/node/data/change';
 import { NO_VERSION, tombstone, type Version, versionAt } from '../../../../src/node/data/record';
+import { APPLIED } from '../../../../src/node/requests/command';
 import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import {
   KeyState,
@@ -33,20 +34,26 @@ function promiseOf(from: number, version: Version, evidence: Partial<Evidence>):
   };
 }
 
+const STAMP = versionAt({ timestamp: 100 }, 2, 1);
+
+const nodesUpTo = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+const majorityOf = (count: number) => Math.floor(count / 2) + 1;
+
 /** Decides on a retry whose stamp is older than every round. */
-function findRetry(promises: readonly ReceivedPromise[]) {
+function findRetry(promises: readonly ReceivedPromise[], type: 'change' | 'put' = 'change', n = 3) {
+  const required = majorityOf(n);
   return new KeyState({
     promises,
-    quorum: { targets: [], required: 2, isMetBy: (nodes) => nodes.length >= 2 },
-    replicas: [1, 2, 3],
+    quorum: { targets: [], required, isMetBy: (nodes) => nodes.length >= required },
+    replicas: nodesUpTo(n),
     held: undefined,
     lastChosen: NO_VERSION,
     isRecent: () => true,
   }).find({
     kind: 'keyCommand',
-    stamp: versionAt({ timestamp: 100 }, 2, 1),
+    stamp: STAMP,
     key: 'k',
-    type: 'change',
+    type,
     change: changeOf({ action: 'delete' }),
     id: '',
     isRetry: true,
@@ -67,4 +74,41 @@ test.each([
   ['instead of the latest accept', promiseOf(2, latest, { copied: latest })],
 ])('a replica that received a repair %s counts toward that majority', (_, repaired) => {
   expect(findRetry([complete, restarted, repaired])).toBe('new');
+});
+
+describe('the retry of a put that a later put has overwritten', () => {
+  const later = versionAt({ timestamp: 200 }, 3, 1);
+  const report = (from: number, isWitness: boolean) =>
+    promiseOf(from, later, { witnessed: isWitness ? [STAMP] : [] });
+
+  /** Every way in which a majority or more can answer, by the number of witnesses among them. */
+  function casesOf(n: number) {
+    return nodesUpTo(n)
+      .filter((answers) => answers >= majorityOf(n))
+      .flatMap((answers) =>
+        [0, ...nodesUpTo(answers)].map((witnesses) => {
+          const promises = nodesUpTo(answers).map((from) => report(from, from <= witnesses));
+          return { witnesses, silent: n - answers, finding: findRetry(promises, 'put', n) };
+        }),
+      );
+  }
+
+  test.each(nodesUpTo(7))('is decided safely with %i replicas', (n) => {
+    for (const { witnesses, silent, finding } of casesOf(n)) {
+      // At worst, the coordinator is a witness, and only the source of its copy is another.
+      const mayHaveHadLaterPut = n - (witnesses === 0 ? 0 : Math.max(2, witnesses));
+      if (finding === APPLIED) expect(mayHaveHadLaterPut).toBeLessThan(majorityOf(n));
+      if (finding === 'new') expect(witnesses + silent).toBeLessThan(majorityOf(n));
+    }
+  });
+
+  test.each(nodesUpTo(7))('is decided with %i replicas unless some of five or more are silent', (n) => {
+    const undecided = casesOf(n).filter(({ finding }) => finding === 'missing');
+    expect(undecided.filter(({ silent }) => n <= 4 || silent === 0)).toEqual([]);
+  });
+
+  test('does not count a pending replica, which may repeat the one that it replaces', () => {
+    const promises = [1, 2, 3, 4, 5, 6].map((from) => report(from, from >= 4));
+    expect(findRetry(promises, 'put', 5)).toBe('new');
+  });
 });
