@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../base/address';
+import { rebuildSourceCount } from './rebuild-sources';
 import { countPositions } from './placement/token-range';
 import type { RingCondition } from './consensus/ring-messages';
 import {
@@ -145,15 +146,15 @@ function canDecide(facts: RingFacts): boolean {
 
 /**
  * Whether some node cannot finish rebuilding its lost data. For each token range, a rebuild
- * requires that N - W + 1 replicas are up and intact, or that all replicas are up.
+ * requires that enough replicas are up and intact, or that all replicas are up.
  */
 function isRebuildStuck(facts: RingFacts): boolean {
-  const { replicas, writeQuorum, isUp } = facts;
+  const { isUp } = facts;
   const rebuilding = nodesWith(facts, 'rebuilding');
   const isStuck = (nodes: readonly Address[]) => {
     const intact = nodes.filter((node) => isUp(node) && !rebuilding.includes(node));
     const isRebuilt = nodes.some((node) => rebuilding.includes(node));
-    return isRebuilt && !nodes.every(isUp) && intact.length <= replicas - writeQuorum;
+    return isRebuilt && !nodes.every(isUp) && intact.length < rebuildSourceCount(facts);
   };
   return fractionWhere(facts, isStuck) > 0;
 }

@@ -1,9 +1,8 @@
 /**
  * Rebuilds a replica that has lost its storage. Its empty replies could hide acknowledged writes
  * from a read quorum, so it ignores requests until it has streamed its ranges from enough other
- * replicas. Each write was acknowledged by W replicas, so any N - W + 1 of the others include one
- * that has it. If fewer than that have intact data, the node streams from all of them as a best
- * effort.
+ * replicas (`rebuildSourceCount`). If fewer than that have intact data, the node streams from all
+ * of them as a best effort.
  *
  * The node may start with an outdated ring, so whenever it learns a new ring version, it also
  * rebuilds the additional ranges that it owns in that version. During a ring change, it streams
@@ -18,16 +17,13 @@ import {
   intersectRanges,
   mergeRanges,
 } from '../ring/placement/token-range';
+import { type QuorumSizes, rebuildSourceCount } from '../ring/rebuild-sources';
 import type { RingVersion } from '../ring/ring-version';
 import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
 import { groupBySource, type StreamGroup, startStreamGroup } from './stream-group';
 import type { StreamSession, StreamSessions } from './sessions';
 
-export interface RebuildOptions {
-  /** The replication factor, N. */
-  readonly replicas: number;
-  /** The number of acknowledgments that a write needs, W. */
-  readonly writeQuorum: number;
+export interface RebuildOptions extends QuorumSizes {
   /** Whether the cluster may have started with a single node and grown since. */
   readonly startsSmall?: boolean;
 }
@@ -117,21 +113,21 @@ export class Rebuild {
 
   /**
    * Groups the missing token ranges by the other nodes that replicate them. Each group is streamed
-   * from all of those nodes, and is complete once N - W + 1 of them have finished.
+   * from all of those nodes, and is complete once enough of them have finished.
    */
   private groups(
     version: RingVersion,
     ring: TokenRing,
     lacking: readonly TokenRange[],
   ): StreamGroup[] {
-    const { replicas, writeQuorum } = this.options;
+    const { replicas } = this.options;
     const ranges = intersectRanges(ring.rangesOf(this.self, replicas), lacking);
     const groups = groupBySource(splitRanges(ranges, [ring]), (position) => {
       const list = ring.preferenceListAt(position, replicas).map(({ address }) => address);
       const sources = list
         .filter((node) => node !== this.self && !version.isForceRemoved(node))
         .sort((a, b) => a - b);
-      return { sources, needed: Math.min(sources.length, replicas - writeQuorum + 1) };
+      return { sources, needed: Math.min(sources.length, rebuildSourceCount(this.options)) };
     });
     const asked = groups.filter(({ sources }) => sources.length > 0);
     return asked.map((group) => ({ ...group, partial: true }));

@@ -18,11 +18,11 @@ function versionOf(epoch: number, nodes: number): RingVersion {
   return new RingVersion(epoch, ringOf(SPACE, all));
 }
 
-function listening(self: number, replicas: number, writeQuorum: number, fake: FakeStreams) {
+function listening(self: number, replicas: number, writeQuorum: number, fake: FakeStreams, readQuorum = writeQuorum) {
   const ends: string[] = [];
   /** The ranges most recently reported as missing. */
   const lacking: TokenRange[] = [];
-  const rebuild = new Rebuild(self, { replicas, writeQuorum }, fake.streams, {
+  const rebuild = new Rebuild(self, { replicas, readQuorum, writeQuorum }, fake.streams, {
     onRangesMissing: (arcs) => {
       ends.push('begin');
       lacking.splice(0, Infinity, ...arcs);
@@ -63,6 +63,26 @@ test('with five replicas and W = 3, a rebuild needs any three other replicas', (
   expect(ends).toEqual(['end']);
   expect(fake.open).toEqual([]);
 });
+
+test.each([2, 3, 4, 5, 6, 7])(
+  'with %i replicas, a rebuild finds whatever a read or write majority has stored',
+  (n) => {
+    const others = Array.from({ length: n - 1 }, (_, i) => i + 2);
+    const majorities = others.filter((size) => 2 * size > n);
+    for (const r of majorities)
+      for (const w of majorities) {
+        const fake = new FakeStreams();
+        const { rebuild, ends } = listening(1, n, w, fake, r);
+        rebuild.begin(versionOf(1, n));
+        const sources = others.findIndex((source) => {
+          fake.complete(source);
+          return ends.includes('end');
+        }) + 1;
+        // The rebuilt replica was one of the holders.
+        expect(sources + Math.min(r, w) - 1).toBe(others.length + 1);
+      }
+  },
+);
 
 test('a source that has also lost data does not count while intact sources remain', () => {
   const { fake, ends } = rebuilding(5, 5, 3);
