@@ -1,7 +1,7 @@
 /** The meaning of a `Change`, as a pure function of the key's current value. */
 
 import { byteLength } from '../base/value-encoding';
-import { VALUE_BYTES_MAX } from './record';
+import { storableTime, VALUE_BYTES_MAX } from './record';
 import type { Change, ChangeResult } from './change';
 import { addFloats, addIntegers, type Sum } from './numbers';
 
@@ -46,8 +46,7 @@ export function applyChange(
   const { value } = update;
   const number = change.returns === 'token' ? token : (update.number ?? '');
   const isGone = value === undefined || (expiresAt ?? Infinity) <= now;
-  // A stored time must be positive, even if the clock was set to before 1970.
-  const stored = expiresAt === undefined ? undefined : Math.max(1, expiresAt);
+  const stored = expiresAt === undefined ? undefined : storableTime(expiresAt);
   return {
     entry: isGone ? undefined : { value, expiresAt: stored },
     result: { status: 'applied', existed, previous, number },

@@ -185,6 +185,11 @@ export function isAlive(record: StoredRecord | undefined, now: number): record i
   return record !== undefined && !record.deleted && !isExpired(record, now);
 }
 
+/** Limits an expiry time to what records and messages can hold. A wall clock can be negative. */
+export function storableTime(time: number): number {
+  return Math.max(1, Math.min(time, Number.MAX_SAFE_INTEGER));
+}
+
 export function isExpired(
   { expiresAt }: Pick<StoredRecord, 'value' | 'expiresAt'>,
   now: number,

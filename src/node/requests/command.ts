@@ -4,7 +4,7 @@
  */
 
 import { type Change, changeOf, type ChangeResult } from '../data/change';
-import { NO_VERSION, type StoredRecord, type Version } from '../data/record';
+import { NO_VERSION, storableTime, type StoredRecord, type Version } from '../data/record';
 import type {
   OperationName,
   OperationOptions,
@@ -113,7 +113,7 @@ export function isExternal({ stamp }: Command): boolean {
 
 /** When the value that a change sets expires, on the wall clock; 0 if it never does. */
 export function expiryTimeOf({ expiry, time }: Change, now: number): number {
-  if (expiry === 'after') return Math.max(1, Math.min(now + time, Number.MAX_SAFE_INTEGER));
+  if (expiry === 'after') return storableTime(now + time);
   return expiry === 'at' ? time : 0;
 }
 

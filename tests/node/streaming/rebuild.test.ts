@@ -18,7 +18,13 @@ function versionOf(epoch: number, nodes: number): RingVersion {
   return new RingVersion(epoch, ringOf(SPACE, all));
 }
 
-function listening(self: number, replicas: number, writeQuorum: number, fake: FakeStreams, readQuorum = writeQuorum) {
+function listening(
+  self: number,
+  replicas: number,
+  writeQuorum: number,
+  fake: FakeStreams,
+  readQuorum = writeQuorum,
+) {
   const ends: string[] = [];
   /** The ranges most recently reported as missing. */
   const lacking: TokenRange[] = [];
@@ -74,10 +80,11 @@ test.each([2, 3, 4, 5, 6, 7])(
         const fake = new FakeStreams();
         const { rebuild, ends } = listening(1, n, w, fake, r);
         rebuild.begin(versionOf(1, n));
-        const sources = others.findIndex((source) => {
-          fake.complete(source);
-          return ends.includes('end');
-        }) + 1;
+        const sources =
+          others.findIndex((source) => {
+            fake.complete(source);
+            return ends.includes('end');
+          }) + 1;
         // The rebuilt replica was one of the holders.
         expect(sources + Math.min(r, w) - 1).toBe(others.length + 1);
       }

@@ -102,10 +102,13 @@ describe('the retry of a put that a later put has overwritten', () => {
     }
   });
 
-  test.each(nodesUpTo(7))('is decided with %i replicas unless some of five or more are silent', (n) => {
-    const undecided = casesOf(n).filter(({ finding }) => finding === 'missing');
-    expect(undecided.filter(({ silent }) => n <= 4 || silent === 0)).toEqual([]);
-  });
+  test.each(nodesUpTo(7))(
+    'is decided with %i replicas unless some of five or more are silent',
+    (n) => {
+      const undecided = casesOf(n).filter(({ finding }) => finding === 'missing');
+      expect(undecided.filter(({ silent }) => n <= 4 || silent === 0)).toEqual([]);
+    },
+  );
 
   test('does not count a pending replica, which may repeat the one that it replaces', () => {
     const promises = [1, 2, 3, 4, 5, 6].map((from) => report(from, from >= 4));
