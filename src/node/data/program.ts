@@ -15,6 +15,8 @@ export interface ProgramInput {
   readonly entry: Entry | undefined;
   /** The wall-clock time, which stands still during the program. */
   readonly now: number;
+  /** What TIME returns, if that differs from `now`. */
+  readonly time?: number | undefined;
 }
 
 export interface ProgramOutput {
@@ -28,6 +30,8 @@ export interface ProgramOutput {
   readonly entry: Entry | undefined;
   /** The encoded reply, which may be an error. Never empty. */
   readonly reply: string;
+  /** Whether the program called TIME. Ignored unless the status is `unchanged`. */
+  readonly hasReadTime?: boolean;
 }
 
 export interface TimedProgramOutput extends ProgramOutput {

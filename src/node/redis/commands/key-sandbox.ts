@@ -28,6 +28,7 @@ const TOO_MUCH_WORK = error(
 export class KeySandbox extends KeyAccess {
   /** Whether a write was applied, even if it left the same value. */
   hasWritten = false;
+  hasReadTime = false;
   /** The error reply once another key is accessed or a limit is exceeded. Discard `entry` then. */
   abort: string | undefined;
   private work = 0;
@@ -36,11 +37,13 @@ export class KeySandbox extends KeyAccess {
    * @param key undefined if no key may be accessed
    * @param entry the key's contents; undefined if it is missing or has expired
    * @param nowMs the wall-clock time, which stands still as it does in a Redis script
+   * @param timeMs what TIME returns
    */
   constructor(
     private readonly key: string | undefined,
     public entry: Entry | undefined,
     readonly nowMs: number,
+    private readonly timeMs = nowMs,
   ) {
     super();
   }
@@ -59,7 +62,8 @@ export class KeySandbox extends KeyAccess {
       return error('ERR Write commands are not allowed from read-only scripts.');
     let reply = '';
     const respond = (encoded: string) => (reply = encoded);
-    const now = () => this.nowMs;
+    this.hasReadTime ||= name === 'time';
+    const now = () => (name === 'time' ? this.timeMs : this.nowMs);
     try {
       command.run({ name, args, protocol, store: this, now, hold: () => undefined, respond });
     } catch (problem) {

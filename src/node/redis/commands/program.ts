@@ -32,7 +32,7 @@ class Abort extends Error {
 
 /** @param lua loads the engine; undefined if scripting is disabled */
 export function evaluateProgram(
-  { program: encoded, key, entry, now }: ProgramInput,
+  { program: encoded, key, entry, now, time }: ProgramInput,
   lua: (() => LuaEngine) | undefined,
 ): ProgramOutput {
   const stopped = (reply: string) => ({ status: 'stopped', entry: undefined, reply }) as const;
@@ -41,13 +41,14 @@ export function evaluateProgram(
   const { kind, protocol, commands } = program;
   if (commands.filter(isScriptCall).length > SCRIPTS_MAX) return stopped(TOO_MANY_SCRIPTS);
   const hasKey = commands.some((words) => keysOf(words).length > 0);
-  const sandbox = new KeySandbox(hasKey ? key : undefined, entry, now);
+  const sandbox = new KeySandbox(hasKey ? key : undefined, entry, now, time);
   const evaluation = new Evaluation(sandbox, protocol, lua);
   try {
     const replies = commands.map((words) => evaluation.run(words));
     const reply =
       kind === 'command' ? replies[0]! : (kind === 'part' ? encodeList : array)(replies);
-    if (!sandbox.hasWritten) return { status: 'unchanged', entry: undefined, reply };
+    const { hasWritten, hasReadTime } = sandbox;
+    if (!hasWritten) return { status: 'unchanged', entry: undefined, reply, hasReadTime };
     return { status: 'written', entry: sandbox.entry, reply };
   } catch (problem) {
     if (problem instanceof Abort) return stopped(problem.reply);

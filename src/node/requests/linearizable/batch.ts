@@ -33,6 +33,8 @@ export interface BatchInput {
   readonly state: KeyState;
   /** The wall-clock time. */
   readonly now: number;
+  /** What TIME returns in a program. */
+  readonly time: number;
   /** The version below which a command's effect may have been deleted and purged. */
   readonly horizon: Version;
   /** The stamp below which a command is too late to be applied. */
@@ -156,7 +158,7 @@ class Batch {
   }
 
   private runProgram(command: KeyCommand): AppliedChange | undefined {
-    const { programs, now, unchangedSince: since, horizon } = this.input;
+    const { programs, now, time, unchangedSince: since, horizon } = this.input;
     const { entry } = this;
     const exists = entry !== undefined;
     const watch = command.change.expected;
@@ -164,7 +166,7 @@ class Batch {
       watch === '' ||
       (this.changes === 0 && isUnchanged(watch, { since, exists, horizon: horizon.timestamp }));
     return mayRun
-      ? programs.run(command, entry, now)
+      ? programs.run(command, entry, now, time)
       : { entry, result: { ...NOT_FOUND, existed: exists } };
   }
 

@@ -362,6 +362,9 @@ export class KeyQueue {
   ): BatchOutput {
     const { clock, options, programs, idleRounds } = this.context;
     const now = clock.wall.now();
+    // A key's ballots never go back, unlike the clocks of its coordinators. One that is further ahead
+    // than clocks can differ stems from clocks that have been corrected since.
+    const isPlausible = ballot.timestamp - now <= 2 * (options.maxClockOffsetTicks ?? Infinity);
     return applyBatch({
       ballot,
       commands: batch.map(({ command }) => command),
@@ -369,6 +372,7 @@ export class KeyQueue {
       promises: promises.map(({ promise }) => promise),
       state,
       now,
+      time: isPlausible ? ballot.timestamp : now,
       horizon: versionAt({ timestamp: purgeHorizon(now, options.graceTicks) }, 0, 0),
       oldestStamp: this.oldestStamp,
       programs,

@@ -1,6 +1,7 @@
 /**
- * Serves programs on the node that received them. One that writes nothing needs only a linearizable
- * read, which saves the disk writes of a round. All others go to the key's coordinator.
+ * Serves programs on the node that received them. One that neither writes nor calls TIME needs only
+ * a linearizable read, which saves the disk writes of a round. All others go to the key's
+ * coordinator.
  */
 
 import { RecentMap } from '../../base/recent-map';
@@ -43,10 +44,9 @@ export class ProgramRouter {
       const now = Math.min(context.clock.wall.now(), (expiresAt ?? Infinity) - 1);
       const horizon = purgeHorizon(now, context.options.graceTicks);
       const evaluate = () => {
-        const { result } =
-          runner.run(command, existed ? { value, expiresAt } : undefined, now) ?? {};
-        if (result?.status === 'applied') this.forward(command, endsAt, done);
-        else if (result !== undefined) done(success(result, version));
+        const effect = runner.run(command, existed ? { value, expiresAt } : undefined, now);
+        if (effect?.needsRound === true) this.forward(command, endsAt, done);
+        else if (effect !== undefined) done(success(effect.result, version));
         else if (context.host.monotonicNow() >= endsAt) done(failure('fail', 'overloaded'));
         else context.after(Math.max(0, runner.waitTicks), evaluate);
       };

@@ -16,6 +16,11 @@ const BURST_TICKS = 100;
 
 type ProgramCommand = Pick<Command, 'key' | 'change'>;
 
+export interface ProgramEffect extends AppliedChange {
+  /** Whether the program wrote the key or called TIME, so that only a round can complete it. */
+  readonly needsRound: boolean;
+}
+
 export class ProgramRunner {
   /** When the programs so far will have had exactly their share, on the monotonic clock. */
   private evenAtMicros = -Infinity;
@@ -30,9 +35,14 @@ export class ProgramRunner {
   }
 
   /** Returns undefined if the program must wait. Its status is `applied` only if it wrote the key. */
-  run(command: ProgramCommand, entry: Entry | undefined, now: number): AppliedChange | undefined {
+  run(
+    command: ProgramCommand,
+    entry: Entry | undefined,
+    now: number,
+    time?: number,
+  ): ProgramEffect | undefined {
     const known = this.stopped.get(command);
-    if (known !== undefined) return { entry, result: known };
+    if (known !== undefined) return { entry, result: known, needsRound: false };
     if (this.waitTicks > 0) return undefined;
     const startedAt = this.host.monotonicNow() * MICROS_PER_TICK;
     const output = this.host.runProgram!({
@@ -40,6 +50,7 @@ export class ProgramRunner {
       key: command.key,
       entry: entry && { value: entry.value, expiresAt: entry.expiresAt },
       now,
+      time,
     });
     this.evenAtMicros = Math.max(this.evenAtMicros, startedAt) + 2 * output.micros;
     const fits = byteLength(output.reply) <= VALUE_BYTES_MAX;
@@ -47,6 +58,7 @@ export class ProgramRunner {
     const previous = fits ? output.reply : '';
     const result: ChangeResult = { status, existed: entry !== undefined, previous, number: '' };
     if (output.status === 'stopped') this.stopped.set(command, result);
-    return { entry: status === 'applied' ? output.entry : entry, result };
+    const needsRound = status === 'applied' || output.hasReadTime === true;
+    return { entry: status === 'applied' ? output.entry : entry, result, needsRound };
   }
 }

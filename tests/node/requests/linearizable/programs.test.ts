@@ -97,6 +97,41 @@ test('read-only programs, WATCH and repeated programs that write nothing need no
   expect(cluster.request(3, 'read', 'k')).toBe('vw');
 });
 
+describe('TIME in a script', () => {
+  const TIME = "local t = redis.call('TIME') local ms = t[1] * 1000 + t[2] / 1000 ";
+  const timeOf = ({ previous }: Result) => Number(previous.slice(1));
+
+  test('never goes back on one key, whichever node runs the script', () => {
+    const cluster = new Cluster();
+    const [first, second, third] = cluster.replicas;
+    cluster.inject(
+      { clock: { nodes: [first] }, stepTicks: 2_000 },
+      { clock: { nodes: [third] }, stepTicks: -2_000 },
+    );
+    const scripts = [
+      script(`${TIME} redis.call('SET', KEYS[1], ms) return ms`),
+      script(`${TIME} return ms`),
+      script(`${TIME} return ms`, true),
+    ];
+    const runAll = (nodes: number[]) =>
+      scripts.flatMap((each) => nodes.map((node) => timeOf(cluster.execute(node, { ...each }))));
+    const before = runAll([first, second, third, first, third]);
+    cluster.inject({ crash: { nodes: [first] } });
+    const times = [...before, ...runAll([third, second, third])];
+    expect(times[0]).toBeGreaterThan(0);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+  });
+
+  test('follows the clocks once they have all been set back', () => {
+    const cluster = new Cluster();
+    const read = () => timeOf(cluster.wait(30).execute(1, script(`${TIME} return ms`)));
+    cluster.inject({ clock: { nodes: [1, 2, 3] }, stepTicks: 3_600_000 });
+    expect(read()).toBeGreaterThan(3_600_000);
+    cluster.inject({ clock: { nodes: [1, 2, 3] }, stepTicks: -3_600_000 });
+    expect(read()).toBeLessThan(3_600_000);
+  });
+});
+
 describe('a runaway script', () => {
   test('has no effect, and does not fail the rest of its batch', () => {
     const cluster = new Cluster();
