@@ -42,7 +42,7 @@ export class KeyCoordinator {
       floorOf: (key) => this.acceptor.promises.floorOf(key),
       histories,
       programs: this.programs,
-      idleRounds: new IdleRounds(),
+      idleRounds: new IdleRounds(node),
       onIdle: (key) => this.queues.delete(key),
     };
   }

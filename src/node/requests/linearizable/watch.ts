@@ -3,11 +3,10 @@
  * write that restored the old value.
  */
 
-import { RecentMap } from '../../base/recent-map';
 import { covers, isSameVersion, type Version } from '../../data/record';
+import { ExpiringTable } from '../../replica/expiring-table';
 import type { Result } from '../command';
-
-const KEYS_MAX = 1_024;
+import type { RequestContext } from '../request-context';
 
 /** @param startedAt the wall-clock time before the read began */
 export function watchOf({ version, existed }: Result, startedAt: number): string {
@@ -33,13 +32,16 @@ export function isUnchanged(watch: string, { since, exists, horizon }: WatchedKe
 }
 
 /**
- * A coordinator's latest rounds that wrote nothing. Each round gives the record a new version, so
- * without this, aborted transactions could keep aborting each other. Forgetting is safe.
+ * A coordinator's rounds that wrote nothing. Each round gives the record a new version, so without
+ * this, reads could abort transactions. They are kept for as long as a WATCH is valid, or less if
+ * memory runs out. Forgetting is safe.
  */
 export class IdleRounds {
-  private readonly byKey = new RecentMap<string, Record<'since' | 'base' | 'ballot', Version>>(
-    KEYS_MAX,
-  );
+  private readonly byKey: ExpiringTable<Record<'since' | 'base' | 'ballot', Version>>;
+
+  constructor({ host, replica, options }: RequestContext) {
+    this.byKey = new ExpiringTable(host, replica.retryMemory, (options.graceTicks ?? Infinity) / 2);
+  }
 
   /** The oldest version that is known to lead to `version` without a write. */
   since(key: string, version: Version): Version {
@@ -51,7 +53,8 @@ export class IdleRounds {
   }
 
   add(key: string, base: Version, ballot: Version): void {
-    this.byKey.set(key, { since: this.since(key, base), base, ballot });
+    this.byKey.expire();
+    this.byKey.set(key, { since: this.since(key, base), base, ballot }, 0);
   }
 }
 

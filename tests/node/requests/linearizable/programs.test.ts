@@ -259,6 +259,21 @@ describe('a watched transaction', () => {
     expect(results.map(({ previous }) => previous)).toEqual(['', '*1\r\n:2\r\n', '']);
   });
 
+  test('survives a script that reads its key, however many other keys are read', () => {
+    const cluster = new Cluster({ nodes: 1, replication: { n: 1, r: 1, w: 1 } });
+    jest
+      .mocked(evaluation.evaluateProgram)
+      .mockReturnValue({ status: 'unchanged', entry: undefined, reply: ':0\r\n' });
+    const watch = cluster.watch();
+    cluster.execute(1, script(READ));
+    cluster.all(
+      1,
+      Array.from({ length: 1_100 }, (_, i) => script(READ, false, `other${i}`)),
+    );
+    expect(cluster.rounds).toHaveLength(1_101);
+    expect(cluster.execute(1, exec(watch, 'SET', 'k', 'c')).previous).toBe(':0\r\n');
+  });
+
   test('aborts once a tombstone that is newer than its WATCH may have been purged', () => {
     const watch = watchOf(success(APPLIED, NO_VERSION), 1_000);
     const key = { since: NO_VERSION, exists: false };
