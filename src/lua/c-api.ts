@@ -12,7 +12,9 @@ export interface CApi {
   lua_gettop(L: State): number;
   lua_settop(L: State, index: number): void;
   lua_insert(L: State, index: number): void;
+  lua_pushvalue(L: State, index: number): void;
   lua_type(L: State, index: number): number;
+  lua_isnumber(L: State, index: number): number;
   lua_tonumber(L: State, index: number): number;
   lua_toboolean(L: State, index: number): number;
   lua_tolstring(L: State, index: number, lengthAddress: number): number;
@@ -45,7 +47,9 @@ export const FUNCTION_INDEXES: Readonly<Record<keyof CApi, number>> = {
   lua_gettop: 56,
   lua_settop: 57,
   lua_insert: 59,
+  lua_pushvalue: 61,
   lua_type: 62,
+  lua_isnumber: 65,
   lua_tonumber: 67,
   lua_toboolean: 69,
   lua_tolstring: 70,

@@ -30,15 +30,15 @@ export function errorReply(text: string): string {
   return `-${oneLine(trimEnd(text))}\r\n`;
 }
 
-/** Formats a number with all its digits, unlike Lua's `tostring`. */
-export function formatNumber(vm: VirtualMachine, L: State, value: number): string {
+/** Formats the number at an absolute stack index with all its digits, unlike Lua's `tostring`. */
+export function formatNumber(vm: VirtualMachine, L: State, index: number): string {
+  const value = vm.api.lua_tonumber(L, index);
   if (Number.isSafeInteger(value) && value !== 0) return String(value);
-  // JavaScript does not preserve the sign of a NaN. The module computes negative ones.
-  if (Number.isNaN(value)) return '-nan';
   vm.getField(L, 'string', GLOBALS);
   vm.getField(L, 'format');
   vm.pushString(L, '%.17g');
-  vm.api.lua_pushnumber(L, value);
+  // JavaScript would not preserve the sign of a NaN.
+  vm.api.lua_pushvalue(L, index);
   vm.api.lua_call(L, 2, 1);
   const text = vm.toString(L, -1);
   vm.api.lua_settop(L, -3);
@@ -141,8 +141,7 @@ export class ReplyEncoder {
 
     if (has('err', TYPE.string)) return this.count(errorReply(untilNul(text())));
     if (has('ok', TYPE.string)) return this.line(`+${oneLine(untilNul(text()))}`);
-    if (has('double', TYPE.number))
-      return scalar(',', formatNumber(vm, L, vm.api.lua_tonumber(L, -1)));
+    if (has('double', TYPE.number)) return scalar(',', formatNumber(vm, L, index + 1));
     if (has('big_number', TYPE.string)) return scalar('(', oneLine(text()));
     if (has('verbatim_string', TYPE.table) && has('format', TYPE.string, index + 1)) {
       const format = untilNul(text()).slice(0, 3).padEnd(3);

@@ -1,8 +1,9 @@
 /**
  * Rewrites a WebAssembly module so that it traps when it runs out of fuel or stack. Limits inside
  * the module also cover C code, such as pattern matching, and do not depend on the machine's speed.
- * Decodes only the instructions of WebAssembly 1.0 and its conversion and bulk memory extensions.
  */
+
+import { applyPatches, leb, type Patch, Reader } from './assembly';
 
 export interface Instrumentation {
   /** The module's heap ends at this page, because `memory.size` returns it. */
@@ -11,6 +12,8 @@ export interface Instrumentation {
   readonly stackLimit: number;
   /** Functions to export, by their index. */
   readonly functions: Readonly<Record<string, number>>;
+  /** They are applied first, so the limits also cover their code. */
+  readonly patches: readonly Patch[];
 }
 
 /** Each call also takes this much C stack, which bounds the depth of the native stack. */
@@ -18,56 +21,16 @@ const CALL_BYTES = 512;
 
 /** Globals. The module has two, and the first is its stack pointer. The others are added. */
 const [STACK, FUEL, LOWEST_STACK, LENGTH, FLOAT] = [0, 2, 3, 4, 5];
+/** Scratch globals for patches, of the types f64 and i64. */
+export const SCRATCH = { float: FLOAT, integer: 6 };
+const IMPORTED_FUNCTIONS = 21;
 const [GLOBAL_SECTION, EXPORT_SECTION, CODE_SECTION] = [6, 7, 10];
-const [UNREACHABLE, BLOCK, LOOP, IF, END, BR_TABLE] = [0x00, 0x02, 0x03, 0x04, 0x0b, 0x0e];
+const [UNREACHABLE, LOOP, IF, END] = [0x00, 0x03, 0x04, 0x0b];
 const [CALL, CALL_INDIRECT, SELECT, GET, SET, MEMORY_SIZE] = [0x10, 0x11, 0x1b, 0x23, 0x24, 0x3f];
-const [I32_CONST, F32_CONST, F64_CONST, LESS, F64_NE] = [0x41, 0x43, 0x44, 0x48, 0x62];
+const [I32_CONST, I64_CONST, F64_CONST, LESS, F64_NE] = [0x41, 0x42, 0x44, 0x48, 0x62];
 const [ADD, SUBTRACT, SHIFT_RIGHT, DROP] = [0x6a, 0x6b, 0x76, 0x1a];
 const [F64_SQRT, F64_MUL, F64_DIV] = [0x9f, 0xa2, 0xa3];
-const [EXTENDED, MEMORY_COPY, MEMORY_FILL, VOID, I32, F64] = [0xfc, 10, 11, 0x40, 0x7f, 0x7c];
-const [BR, BR_IF] = [0x0c, 0x0d];
-const WITH_ONE_OPERAND = new Set([BLOCK, LOOP, IF, BR, BR_IF, CALL]);
-
-class Reader {
-  at = 0;
-  constructor(readonly bytes: Uint8Array) {}
-
-  get isDone(): boolean {
-    return this.at >= this.bytes.length;
-  }
-
-  /** Reads an unsigned LEB128 number, or skips a signed one. */
-  number(): number {
-    for (let value = 0, shift = 0; ; shift += 7) {
-      const byte = this.bytes[this.at++]!;
-      value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
-    }
-  }
-
-  /** Reads a block that is prefixed with its length. */
-  block(): Reader {
-    const length = this.number();
-    return new Reader(this.bytes.subarray(this.at, (this.at += length)));
-  }
-
-  /** Reads an instruction and returns its opcode. */
-  instruction(): number {
-    const opcode = this.bytes[this.at++]!;
-    let operands = 0;
-    if (opcode === F32_CONST) this.at += 4;
-    else if (opcode === F64_CONST) this.at += 8;
-    else if (opcode === BR_TABLE) operands = this.number() + 1;
-    else if (opcode === EXTENDED) {
-      const extension = this.number();
-      operands = extension === MEMORY_COPY ? 2 : Number(extension === MEMORY_FILL);
-    } else if (opcode === CALL_INDIRECT || (opcode >= 0x28 && opcode < MEMORY_SIZE)) operands = 2;
-    else if (opcode >= 0x20) operands = Number(opcode < F32_CONST);
-    else operands = Number(WITH_ONE_OPERAND.has(opcode));
-    while (operands-- > 0) this.number();
-    return opcode;
-  }
-}
+const [EXTENDED, MEMORY_COPY, VOID, I32, I64, F64] = [0xfc, 10, 0x40, 0x7f, 0x7e, 0x7c];
 
 class Writer {
   readonly bytes: Uint8Array;
@@ -90,17 +53,12 @@ class Writer {
   }
 }
 
-/** Encodes a non-negative number in LEB128. The result is valid as signed and as unsigned. */
-function leb(value: number): number[] {
-  return value < 0x40 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
-}
-
 function sized(bytes: readonly number[]): number[] {
   return leb(bytes.length).concat(bytes);
 }
 
 const name = (text: string) => sized(Array.from(text, (letter) => letter.charCodeAt(0)));
-const constant = (value: number) => [I32_CONST, ...leb(value)];
+const constant = (value: number) => [I32_CONST, ...leb(value, true)];
 const update = (global: number, operation: number, operand: readonly number[]) => {
   return [GET, global, ...operand, operation, SET, global];
 };
@@ -111,7 +69,7 @@ const ifBelow = (global: number, bound: readonly number[], then: readonly number
 /** Returns the rewritten module. It also exports the globals `fuel`, `stack` and `lowestStack`. */
 export function instrument(binary: Uint8Array, options: Instrumentation): Uint8Array {
   const globals = [I32, I32, I32].map((type) => [type, 1, ...constant(0), END]);
-  globals.push([F64, 1, F64_CONST, 0, 0, 0, 0, 0, 0, 0, 0, END]);
+  globals.push([F64, 1, F64_CONST, 0, 0, 0, 0, 0, 0, 0, 0, END], [I64, 1, I64_CONST, 0, END]);
   const exportsOf = (kind: number, indexes: Readonly<Record<string, number>>) =>
     Object.entries(indexes).map(([key, index]) => [...name(key), kind, ...leb(index)]);
   const exported = [
@@ -165,7 +123,7 @@ function instrumentCode(section: Reader, output: Writer, options: Instrumentatio
       output.write(code);
       copied = at;
     };
-    for (let locals = 2 * body.number(); locals > 0; locals--) body.number();
+    body.skipLocals();
     insert(body.at, [...step, ...checkStack]);
     while (!body.isDone) {
       const start = body.at;
@@ -182,10 +140,12 @@ function instrumentCode(section: Reader, output: Writer, options: Instrumentatio
     }
     insert(body.at, []);
   };
-  while (!section.isDone)
+  for (let index = IMPORTED_FUNCTIONS; !section.isDone; index++) {
+    const patches = options.patches.filter(({ functions }) => functions.includes(index));
     output.block(() => {
-      rewrite(section.block());
+      rewrite(applyPatches(section.block(), patches));
     });
+  }
 }
 
 /** Returns a module that exports its import `host.call`, so that a table can hold the function. */

@@ -63,6 +63,10 @@ export class RedisLibrary {
       else pushError(vm, L, 'ERR wrong number or type of arguments');
       return 1;
     };
+    const isAtMost = (L: State, max: number) => {
+      const value = Math.trunc(api.lua_tonumber(L, 1));
+      return value >= 0 && value <= max;
+    };
     const returnTrue = (L: State) => {
       api.lua_pushboolean(L, 1);
       return 1;
@@ -94,8 +98,21 @@ export class RedisLibrary {
         return 0;
       },
       // A script must not fill the node's log, and its effects are always replicated.
-      log: () => 0,
-      set_repl: () => 0,
+      log: (L) => {
+        if (api.lua_gettop(L) < 2) this.raise(L, 'redis.log() requires two arguments or more.');
+        if (api.lua_isnumber(L, 1) === 0)
+          this.raise(L, 'First argument must be a number (log level).');
+        if (!isAtMost(L, CONSTANTS.LOG_WARNING)) this.raise(L, 'Invalid debug level.');
+        return 0;
+      },
+      set_repl: (L) => {
+        if (api.lua_gettop(L) !== 1) this.raise(L, 'redis.set_repl() requires two arguments.');
+        if (isAtMost(L, CONSTANTS.REPL_ALL)) return 0;
+        return this.raise(
+          L,
+          'Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.',
+        );
+      },
       replicate_commands: returnTrue,
       acl_check_cmd: returnTrue,
     };
@@ -113,7 +130,7 @@ export class RedisLibrary {
       const type = vm.api.lua_type(L, i);
       vm.charge(COST.hostFunction);
       if (type === TYPE.string) argv.push(vm.toString(L, i));
-      else if (type === TYPE.number) argv.push(formatNumber(vm, L, vm.api.lua_tonumber(L, i)));
+      else if (type === TYPE.number) argv.push(formatNumber(vm, L, i));
       else return reject('Lua redis lib command arguments must be strings or integers');
     }
     if (argv.length === 0)

@@ -12,6 +12,7 @@ import {
 } from './c-api';
 import { forwardingModule, instrument } from './instrument';
 import { COST, LimitError, MEMORY_BYTES, STACK_BYTES, STEPS_MAX } from './limits';
+import { PATCHES } from './patches';
 
 /** TypeScript declares this global only together with the DOM. */
 declare const WebAssembly: {
@@ -62,6 +63,7 @@ export class VirtualMachine {
       heapPages: HEAP_BYTES / PAGE_BYTES,
       stackLimit: STACK_LIMIT,
       functions: FUNCTION_INDEXES,
+      patches: PATCHES,
     });
     const imports = this.imports();
     const exports = instantiate(metered, { env: imports, wasi_snapshot_preview1: imports });

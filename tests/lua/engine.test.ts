@@ -51,6 +51,12 @@ test.each([
   ["return redis.status_reply('a\\r\\nb')", 2, '+a  b'],
   ['return tostring(0/0)', 2, '$4 -nan'],
   ["return cjson.decode(cjson.encode({a = {'b'}})).a", 2, '*1 $1 b'],
+  ["return string.format('%d %x', 1700000000123, 2^40)", 2, '$25 1700000000123 10000000000'],
+  ["return tonumber('18bcfe5687b', 16)", 2, ':1700000000123'],
+  ["return {struct.unpack('>l', struct.pack('>i8', -2^40))}", 2, '*2 :-1099511627776 :9'],
+  ['return cjson.encode({[2^40] = 1})', 2, '$19 {"1099511627776":1}'],
+  ['return tostring(cmsgpack.unpack(cmsgpack.pack(1e30)))', 2, '$5 1e+30'],
+  ['return tostring(math.random())', 2, '$16 0.17082803611217'],
   ['#!lua\nreturn KEYS[1]', 2, '$1 k'],
 ] as const)('%j in RESP%d returns %s', (source, protocol, reply) => {
   expect(run(source, [], protocol).reply.replaceAll('\r\n', ' ')).toBe(`${reply} `);

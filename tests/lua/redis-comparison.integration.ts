@@ -1,8 +1,14 @@
-/** Sends the same random scripts to redis-server and to a cluster, and compares the replies. */
+/** Sends the same scripts to redis-server and to a cluster, and compares the replies. */
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { RandomRoot } from '../../src/simulation/random';
+import {
+  boundaryScripts,
+  CALLS,
+  FUNCTIONS_SCRIPT,
+  NOT_COMPARED,
+} from '../support/boundary-scripts';
 import { freePort } from '../support/free-port';
 import { randomScript } from '../support/random-scripts';
 import { RealNodes } from '../support/real-nodes';
@@ -48,4 +54,23 @@ test.each(Array.from({ length: scaledTrials(60) }, (_, seed) => seed))('seed %i'
   const expected = await transcript(redisPort, protocol, scripts);
   const actual = await transcript(nodes.ports[seed % 3]!, protocol, scripts);
   for (const [i, each] of expected.entries()) expect(actual[i]).toEqual(each);
+});
+
+describe('large, negative and boundary numbers', () => {
+  test('reach every library function', async () => {
+    const reply = await exchange(nodes.ports[0]!, request('EVAL', FUNCTIONS_SCRIPT, '0'));
+    const names = reply.split('\r\n')[1]!.split(' ');
+    const compared = new Set(CALLS.flatMap((call) => call.match(/[\w.]+(?=\()/g) ?? []));
+    expect(names.filter((name) => !compared.has(name)).sort()).toEqual(NOT_COMPARED);
+  });
+
+  test.each(CALLS)('%s', async (call) => {
+    const scripts = boundaryScripts(call);
+    const expected = await transcript(redisPort, 3, scripts);
+    const actual = await transcript(nodes.ports[0]!, 3, scripts);
+    const lines = (replies: string[][]) => replies.flatMap(([, reply]) => reply!.split('\r\n'));
+    // A script that fails as a whole would compare nothing.
+    expect(expected.filter(([, reply]) => reply!.startsWith('-'))).toEqual([]);
+    expect(lines(actual)).toEqual(lines(expected));
+  });
 });

@@ -1,5 +1,6 @@
 /** Scripts and transactions where ringsim differs from Redis, or where order and failures matter. */
 
+import { readFileSync } from 'node:fs';
 import { sha1Hex } from '../../../src/node/base/sha1';
 import { NO_VERSION } from '../../../src/node/data/record';
 import { evaluateProgram } from '../../../src/node/redis/commands/program';
@@ -259,3 +260,22 @@ test.each(['', 'x', '$7\r\ncommand\r\n$1\r\n2\r\n', '$4\r\npart\r\n$999\r\n'])(
     });
   },
 );
+
+describe('the documented number of commands', () => {
+  const script = (count: number, call: string) => [
+    evalOn('a', `for i = 1, ${count} do redis.call(${call}) end return 1`),
+  ];
+  const transaction = (count: number) => ['MULTI', ...times(count, 'INCR a'), 'EXEC'];
+  const SET = "'set', KEYS[1], i";
+  const FLOAT = "'incrbyfloat', KEYS[1], 1";
+
+  test.each<[string, Line[], Line[]]>([
+    ['About 1,400 with', script(1400, SET), script(1500, SET)],
+    ['; 250 INCRBYFLOAT', script(250, FLOAT), script(260, FLOAT)],
+    ['of its scripts | 8,000 on', transaction(8000), transaction(8200)],
+  ])('%s', async (claim, allowed, tooMany) => {
+    expect(readFileSync('docs/reference/redis.md', 'utf8')).toContain(claim);
+    expect(await replies(allowed)).toMatch(/^(:1$|\*8000 )/);
+    expect(await replies(tooMany)).toMatch(/^-.* (without|no) effect/);
+  });
+});
