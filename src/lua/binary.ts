@@ -9,6 +9,7 @@ export function readLuaBinary(): Uint8Array {
   const fromBundle = join(__dirname, FILE);
   const fromSource = join(__dirname, '../../dist', FILE);
   const path = [fromBundle, fromSource].find((each) => existsSync(each));
-  if (path === undefined) throw new Error(`the Lua engine is missing: run make dist/${FILE}`);
+  if (path === undefined)
+    throw new Error(`dist/${FILE} is missing; run make, or install ringsim again`);
   return readFileSync(path);
 }

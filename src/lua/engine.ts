@@ -1,7 +1,7 @@
 /** Runs Redis scripts in Lua 5.1. The engine is loaded by the first script of a thread. */
 
 import { sha1Hex } from '../node/base/sha1';
-import type { LuaEngine, Script, ScriptCall } from '../node/host/lua';
+import { type LuaEngine, LuaLoadError, type Script, type ScriptCall } from '../node/host/lua';
 import { readLuaBinary } from './binary';
 import { GLOBALS, type State, TYPE } from './c-api';
 import { errorReply, ReplyEncoder, untilNul } from './conversions';
@@ -86,16 +86,35 @@ class Interpreter {
 }
 
 /** All runs of a thread share one interpreter, which keeps nothing from one script to the next. */
-const shared: { interpreter?: Interpreter } = {};
+const shared: { interpreter?: Interpreter | LuaLoadError } = {};
 
-/** Loads the engine now, unless it is loaded. Otherwise the first script does so. */
-export function loadLuaEngine(): void {
-  shared.interpreter ??= new Interpreter();
+/** V8 reserves this space to replace bounds checks. Only a flag at startup prevents that. */
+const NO_ADDRESS_SPACE =
+  'Node.js could not reserve 10 GB of address space for WebAssembly; raise the limit (ulimit -v, LimitAS) or set NODE_OPTIONS=--disable-wasm-trap-handler';
+
+function load(): Interpreter | LuaLoadError {
+  try {
+    return new Interpreter();
+  } catch (error) {
+    const { message } = error as Error;
+    return new LuaLoadError(
+      /(allocate|out of).* memory/i.test(message) ? NO_ADDRESS_SPACE : message,
+    );
+  }
+}
+
+/**
+ * Loads the engine now; otherwise the first script does so. Returns the error if it cannot be
+ * loaded. There is only one attempt, because an attempt blocks the thread.
+ */
+export function loadLuaEngine(): LuaLoadError | undefined {
+  shared.interpreter ??= load();
+  return shared.interpreter instanceof LuaLoadError ? shared.interpreter : undefined;
 }
 
 function isolate<T>(use: (interpreter: Interpreter) => T): T | LimitError {
-  loadLuaEngine();
-  const interpreter = shared.interpreter!;
+  const interpreter = (shared.interpreter ??= load());
+  if (interpreter instanceof LuaLoadError) throw interpreter;
   return interpreter.vm.isolate(() => use(interpreter));
 }
 

@@ -75,6 +75,10 @@ export class NodeServer {
       onIdentity: (identity) => passwordKeys?.observe(identity),
       lookup: options.lookup,
       scripting: settings.redis?.scripting,
+      onLuaFailure: (reason) => {
+        const text = `scripts will fail until a restart, because the Lua engine cannot be loaded: ${reason}`;
+        options.onNotice?.('luaFailed', text);
+      },
       record: (event) => {
         this.onEvent(event);
       },

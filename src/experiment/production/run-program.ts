@@ -1,13 +1,22 @@
 /** `Host.runProgram` for a simulated node, whose durations must not depend on the real clock. */
 
-import { luaEngine } from '../../lua/engine';
+import { loadLuaEngine, luaEngine } from '../../lua/engine';
+import type { LuaEngine } from '../../node/host/lua';
 import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
 import { evaluateProgram } from '../../node/redis/commands/program';
+import { UnsupportedError } from '../../simulation/execution-context';
 
 /** About the time that a real node needs to reach a script's step limit. */
 const STOPPED_MICROS = 100_000;
 
+/** An error reply instead would make the run depend on the machine, so the run ends. */
+function requireEngine(): LuaEngine {
+  const failure = loadLuaEngine();
+  if (failure === undefined) return luaEngine;
+  throw new UnsupportedError('cannot load the Lua engine', failure.message);
+}
+
 export function runProgram(input: ProgramInput, scripting = true): TimedProgramOutput {
-  const output = evaluateProgram(input, scripting ? () => luaEngine : undefined);
+  const output = evaluateProgram(input, scripting ? requireEngine : undefined);
   return { ...output, micros: output.status === 'stopped' ? STOPPED_MICROS : 0 };
 }

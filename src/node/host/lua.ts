@@ -27,6 +27,9 @@ export interface ScriptResult {
   readonly aborted: boolean;
 }
 
+/** The engine cannot be loaded in this process. The message gives the cause and the fix. */
+export class LuaLoadError extends Error {}
+
 /** Results depend only on the arguments and on the replies of `call`. */
 export interface LuaEngine {
   run(script: Script, call: ScriptCall): ScriptResult;

@@ -50,6 +50,8 @@ export interface MachineHostOptions {
   readonly lookup?: LookupFunction | undefined;
   /** Whether the node runs Lua scripts; true by default. */
   readonly scripting?: boolean | undefined;
+  /** Called once if the Lua engine cannot be loaded. */
+  readonly onLuaFailure?: (reason: string) => void;
   readonly record: (event: RecordedEvent) => void;
   readonly exited: (exit: SessionExit) => void;
 }
@@ -75,6 +77,7 @@ export class MachineHost implements ClusterHost {
   /** Inputs that the node's own replies and events caused while it was handling another input. */
   private readonly deferred: NodeInput[] = [];
   private saves = 0;
+  private hasReportedLua = false;
 
   constructor(private readonly options: MachineHostOptions) {
     this.dialer = new Dialer(options.credentials.certificates, options.lookup);
@@ -140,9 +143,12 @@ export class MachineHost implements ClusterHost {
     const lua = () => {
       // Loading the engine is not the program's time, which would delay the programs after it.
       const loadingAt = performance.now();
-      loadLuaEngine();
+      const failure = loadLuaEngine();
       startedAt += performance.now() - loadingAt;
-      return luaEngine;
+      if (failure === undefined) return luaEngine;
+      if (!this.hasReportedLua) this.options.onLuaFailure?.(failure.message);
+      this.hasReportedLua = true;
+      return failure;
     };
     const output = evaluateProgram(input, this.options.scripting === false ? undefined : lua);
     return { ...output, micros: Math.round(1000 * (performance.now() - startedAt)) };

@@ -2,7 +2,7 @@
 
 import type { ProgramInput, ProgramOutput } from '../../data/program';
 import { VALUE_BYTES_MAX } from '../../data/record';
-import type { LuaEngine } from '../../host/lua';
+import { type LuaEngine, LuaLoadError } from '../../host/lua';
 import { array, error, OK, type RespVersion } from '../protocol/reply';
 import { errorReplyOf, parseKeyword } from './command';
 import { keysOf } from './command-keys';
@@ -23,6 +23,8 @@ const TOO_MANY_SCRIPTS = error(
   `ERR the transaction had no effect, because it runs more than ${SCRIPTS_MAX} scripts on one key; split it`,
 );
 
+type LoadEngine = () => LuaEngine | LuaLoadError;
+
 /** Unwinds a program that must have no effect. */
 class Abort extends Error {
   constructor(readonly reply: string) {
@@ -33,7 +35,7 @@ class Abort extends Error {
 /** @param lua loads the engine; undefined if scripting is disabled */
 export function evaluateProgram(
   { program: encoded, key, entry, now, time }: ProgramInput,
-  lua: (() => LuaEngine) | undefined,
+  lua: LoadEngine | undefined,
 ): ProgramOutput {
   const stopped = (reply: string) => ({ status: 'stopped', entry: undefined, reply }) as const;
   const program = decodeProgram(encoded);
@@ -62,7 +64,7 @@ class Evaluation {
   constructor(
     private readonly sandbox: KeySandbox,
     private readonly protocol: RespVersion,
-    private readonly lua: (() => LuaEngine) | undefined,
+    private readonly lua: LoadEngine | undefined,
   ) {}
 
   run(words: Words): string {
@@ -105,6 +107,13 @@ class Evaluation {
 
   private engine(): LuaEngine {
     if (this.lua === undefined) throw new Abort(error(SCRIPTING_OFF));
-    return this.lua();
+    const engine = this.lua();
+    if (!(engine instanceof LuaLoadError)) return engine;
+    // As when scripting is off, the whole program has no effect, so any node may repeat this reply.
+    throw new Abort(
+      error(
+        `ERR the script did not run, because a node cannot load the Lua engine: ${engine.message}`,
+      ),
+    );
   }
 }
