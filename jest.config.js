@@ -7,7 +7,6 @@ module.exports = {
   maxWorkers: '100%',
   runtime: '<rootDir>/scripts/jest-runtime.js',
   roots: ['<rootDir>/tests'],
-  setupFiles: ['<rootDir>/tests/support/fixed-seed.ts'],
   // Long enough for any test on a busy machine.
   testTimeout: 60_000,
   testMatch: ['**/*.test.ts'],
@@ -33,5 +32,6 @@ module.exports = {
     '^(\\.\\.?/.*)\\.js$': '$1',
     // The examples import the package by its name.
     '^ringsim$': '<rootDir>/src/index.ts',
+    '^fast-check$': '<rootDir>/scripts/seeded-fast-check.js',
   },
 };

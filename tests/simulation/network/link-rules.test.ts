@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { LinkRules } from '../../../src/simulation/network/link-rules';
 import {
@@ -175,7 +176,9 @@ test('matches the reference implementation for any sequence of added and removed
         for (const to of [1, 2]) {
           for (const kind of ['ping', 'ack']) {
             const met = rules.applyTo(settings, from, to, { kind });
-            expect(met).toEqual(walked(standing.values(), from, to, kind));
+            const expected = walked(standing.values(), from, to, kind);
+            // `expect` is too slow to call 24,000 times, so it only explains a difference.
+            if (!isDeepStrictEqual(met, expected)) expect(met).toEqual(expected);
           }
         }
       }

@@ -17,6 +17,7 @@ import type {
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
 import { FakeHost, type Timer } from '../../../support/fake-host';
+import { scaledTrials } from '../../../support/trials';
 
 const OPTIONS: CoordinatorOptions = {
   replicas: 3,
@@ -85,10 +86,15 @@ const READ_ANSWERS = {
 
 type Answers = readonly (ReplicaReply | undefined)[];
 
-/** Every combination of three replies. `undefined` is a replica that never replies. */
+/**
+ * Combinations of three replies: all of them in coordinator.integration.ts, and a sample otherwise.
+ * `undefined` is a replica that never replies.
+ */
 function choices(of: Readonly<Record<string, ReplicaReply>>): Answers[] {
   const each = [undefined, ...Object.values(of)];
-  return each.flatMap((a) => each.flatMap((b) => each.map((c) => [a, b, c])));
+  const all = each.flatMap((a) => each.flatMap((b) => each.map((c) => [a, b, c])));
+  // The stride is coprime to both counts, 27 and 216, so no combination repeats.
+  return Array.from({ length: scaledTrials(all.length) }, (_, i) => all[(i * 7) % all.length]!);
 }
 
 type Step = 0 | 1 | 2 | 'deadline';
