@@ -8,7 +8,7 @@ const { TsJestTransformer } = require('ts-jest');
 const { devDependencies } = require('../package.json');
 
 /** @param {import('ts-jest').TsJestTransformerOptions} settings */
-exports.createTransformer = (settings) => {
+module.exports.createTransformer = (settings) => {
   const transformer = new TsJestTransformer(settings);
   const compiler = [settings, devDependencies['ts-jest'], devDependencies.typescript];
   transformer.getCacheKey = (source, path, { instrument }) =>
