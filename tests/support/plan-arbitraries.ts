@@ -71,6 +71,7 @@ const settings: fc.Arbitrary<Partial<LinkSettings>> = some<LinkSettings>({
   duplicate: share,
   reorder: share,
   capacity: fc.integer({ min: 1, max: 3 }),
+  bandwidth: fc.integer({ min: 100_000, max: 1_000_000 }),
   cut: fc.boolean(),
   hold: fc.boolean(),
 });

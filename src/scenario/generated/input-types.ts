@@ -590,6 +590,11 @@ export interface ActionWords {
     readonly reorder?: Percentage;
     /** Messages in flight on each link, beyond which messages are dropped. */
     readonly capacity?: Count;
+    /**
+     * Bytes that each sender transmits per 1,000 ticks on the selected links together. Further
+     * messages wait.
+     */
+    readonly bandwidth?: Size;
     /** Drop all messages on the selected links. Default: false. */
     readonly cut?: boolean;
     /**
@@ -707,7 +712,9 @@ export interface ActionWords {
     /** Keys to use in turn. Default: `[hot]`. */
     readonly keys?: readonly string[];
     /** Operations to use in turn, each for one pass over the keys. Default: `[increment]`. */
-    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment')[];
+    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment' | 'expire')[];
+    /** Size of the values that `put` writes. Default: a few bytes. */
+    readonly valueSize?: Size;
     /** Number of requests per client. Default: one for each key and operation. */
     readonly count?: Count;
     /** Time over which the requests are spread evenly. Default: 0s. */

@@ -234,6 +234,11 @@ export interface Faults {
       readonly reorder?: number;
       /** Messages in flight on each link, beyond which messages are dropped. */
       readonly capacity?: number;
+      /**
+       * Bytes that each sender transmits per 1,000 ticks on the selected links together. Further
+       * messages wait.
+       */
+      readonly bandwidth?: number;
       /** Drop all messages on the selected links. Default: false. */
       readonly cut?: boolean;
       /**
@@ -388,7 +393,9 @@ export interface Faults {
     /** Keys to use in turn. Default: `[hot]`. */
     readonly keys?: readonly string[];
     /** Operations to use in turn, each for one pass over the keys. Default: `[increment]`. */
-    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment')[];
+    readonly operations?: readonly ('read' | 'put' | 'delete' | 'increment' | 'expire')[];
+    /** Size of the values that `put` writes. Default: a few bytes. */
+    readonly valueBytes?: number;
     /** Number of requests per client. Default: one for each key and operation. */
     readonly count?: number;
     /** Time over which the requests are spread evenly. Default: 0s. */
@@ -466,6 +473,7 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
       duplicate: optional(between(0, 1)),
       reorder: optional(between(0, 1)),
       capacity: optional(whole(1)),
+      bandwidth: optional(whole(1)),
       cut: optional(flag),
       hold: optional(flag),
     }),
@@ -530,7 +538,8 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
   burst: {
     burst: list(address),
     keys: optional(list(text)),
-    operations: optional(list(oneOf('read', 'put', 'delete', 'increment'))),
+    operations: optional(list(oneOf('read', 'put', 'delete', 'increment', 'expire'))),
+    valueBytes: optional(whole(1, 1048576)),
     count: optional(whole(1, 100000)),
     overTicks: optional(natural),
     scan: optional(flag),

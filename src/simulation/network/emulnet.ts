@@ -161,6 +161,8 @@ export class EmulNet {
    * sent.
    */
   private readonly plannedLosses = new Map<number, Set<string>>();
+  /** When each sender will have transmitted its messages on links with a limited bandwidth. */
+  private readonly busyUntil = new Map<number, number>();
   private held: HeldMessage[] = [];
   /**
    * The number of messages in flight on each link. Tracked only once some link has a capacity
@@ -182,7 +184,16 @@ export class EmulNet {
   ) {
     this.draws = new MessageRandomness(random);
     const { delay, loss, duplicate = 0, reorder = 0, linkCapacity: capacity = Infinity } = options;
-    this.lossless = { delay, loss: 0, duplicate, reorder, capacity, cut: false, hold: false };
+    this.lossless = {
+      delay,
+      loss: 0,
+      duplicate,
+      reorder,
+      capacity,
+      bandwidth: Infinity,
+      cut: false,
+      hold: false,
+    };
     this.lossy = { ...this.lossless, loss: loss?.probability ?? 0 };
     if (capacity !== Infinity) this.load = new LinkLoad();
     const isPlain = capacity === Infinity && !isRandomized(this.lossless);
@@ -327,20 +338,30 @@ export class EmulNet {
     from: number,
     to: number,
     boot: number,
-    { type, content }: Parcel,
+    { type, content, bytes }: Parcel,
     sentId: number,
     time: number,
     order: number,
   ): void {
     const { draws, transport } = this;
-    const ticks = draws.ticks(link, from, to, time, order);
+    const sendTicks = this.transmit(link, from, to, bytes);
+    const ticks = sendTicks + draws.ticks(link, from, to, time, order);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
     this.counts.duplicated++;
     this.enter(from, to);
-    const copyTicks = draws.copyTicks(link, from, to, time, order);
+    const copyTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
+  }
+
+  /** Returns the whole ticks until a message has left its sender. */
+  private transmit({ bandwidth }: LinkSettings, from: number, to: number, bytes: number): number {
+    if (bandwidth === Infinity || from === to) return 0;
+    const { time } = this.log;
+    const sentAt = Math.max(time, this.busyUntil.get(from) ?? 0) + (1_000 * bytes) / bandwidth;
+    this.busyUntil.set(from, sentAt);
+    return Math.floor(sentAt - time);
   }
 
   /** Sends the queued messages whose links are no longer suspended, in their original order. */

@@ -178,6 +178,7 @@ function changedSettings(settings: LinkSettings, changes: Partial<LinkSettings>)
     duplicate: changes.duplicate ?? settings.duplicate,
     reorder: changes.reorder ?? settings.reorder,
     capacity: changes.capacity ?? settings.capacity,
+    bandwidth: changes.bandwidth ?? settings.bandwidth,
     cut: changes.cut ?? settings.cut,
     hold: changes.hold ?? settings.hold,
   };

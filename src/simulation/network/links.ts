@@ -18,6 +18,11 @@ export interface LinkSettings {
   readonly reorder: number;
   /** Maximum messages in flight, or Infinity. Further messages are dropped. */
   readonly capacity: number;
+  /**
+   * Bytes per second, or Infinity. A sender transmits one message at a time on all of its limited
+   * links together, and further messages wait. A second has 1,000 ticks.
+   */
+  readonly bandwidth: number;
   /** Whether the link drops all new messages. Messages already in flight still arrive. */
   readonly cut: boolean;
   /**

@@ -16,6 +16,7 @@ const settings: LinkSettings = {
   duplicate: 0,
   reorder: 0,
   capacity: Infinity,
+  bandwidth: Infinity,
   cut: false,
   hold: false,
 };
@@ -72,6 +73,7 @@ describe('a rule', () => {
       duplicate: 0.2,
       reorder: 0.3,
       capacity: 5,
+      bandwidth: 1_000,
       cut: true,
       hold: true,
     };

@@ -48,7 +48,7 @@ function describeTarget(target: Target | undefined): string {
 }
 
 function describeLinkSettings(link: Partial<LinkSettings>, duration: DurationFormatter): string {
-  const { cut, hold, loss, delay, duplicate, reorder, capacity } = link;
+  const { cut, hold, loss, delay, duplicate, reorder, capacity, bandwidth } = link;
   return joinWithAnd([
     ...(cut === undefined ? [] : [cut ? 'link cut' : 'link restored']),
     ...(hold === undefined ? [] : [hold ? 'messages held' : 'messages released']),
@@ -57,6 +57,7 @@ function describeLinkSettings(link: Partial<LinkSettings>, duration: DurationFor
     ...(duplicate === undefined ? [] : [`${formatPercent(duplicate)} duplication`]),
     ...(reorder === undefined ? [] : [`${formatPercent(reorder)} reordering`]),
     ...(capacity === undefined ? [] : [`in-flight limit of ${capacity}`]),
+    ...(bandwidth === undefined ? [] : [`${bandwidth} bytes per ${duration(1_000)}`]),
   ]);
 }
 

@@ -1,5 +1,6 @@
 /** The actions that a fault step can perform, with their parameters. */
 
+import { VALUE_BYTES_MAX } from '../../../node/data/record';
 import { FILES } from '../../../node/storage/file-names';
 import { DISK_ERRORS } from '../../../simulation/disk';
 import {
@@ -20,6 +21,7 @@ import {
   locatedText,
   share,
   shift,
+  size,
   text,
   word,
 } from '../core/scalar-kinds';
@@ -89,6 +91,9 @@ export const FAULTS = {
       capacity: count('Messages in flight on each link, beyond which messages are dropped.', {
         min: 1,
       }),
+      bandwidth: size(
+        'Bytes that each sender transmits per 1,000 ticks on the selected links together. Further messages wait.',
+      ),
       cut: flag('Drop all messages on the selected links.'),
       hold: flag(
         'Queue messages until the last `hold` on the link ends, then deliver them in order.',
@@ -224,9 +229,14 @@ export const FAULTS = {
       keys: list('Keys to use in turn.', text('A key.'), { implicitDefault: '`[hot]`' }),
       operations: list(
         'Operations to use in turn, each for one pass over the keys.',
-        word('An operation.', ['read', 'put', 'delete', 'increment']),
+        word('An operation.', ['read', 'put', 'delete', 'increment', 'expire']),
         { implicitDefault: '`[increment]`' },
       ),
+      valueSize: size('Size of the values that `put` writes.', {
+        max: VALUE_BYTES_MAX,
+        implicitDefault: 'a few bytes',
+        field: 'valueBytes',
+      }),
       count: count('Number of requests per client.', {
         min: 1,
         max: BURST_MAX,
