@@ -1,6 +1,7 @@
 /** Passes the requests of the client library to the node, and counts them in its metrics. */
 
 import { type ClientRequestMessage, isCancellation } from '../node/messages/client-messages';
+import { deferredStepBytes } from '../node/cluster/client-service/client-operations';
 import type { InstrumentedStore, OperationName } from './metrics/instrumented-store';
 import type { ServingNode } from './serving-node';
 import type { LibraryHandler } from '../node/redis/commands/command-store';
@@ -17,6 +18,7 @@ export function libraryHandler(
       // A write whose prepare step succeeds is counted when it is committed.
       if (
         reply.kind === 'clientReply' &&
+        deferredStepBytes(reply) === undefined &&
         (reply.step !== 'clientPrepare' || reply.outcome !== 'ok')
       )
         count?.(reply.outcome);

@@ -6,6 +6,7 @@ import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/base/events';
 import type { OperationName } from '../../src/node/messages/store-messages';
+import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
 import { commandOfOperation, endOfOperation } from '../../src/node/requests/operations';
@@ -29,7 +30,8 @@ export class ProductionCluster {
   readonly application: Application;
   private faults = 0;
 
-  constructor(options: ScenarioWords, seed = '1', discovery?: Discovery) {
+  /** @param storage replaces the preset's storage, which a scenario cannot do */
+  constructor(options: ScenarioWords, seed = '1', discovery?: Discovery, storage?: StorageOptions) {
     const scenario = cluster(
       { preset: 'production', duration: '60min', network: { latency: '2ms' }, ...options },
       { seed },
@@ -38,7 +40,12 @@ export class ProductionCluster {
       kinds: ['startup'],
       on: ({ node, data }) => this.log.push({ node, ...(data as StartupEvent) }),
     };
-    this.application = new Application(scenario, seed, [sink], { hasFingerprint: false });
+    this.application = new Application(
+      { ...scenario, cluster: { ...scenario.cluster, ...(storage && { storage }) } },
+      seed,
+      [sink],
+      { hasFingerprint: false },
+    );
     this.application.deployment!.discovery = discovery;
   }
 

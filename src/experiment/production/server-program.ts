@@ -154,7 +154,7 @@ export class ServerProgram implements Program {
   }
 
   private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
-    const { host, main, admission } = this;
+    const { host, main } = this;
     if (request.port !== main.port || !this.isServing) return;
     const execute = (message: ClientRequestMessage, done: (reply: NodeReplyMessage) => void) =>
       this.main.requests.execute('library', message, done);
@@ -164,12 +164,12 @@ export class ServerProgram implements Program {
     };
     if (request.kind === 'clientWatch' || request.kind === 'clientRingRequest')
       execute(request, send);
-    else this.connectionOf(from).submit(stepOperation(request, admission, execute), send);
+    else this.connectionOf(from).submit(stepOperation(request, execute), send);
   }
 
   private onClientRequest(from: Address, operation: ClientOperation): void {
     if (!this.isServing || this.isDuplicate(operation)) return;
-    const queued = commandOperation(commandOfClient(operation), this.admission, (command, done) =>
+    const queued = commandOperation(commandOfClient(operation), (command, done) =>
       this.main.requests.execute('submit', command, done),
     );
     // A simulated client stands for many connections, so its commands on one key are concurrent. Its

@@ -459,5 +459,6 @@ function resultOf({ operation }: ClientCall, end: StepEnd): CallResult {
   const isMet = outcome === 'ok' || operation === 'read';
   const changed = end.changed ?? { ...(isMet ? APPLIED : NOT_FOUND), existed, previous: value };
   const page = operation === 'scan' ? { page: { keys: end.keys, next: end.number } } : undefined;
-  return Object.assign(success(changed, version, expiresAt, siblings), { isAbandoned }, page);
+  const size = page === undefined && end.number > 0 ? { storedBytes: end.number } : undefined;
+  return Object.assign(success(changed, version, expiresAt, siblings), { isAbandoned }, page, size);
 }

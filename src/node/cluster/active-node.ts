@@ -15,6 +15,7 @@ import { createTokenSpace } from '../ring/placement/token-space';
 import { ClusterScan, type ScanMessage } from '../requests/cluster-scan';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
+import { withoutSizeLimit } from './older-peers';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
@@ -278,7 +279,8 @@ export class ActiveNode {
       reboot: () => host.restart(),
       send: (to, message) => {
         const endpoint = peers.admitted(to);
-        if (endpoint !== undefined) host.sendTo(endpoint, message);
+        if (endpoint !== undefined)
+          host.sendTo(endpoint, peers.hasSizeLimits(to) ? message : withoutSizeLimit(message));
         else if (to === self) host.sendToSelf(message);
         else host.discard(to, message);
       },

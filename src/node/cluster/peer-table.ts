@@ -4,7 +4,7 @@
 
 import type { Address } from '../base/address';
 import type { Endpoint } from './cluster-host';
-import { PROTOCOL, SILENCE_TICKS } from './greeting';
+import { REVISIONS, SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
 import { type Contact, contactOf, isSameAddress } from '../base/contact';
 import { NODE_CONDITIONS, type NodeCondition } from '../ring/diagnosis';
@@ -60,16 +60,21 @@ export class PeerTable {
     return this.now() - (this.links.get(number)?.repliedAt ?? -Infinity) < SILENCE_TICKS;
   }
 
-  /** Whether a peer understands all of this node's messages. */
+  /** Whether a peer runs release 0.4 or a later one. */
   isCurrent(number: Address): boolean {
-    return (this.links.get(number)?.protocol ?? 0) >= PROTOCOL;
+    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.programs;
   }
 
   /** A peer that has been down since this node started does not count, because it may stay down. */
   get hasOldPeer(): boolean {
     for (const [number, { protocol }] of this.links)
-      if (protocol < PROTOCOL && this.records.get(number)?.hasLeft !== true) return true;
+      if (protocol < REVISIONS.programs && this.records.get(number)?.hasLeft !== true) return true;
     return false;
+  }
+
+  /** Whether a peer can decode `KeyCommand.storedBytesMax`. */
+  hasSizeLimits(number: Address): boolean {
+    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.sizeLimits;
   }
 
   /** The conditions that a peer last reported in its current session. */

@@ -98,6 +98,8 @@ export interface ClientScan extends RequestHeader {
 }
 
 export type ClientStep = ClientRead | ClientPrepare | ClientCommit | ClientScan;
+/** A step as admission control passes it to the node; see `Command.storedBytesMax`. */
+export type Admitted<Step> = Step & { readonly storedBytesMax?: number };
 export type ClientRequestMessage =
   ClientStep | ClientWatch | { readonly kind: 'clientRingRequest' };
 
@@ -113,7 +115,10 @@ export interface StepResult {
   readonly expiresAt: number;
   /** The keys that a scan found. */
   readonly keys: readonly string[];
-  /** The cursor of a scan's next page, or the number of keys if the scan asked for that. */
+  /**
+   * The cursor of a scan's next page, or the number of keys if the scan asked for that. After a
+   * commit or a deferral, it is the size of the key's value if that was large, and otherwise 0.
+   */
   readonly number: number;
   /** The result of a change whose outcome is `ok`. */
   readonly changed?: ChangeResult | undefined;

@@ -111,7 +111,10 @@ export interface ReplicaRequest extends RequestId {
   readonly kind: 'replicaRequest';
   readonly operation: OperationName;
   readonly key: string;
-  /** The value to write; empty for a read or delete. */
+  /**
+   * The value to write; empty for a delete. For a read, it is `Command.storedBytesMax` in decimal, or
+   * empty if there is no limit. Releases before 0.5 ignore the limit.
+   */
   readonly value: string;
   /** The version assigned to a write. */
   readonly version: Version;
@@ -286,6 +289,8 @@ export interface ReplicaReply extends RequestId {
    * replica remembers it.
    */
   readonly replaced?: readonly StoredRecord[] | undefined;
+  /** Set instead of `found` if the value exceeds the read's limit. The wire format requires `replaced`. */
+  readonly storedBytes?: number | undefined;
 }
 
 export interface KeyVersion {
@@ -539,6 +544,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
       reason: reasonField,
       found: listOf(recordField, 1),
       replaced: optional(listOf(recordField, 1)),
+      storedBytes: optional(counter),
     },
   },
   siblingsRequest: { number: 60, fields: preparation },

@@ -1,5 +1,9 @@
 import type { AdmissionControl } from '../cluster/client-service/admission-control';
-import { commandOperation, stepOperation } from '../cluster/client-service/client-operations';
+import {
+  commandOperation,
+  pageBytes,
+  stepOperation,
+} from '../cluster/client-service/client-operations';
 import { ConnectionQueue } from '../cluster/client-service/connection-queue';
 import type { ClientStep, NodeReplyMessage } from '../messages/client-messages';
 import type { Command, Result } from '../requests/command';
@@ -11,9 +15,6 @@ import {
   type ScanEnd,
 } from './commands/command-store';
 import type { KeyPage, KeyValueStore } from './key-value-store';
-
-/** Approximate size of a full SCAN page of maximum-length keys. */
-const PAGE_BYTES = 1_048_576;
 
 /**
  * One connection's view of the store. Operations on one key run in order, and operations on
@@ -32,7 +33,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
 
   constructor(
     private readonly store: KeyValueStore,
-    private readonly admission: AdmissionControl,
+    admission: AdmissionControl,
   ) {
     super();
     this.queue = new ConnectionQueue(admission, () => this.resume?.());
@@ -43,10 +44,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
   }
 
   submit(command: Command, done: Done<Result>): void {
-    this.queue.submit(
-      commandOperation(command, this.admission, this.store.submit.bind(this.store)),
-      done,
-    );
+    this.queue.submit(commandOperation(command, this.store.submit.bind(this.store)), done);
   }
 
   submitBlocking(command: Command, done: Done<Result>): void {
@@ -82,7 +80,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
   }
 
   scan(from: number, count: number, done: Done<KeyPage | undefined>): void {
-    this.submitBarrier(PAGE_BYTES, done, (ended) => {
+    this.submitBarrier(pageBytes(count), done, (ended) => {
       this.store.scan(from, count, ended);
     });
   }
@@ -94,7 +92,7 @@ export class OrderedStore extends KeyAccess implements CommandStore {
   }
 
   submitStep(step: ClientStep, execute: LibraryHandler, done: Done<NodeReplyMessage>): void {
-    this.queue.submit(stepOperation(step, this.admission, execute), done);
+    this.queue.submit(stepOperation(step, execute), done);
   }
 
   /** Waits whenever the connection has too many unfinished operations. */

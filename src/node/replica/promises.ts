@@ -128,9 +128,10 @@ export class Promises {
   /**
    * Removes the promises that are no longer needed. Removal is deferred to this point, so that
    * consecutive rounds on one key do not wait for additional disk writes.
-   * @param settle called for each promise that has been open for `ticks`
+   * @param settle called for each promise that has been open for `ticks`. If it returns false, the
+   * promise is offered again at the next sweep, ahead of those that were settled.
    */
-  sweep(isOwned: (key: string) => boolean, ticks: number, settle: (key: string) => void): void {
+  sweep(isOwned: (key: string) => boolean, ticks: number, settle: (key: string) => boolean): void {
     const now = this.host.monotonicNow();
     for (const [key, promise] of this.byKey) {
       if (promise.writes > 0) continue;
@@ -138,9 +139,10 @@ export class Promises {
       if (this.openOf(key) === undefined || (isOld && !isOwned(key))) {
         this.byKey.delete(key);
         this.systemRecords.remove(PREFIX + key);
-      } else if (isOld) {
+      } else if (isOld && settle(key)) {
         promise.touchedAt = now;
-        settle(key);
+        this.byKey.delete(key);
+        this.byKey.set(key, promise);
       }
     }
     this.overdue = 0;

@@ -28,6 +28,7 @@ import {
   NO_VERSION,
   type StoredRecord,
   tombstone,
+  valuesLength,
   type Version,
 } from '../data/record';
 import { type ClockOptions, isTooFarAhead } from '../clock/hybrid-clock';
@@ -289,6 +290,14 @@ export class Replica {
     return this.table === undefined || this.removing.has(key)
       ? this.get(key)
       : this.table.peek(key);
+  }
+
+  /** Returns the size of the key's values if it exceeds a limit. It does not load them from disk. */
+  sizeAbove(key: string, bytesMax: number | undefined): number | undefined {
+    if (bytesMax === undefined) return undefined;
+    const record = this.table === undefined ? this.get(key) : undefined;
+    const bytes = record === undefined ? (this.table?.sizeOf(key) ?? 0) : valuesLength(record);
+    return bytes > bytesMax ? bytes : undefined;
   }
 
   onRequest(from: Address, request: ReplicaRequest): void {

@@ -31,17 +31,21 @@ export class Attempts {
    * Calls `execute` unless the request is running or has a result that still holds. The result of a
    * read is not kept.
    * @param done may be called synchronously
+   * @param storedBytesMax a deferral holds only for the attempts whose limit it exceeds
    */
   run(
     id: RequestId,
     attempt: 'first' | 'retry' | 'read',
     done: Done,
     execute: (done: Done) => void,
+    storedBytesMax = Infinity,
   ): void {
     const running = this.running.get(id);
     const known = this.finished.get(id)?.result;
+    const isLifted = known?.storedBytes !== undefined && known.storedBytes <= storedBytesMax;
     if (running !== undefined) running.push(done);
-    else if (known !== undefined && (attempt === 'first' || known.outcome === 'ok')) done(known);
+    else if (known !== undefined && !isLifted && (attempt === 'first' || known.outcome === 'ok'))
+      done(known);
     else {
       const waiting = [done];
       this.running.set(id, waiting);

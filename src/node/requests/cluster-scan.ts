@@ -57,7 +57,7 @@ export interface KeyPage {
  * The maximum number of keys per page, chosen so that a page of maximum-length keys fits in one
  * network frame.
  */
-const KEYS_MAX = 1_000;
+export const PAGE_KEYS_MAX = 1_000;
 const TIMEOUT_TICKS = 1_000;
 const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
 /** How often a page is requested again while the owners exchange ring versions. */
@@ -80,7 +80,7 @@ export const scanMessages = Catalog.of<ScanMessage>({
     fields: {
       request: counter,
       from: token,
-      count: unsigned(KEYS_MAX),
+      count: unsigned(PAGE_KEYS_MAX),
       ring: optional(unsigned(0xffff_ffff)),
     },
   },
@@ -148,7 +148,7 @@ export class ClusterScan {
     const onCovered: Query['done'] = (coverage) => {
       done(coverage && pageOf([...coverage.responses.values()]));
     };
-    this.send({ from, count: Math.min(count, KEYS_MAX), retries: 0, done: onCovered });
+    this.send({ from, count: Math.min(count, PAGE_KEYS_MAX), retries: 0, done: onCovered });
   }
 
   /** Estimates the number of live keys. Passes undefined to `done` if too few owners respond. */

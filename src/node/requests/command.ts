@@ -40,6 +40,8 @@ export interface Command {
   readonly request?: RequestId | undefined;
   /** How long the command was queued after its arrival, which counts toward its time limit. */
   readonly waitedTicks?: number | undefined;
+  /** The largest stored value that the command was admitted for. A larger one defers the command. */
+  readonly storedBytesMax?: number | undefined;
   /** Passed to the eventual engine's coordinator unchanged, such as a quorum size. */
   readonly options?: OperationOptions | undefined;
 }
@@ -55,6 +57,8 @@ export interface Result extends ChangeResult {
   readonly expiresAt: number;
   /** For a read under vector clocks, all of the key's values; `previous` is the newest. */
   readonly siblings: SiblingSet | undefined;
+  /** The size of the key's value, if it deferred the command or a node reported it to the library. */
+  readonly storedBytes?: number | undefined;
 }
 
 export type Done = (result: Result) => void;
@@ -72,10 +76,6 @@ export const APPLIED: ChangeResult = {
   number: '',
 };
 export const NOT_FOUND: ChangeResult = { ...APPLIED, status: 'unmet' };
-
-export function afterWait(command: Command, waitedTicks: number): Command {
-  return waitedTicks === 0 ? command : { ...command, waitedTicks };
-}
 
 export function readCommand(key: string): Command {
   return { operation: 'read', key, change: READ };
@@ -138,6 +138,16 @@ export function success(
 
 export function failure(outcome: Outcome, reason: Reason, version = NO_VERSION): Result {
   return { ...success(NOT_FOUND, version), outcome, reason };
+}
+
+/** The result of a command that found a value above its `storedBytesMax`. */
+export function deferral(storedBytes: number): Result {
+  return { ...failure('fail', 'overloaded'), storedBytes };
+}
+
+/** Whether a command had no effect, and must be admitted again at the cost of its key's value. */
+export function isDeferred({ outcome, storedBytes }: Result): boolean {
+  return outcome === 'fail' && storedBytes !== undefined;
 }
 
 /**

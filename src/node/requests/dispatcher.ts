@@ -4,7 +4,7 @@ import { type Address, isClient } from '../base/address';
 import { isProgram } from '../data/program';
 import { isAtomicOperation, type Operation } from '../messages/store-messages';
 import { Attempts, requestIdOf } from './attempts';
-import { type Command, type Done, failure, isExternal } from './command';
+import { type Command, deferral, type Done, failure, isExternal } from './command';
 import { answerTo, commandOfOperation } from './operations';
 import type { RequestContext } from './request-context';
 
@@ -36,13 +36,16 @@ export class Dispatcher {
     this.attempts = new Attempts(context.replica.retryMemory);
   }
 
-  /** Calls `done` exactly once, and synchronously only for a repeated write. */
+  /** Calls `done` exactly once, and synchronously only for a repeated write or a deferral. */
   submit(command: Command, done: Done): void {
-    const { host, options } = this.context;
+    const { host, options, replica } = this.context;
     const { operation, stamp, request, isRetry = false, waitedTicks = 0 } = command;
     const endsAt = host.monotonicNow() + options.operationTimeoutTicks - waitedTicks;
     const id = stamp === undefined ? request : requestIdOf(stamp);
-    if (id === undefined || isExternal(command)) this.execute(command, endsAt, done);
+    const { storedBytesMax } = command;
+    const excess = replica.sizeAbove(command.key, storedBytesMax);
+    if (excess !== undefined) done(deferral(excess));
+    else if (id === undefined || isExternal(command)) this.execute(command, endsAt, done);
     else
       this.attempts.run(
         id,
@@ -51,6 +54,7 @@ export class Dispatcher {
         (ended) => {
           this.execute(command, endsAt, ended);
         },
+        storedBytesMax,
       );
   }
 

@@ -12,7 +12,14 @@ import { isProgram } from '../data/program';
 import type { Version } from '../data/record';
 import { RequestMap } from '../messages/request-map';
 import type { Reason, RequestId } from '../messages/store-messages';
-import { type Command, type Done, failure, type Result, withUncertainty } from './command';
+import {
+  type Command,
+  type Done,
+  failure,
+  isDeferred,
+  type Result,
+  withUncertainty,
+} from './command';
 import type { RequestContext } from './request-context';
 
 /** How an engine sends commands to its coordinators. */
@@ -123,6 +130,8 @@ export class Forwarder {
     const { outcome, reason, version } = result;
     if (outcome !== 'ok') pending.unanswered = pending.unanswered.filter((node) => node !== from);
     if (outcome !== 'ok' && from !== pending.coordinator) return;
+    // Only a first attempt can be deferred, so the response to the retry is still to come.
+    if (isRetry && isDeferred(result)) return;
     if (outcome !== 'ok' && this.canceled.has(command)) {
       this.end(pending, failure(outcome, 'canceled'));
       return;

@@ -12,7 +12,13 @@ import { covers, valuesLength } from '../data/record';
 import { recordBytes } from '../data/record-size';
 import type { Host, TimerId, TimerKind } from '../host/host';
 import { RequestMap } from '../messages/request-map';
-import type { Outcome, ReplicaReply, ReplicaRequest, RequestId } from '../messages/store-messages';
+import type {
+  Outcome,
+  Reason,
+  ReplicaReply,
+  ReplicaRequest,
+  RequestId,
+} from '../messages/store-messages';
 import { allowance } from '../replica/memory-budget';
 import type { RingVersion } from '../ring/ring-version';
 import type { CoordinatorOptions } from '../store/store-options';
@@ -89,6 +95,7 @@ const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
 /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
 const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
 const SPECULATIVE_RETRY_TICKS = 20;
+const READ_REFUSALS: readonly Reason[] = ['wrong epoch', 'contended', 'overloaded'];
 /** Estimated memory overhead of one call: its request, quorum, replies and timer. */
 const CALL_OVERHEAD_BYTES = 1_500;
 
@@ -219,8 +226,7 @@ export class QuorumCalls {
       this.clock.observe(record.version);
     }
     const { ok, reason } = reply;
-    if (isRead(call) ? reason !== 'wrong epoch' && reason !== 'contended' : ok)
-      call.acknowledged.push(from);
+    if (isRead(call) ? !READ_REFUSALS.includes(reason) : ok) call.acknowledged.push(from);
     if (reason === 'wrong epoch') this.view.onRingMismatch(from);
     if (reason === 'out of memory') this.fullReplicas.add(from);
     else if (!isRead(call)) this.sendToRemaining(call);

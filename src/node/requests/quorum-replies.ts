@@ -28,7 +28,7 @@ export function findStaleNodes(
   record: StoredRecord,
 ): Address[] {
   const stale = replies.filter(({ reply: { reason, found, replaced } }) => {
-    if (reason === 'wrong epoch') return false;
+    if (reason === 'wrong epoch' || reason === 'overloaded') return false;
     if (found[0] !== undefined) return conflicts.adds(record, found[0]);
     const forgotten = replaced?.[0];
     return forgotten === undefined || !covers(forgotten.version, record.version);

@@ -85,6 +85,8 @@ export interface DiskRecords {
   get(key: string): StoredRecord | undefined;
   /** Like `get`, but cheaper because it may omit the record's values. */
   peek(key: string): StoredRecord | undefined;
+  /** The encoded size of the key's record; 0 if it has none. It is as cheap as `peek`. */
+  sizeOf(key: string): number;
   /** All client keys and their records, for debugging and tests. */
   entries(): Iterable<readonly [string, StoredRecord]>;
   deadlineOf(key: string, record: StoredRecord): Deadline | undefined;

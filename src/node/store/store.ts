@@ -171,7 +171,12 @@ export class Store {
   onRequest(from: Address, request: ReplicaRequest): void {
     this.clock.observe(request.version);
     const { home = 0, ring = 0 } = request.options ?? {};
-    if (!this.guard.servesRing(ring)) this.rejectWrongEpoch(from, request);
+    const { operation, key, value } = request;
+    const limit = operation === 'read' && value !== '' ? Number(value) : undefined;
+    const storedBytes = this.replica.sizeAbove(key, limit);
+    if (!this.guard.servesRing(ring)) this.reject(from, request, { reason: 'wrong epoch' });
+    else if (storedBytes !== undefined)
+      this.reject(from, request, { reason: 'overloaded', replaced: [], storedBytes });
     else if (home === 0) {
       if (this.recovery.isIntact(request.key)) this.replica.onRequest(from, request);
     } else if (!this.replica.recovering) this.repairs.hints?.onRequest(from, request);
@@ -244,14 +249,18 @@ export class Store {
   /**
    * Rejects a request whose ring version differs from this node's, since ownership may differ too.
    */
-  private rejectWrongEpoch(to: Address, { client, request }: ReplicaRequest): void {
+  private reject(
+    to: Address,
+    { client, request }: ReplicaRequest,
+    why: Pick<ReplicaReply, 'reason' | 'replaced' | 'storedBytes'>,
+  ): void {
     const reply: ReplicaReply = {
       kind: 'replicaReply',
       client,
       request,
       ok: false,
-      reason: 'wrong epoch',
       found: [],
+      ...why,
     };
     this.host.send(to, reply);
   }

@@ -90,7 +90,7 @@ function contextOf(services: ClientServices, call: UnaryCall): CallContext {
   else call.once('cancelled', queue.cancel.bind(queue));
   const submit = (command: Command) =>
     new Promise<Result>((resolve) => {
-      queue.submit(commandOperation(command, admission, store.submit.bind(store)), resolve);
+      queue.submit(commandOperation(command, store.submit.bind(store)), resolve);
     });
   return { services, submit };
 }

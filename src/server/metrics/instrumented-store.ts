@@ -1,6 +1,12 @@
 /** Wraps a store to count operations by outcome and, if metrics are enabled, to time them. */
 
-import type { Cancel, Command, Done, Result } from '../../node/requests/command';
+import {
+  type Cancel,
+  type Command,
+  type Done,
+  isDeferred,
+  type Result,
+} from '../../node/requests/command';
 import { type Info, mergeInfo } from '../../node/redis/commands/info';
 import type { KeyPage, KeyValueStore } from '../../node/redis/key-value-store';
 
@@ -37,7 +43,7 @@ export class InstrumentedStore implements KeyValueStore {
       operation === 'read' || operation === 'delete' ? operation : 'put',
     );
     return this.store.submit(command, (result) => {
-      count(countedOutcomeOf(command, result));
+      if (!isDeferred(result)) count(countedOutcomeOf(command, result));
       done(result);
     });
   }

@@ -1,5 +1,8 @@
 import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
-import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
+import {
+  ConnectionQueue,
+  type Grant,
+} from '../../../src/node/cluster/client-service/connection-queue';
 
 /** A node with a time limit of 5 s. The test ends its operations. */
 class Fixture {
@@ -11,7 +14,7 @@ class Fixture {
   readonly queue = new ConnectionQueue(this.admission);
 
   submit(count: number, key?: string, queue = this.queue): this {
-    const run = (ended: (result: string) => void, waited: number) => {
+    const run = (ended: (result: string) => void, { waitedTicks: waited }: Grant) => {
       this.running.push({ waited, end: ended.bind(undefined, 'ok') });
       return () => {
         this.cancellations++;

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { ActiveNode } from '../../../src/node/cluster/active-node';
 import { PROTO_FILE } from '../../../src/io/bundled-proto';
 import { readSettings } from '../../../src/server/config/settings';
-import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
+import { Lane } from '../../../src/node/cluster/client-service/admission-control';
 import type { RunningNode, ServeOptions } from '../../../src/server/running-node';
 import { CA, NODE_TLS } from '../../support/certificates';
 import { tempDirectoryPerTest } from '../../support/cli-program';
@@ -315,14 +315,14 @@ describe('a single node', () => {
   test('a write never starts if its deadline passes while it is queued', async () => {
     const node = await GrpcNode.start(nodes, 1);
     const submit = jest
-      .spyOn(AdmissionControl.prototype, 'submit')
-      .mockImplementationOnce((applicant, queue) => {
-        queue.push(applicant);
+      .spyOn(Lane.prototype, 'submit')
+      .mockImplementationOnce((applicant, share) => {
+        share.waiting.push(applicant);
       });
     const put = { key: 'k', value: 'v' };
     expect(await node.call('KVStore/Put', put, '-max-time', '2')).toContain('DeadlineExceeded');
     await node.call('NodeInternal/Heartbeat');
-    expect(submit.mock.calls[0]![1]).toHaveLength(0);
+    expect(submit.mock.calls[0]![1].waiting).toHaveLength(0);
     submit.mockRestore();
     expect(await node.call('KVStore/Get', { key: 'k' })).toEqual({});
   });

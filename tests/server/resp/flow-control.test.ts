@@ -83,21 +83,25 @@ describe('operations in flight', () => {
   test('are limited by the size of writes', async () => {
     const store = new BlockingStore();
     const { connect } = serve(store);
-    for (const [i, expected] of [4, 8, 12, 16, 16].entries()) {
+    for (const [i, expected] of [2, 4, 6, 8, 8].entries()) {
       connect(...keys(`${i}:`, 5).map((key) => request('SET', key, LARGE)));
       await settle();
       expect(store.begun).toHaveLength(expected);
     }
   });
 
-  test('are limited by the size of recent reads', async () => {
+  test("are limited by the size of the connection's recent reads", async () => {
     const store = storeWithLargeValue();
-    const { connect, ask } = serve(store);
-    await ask('STRLEN large\r\n');
+    const { connect } = serve(store);
+    const { served } = connect('STRLEN large\r\n');
+    await settle();
     const read = jest.spyOn(store, 'read').mockImplementation(() => undefined);
-    connect(request('MGET', ...keys('k', 100)));
+    served.push(request('MGET', ...keys('k', 100)));
     await settle();
     expect(read).toHaveBeenCalledTimes(4);
+    connect(request('MGET', ...keys('k', 100)));
+    await settle();
+    expect(read).toHaveBeenCalledTimes(104);
   });
 
   test('MGET stops reading once its reply is too large', async () => {

@@ -1,22 +1,19 @@
-/** Limits the operations in flight for all clients of a node. */
+/**
+ * Limits the operations in flight for all clients of a node. Small and large operations have separate
+ * limits, so that a small one never waits for a large one.
+ */
 
-import type { Queue } from '../../base/queue';
+import { Queue } from '../../base/queue';
 
+/** An operation is large if it moves more bytes than this. A smaller one counts as this much. */
+export const SMALL_BYTES = 16_384;
+const SMALL_OPERATIONS_MAX = 1_024;
 /**
- * Limit on the total size of the operations in flight. It is well below what a peer connection
- * buffers before it drops messages.
+ * Limits on the large operations in flight. Their bytes delay every other message between the same
+ * nodes, so they must take only a small part of the time limit to send and to store.
  */
-const IN_FLIGHT_BYTES_MAX = 16_777_216;
-/**
- * The minimum size that an operation counts toward `IN_FLIGHT_BYTES_MAX`. This limits the number of
- * operations in flight to 1,024.
- */
-const OPERATION_BYTES_MIN = 16_384;
-/**
- * Factor by which the estimated size of a read decays after each read. After a maximum-size value,
- * about 80 small reads bring the estimate back to the minimum.
- */
-const ESTIMATE_DECAY = 0.95;
+const LARGE_BYTES_MAX = 8_388_608;
+const LARGE_BYTES_PER_CONNECTION = 2_097_152;
 /**
  * An operation that had to wait for admission starts only if it has used at most this share of its
  * time. Otherwise an overloaded node would spend its capacity on operations that then time out.
@@ -28,81 +25,98 @@ export interface AdmissionOptions {
   readonly now: () => number;
   /** The time limit of an operation, from its arrival. */
   readonly timeoutTicks: number;
-  /** Replaces the limit on the total size of the operations in flight. */
+  /** Replaces the limits on the total size of the small and of the large operations in flight. */
   readonly bytesMax?: number | undefined;
 }
 
 export interface Applicant {
-  /** The payload size; undefined for a read, whose size is known only afterwards. */
-  readonly bytes: number | undefined;
-  readonly arrivedAt: number;
+  /** The bytes that the operation moves; at least `SMALL_BYTES`. */
+  readonly cost: number;
+  waitedTicks(): number;
   /** Starts the operation. It must call `release` exactly once. */
   start(release: () => void): void;
-  shed(): void;
+  reject(reason: 'overloaded' | 'canceled'): void;
 }
 
-/** At the limit, connections are served round-robin. */
+/** One connection's part of a lane. */
+export class Share {
+  readonly waiting = new Queue<Applicant>();
+  inFlightBytes = 0;
+}
+
 export class AdmissionControl {
   /** The number of operations of all connections that never started, by reason. */
   readonly rejections = { overloaded: 0, canceled: 0 };
-  /** One queue per waiting connection. */
-  private readonly waiting = new Set<Queue<Applicant>>();
-  private readonly bytesMax: number;
+  readonly small: Lane;
+  readonly large: Lane;
+
+  constructor(readonly options: AdmissionOptions) {
+    const { bytesMax, timeoutTicks } = options;
+    this.small = new Lane(bytesMax ?? SMALL_OPERATIONS_MAX * SMALL_BYTES, Infinity, timeoutTicks);
+    this.large = new Lane(bytesMax ?? LARGE_BYTES_MAX, LARGE_BYTES_PER_CONNECTION, timeoutTicks);
+  }
+}
+
+/** A limit on the bytes in flight. At the limit, connections are served round-robin. */
+export class Lane {
+  /** The shares that have waiting operations and are below their own limit. */
+  private readonly ready = new Set<Share>();
   private inFlightBytes = 0;
-  private readEstimate = 0;
   /** Keeps the call stack shallow if operations end as soon as they start. */
   private isStartingWaiting = false;
 
-  constructor(readonly options: AdmissionOptions) {
-    this.bytesMax = options.bytesMax ?? IN_FLIGHT_BYTES_MAX;
-  }
+  constructor(
+    private readonly bytesMax: number,
+    private readonly shareBytesMax: number,
+    private readonly timeoutTicks: number,
+  ) {}
 
-  costOf(bytes: Applicant['bytes']): number {
-    return Math.max(bytes ?? this.readEstimate, OPERATION_BYTES_MIN);
-  }
-
-  /**
-   * Updates the estimated size of future reads, which is a decaying maximum of recent read sizes.
-   */
-  observeRead(bytes: number): void {
-    this.readEstimate = Math.max(bytes, Math.floor(this.readEstimate * ESTIMATE_DECAY));
-  }
-
-  /** Starts the operation, or leaves it in its connection's queue until there is capacity. */
-  submit(applicant: Applicant, queue: Queue<Applicant>): void {
-    if (this.inFlightBytes < this.bytesMax) {
-      this.start(applicant);
-      return;
+  /** Starts the operation, or leaves it in its connection's share until there is capacity. */
+  submit(applicant: Applicant, share: Share): void {
+    const hasRoom = this.inFlightBytes < this.bytesMax && share.inFlightBytes < this.shareBytesMax;
+    if (hasRoom && this.ready.size === 0) this.start(applicant, share);
+    else {
+      share.waiting.push(applicant);
+      this.update(share);
     }
-    queue.push(applicant);
-    this.waiting.add(queue);
   }
 
-  /** Stops admitting the operations of a queue. */
-  withdraw(queue: Queue<Applicant>): void {
-    this.waiting.delete(queue);
+  /** Stops admitting the operations of a share, and returns those that were waiting. */
+  withdraw(share: Share): Applicant[] {
+    this.ready.delete(share);
+    return Array.from({ length: share.waiting.length }, () => share.waiting.shift()!);
   }
 
-  private start(applicant: Applicant): void {
-    const cost = this.costOf(applicant.bytes);
+  private start(applicant: Applicant, share: Share): void {
+    const { cost } = applicant;
     this.inFlightBytes += cost;
+    share.inFlightBytes += cost;
+    this.update(share);
     applicant.start(() => {
       this.inFlightBytes -= cost;
+      share.inFlightBytes -= cost;
+      this.update(share);
       this.startWaiting();
     });
   }
 
+  private update(share: Share): void {
+    if (share.waiting.length > 0 && share.inFlightBytes < this.shareBytesMax) this.ready.add(share);
+  }
+
   private startWaiting(): void {
-    const { now, timeoutTicks } = this.options;
     if (this.isStartingWaiting) return;
     this.isStartingWaiting = true;
-    for (const queue of this.waiting) {
+    for (const share of this.ready) {
       if (this.inFlightBytes >= this.bytesMax) break;
-      const applicant = queue.shift()!;
-      this.waiting.delete(queue);
-      if (queue.length > 0) this.waiting.add(queue);
-      if (now() - applicant.arrivedAt <= timeoutTicks * WAIT_SHARE_MAX) this.start(applicant);
-      else applicant.shed();
+      const applicant = share.waiting.shift()!;
+      this.ready.delete(share);
+      if (applicant.waitedTicks() <= this.timeoutTicks * WAIT_SHARE_MAX)
+        this.start(applicant, share);
+      else {
+        this.update(share);
+        applicant.reject('overloaded');
+      }
     }
     this.isStartingWaiting = false;
   }

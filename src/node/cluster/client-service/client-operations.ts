@@ -1,33 +1,37 @@
 /** Describes commands and the client library's requests as operations of a `ConnectionQueue`. */
 
-import { isProgram } from '../../data/program';
-import { type ClientStep, type NodeReplyMessage, stepResult } from '../../messages/client-messages';
+import { KEY_BYTES_MAX } from '../../data/record';
 import {
-  afterWait,
+  type Admitted,
+  type ClientStep,
+  type NodeReplyMessage,
+  stepResult,
+} from '../../messages/client-messages';
+import { PAGE_KEYS_MAX } from '../../requests/cluster-scan';
+import {
   type Cancel,
   type Command,
   type Done,
   failure,
+  isDeferred,
   type Result,
 } from '../../requests/command';
-import type { AdmissionControl } from './admission-control';
 import type { ClientOperation } from './connection-queue';
 
 export function commandOperation(
   command: Command,
-  admission: AdmissionControl,
   submit: (command: Command, done: Done) => Cancel | undefined,
 ): ClientOperation<Result> {
-  const { key, change } = command;
+  const { operation, key, change } = command;
   return {
     key,
-    bytes: bytesOf(command, admission),
-    run: (ended, waitedTicks) =>
-      submit(afterWait(command, waitedTicks), (result) => {
-        if (change.returns === 'previous' || isProgram(change))
-          admission.observeRead(bytesRead(result.previous, result.siblings));
-        ended(result);
-      }),
+    bytes: change.operand.length + change.expected.length,
+    isWrite: operation !== 'read',
+    run: (ended, { waitedTicks, storedBytesMax }) =>
+      submit({ ...command, waitedTicks, storedBytesMax }, ended),
+    deferredFor: (result) => (isDeferred(result) ? result.storedBytes : undefined),
+    bytesSeen: ({ previous, siblings, storedBytes = previous.length }) =>
+      siblings?.values.reduce((sum, { value }) => sum + value.length, 0) ?? storedBytes,
     rejected: (reason) => failure('fail', reason),
   };
 }
@@ -35,22 +39,25 @@ export function commandOperation(
 /** The library keeps its own deadlines, and does not rely on the order of its requests. */
 export function stepOperation(
   step: ClientStep,
-  admission: AdmissionControl,
-  execute: (step: ClientStep, done: (reply: NodeReplyMessage) => void) => Cancel | undefined,
+  execute: (
+    step: Admitted<ClientStep>,
+    done: (reply: NodeReplyMessage) => void,
+  ) => Cancel | undefined,
 ): ClientOperation<NodeReplyMessage> {
   const { kind, request } = step;
   const commit = kind === 'clientCommit' ? step : undefined;
   const { operand = '', expected = '' } = commit?.change ?? {};
+  const written = (commit?.value.length ?? 0) + operand.length + expected.length;
   return {
-    bytes: commit && commit.value.length + operand.length + expected.length,
-    run: (ended) =>
-      execute(step, (reply) => {
-        if (kind === 'clientRead' && 'value' in reply)
-          admission.observeRead(
-            bytesRead(reply.value, 'siblings' in reply ? reply.siblings : undefined),
-          );
-        ended(reply);
+    bytes: kind === 'clientScan' ? pageBytes(step.count) : written,
+    isWrite: commit !== undefined,
+    hasOwnDeadline: true,
+    run: (ended, { storedBytes, storedBytesMax }) =>
+      execute({ ...step, storedBytesMax }, (reply) => {
+        const isCommitted = commit && reply.kind === 'clientReply' && reply.outcome === 'ok';
+        ended(isCommitted === true ? { ...reply, number: storedBytes } : reply);
       }),
+    deferredFor: deferredStepBytes,
     rejected: () => {
       // Every release of the library understands this reason, and then tries another node.
       const result = stepResult('failed', 'no quorum', { version: commit?.version });
@@ -59,15 +66,13 @@ export function stepOperation(
   };
 }
 
-/** Returns undefined for the size of a typical value. */
-function bytesOf({ operation, change }: Command, admission: AdmissionControl): number | undefined {
-  if (operation === 'put') return change.operand.length;
-  if (operation !== 'change') return undefined;
-  // A change reads and rewrites the whole value, however small its operand is.
-  return change.operand.length + change.expected.length + admission.costOf(undefined);
+/** If a step was deferred (see `isDeferred`), returns the size of its key's value. */
+export function deferredStepBytes(reply: NodeReplyMessage): number | undefined {
+  const hasFailed = reply.kind === 'clientReply' && reply.outcome === 'failed';
+  return hasFailed && reply.number > 0 ? reply.number : undefined;
 }
 
-/** The total size of the values that a read returned. */
-function bytesRead(newest: string, siblings: Result['siblings']): number {
-  return siblings?.values.reduce((sum, { value }) => sum + value.length, 0) ?? newest.length;
+/** The size of a page of a scan, if all its keys have the maximum length. */
+export function pageBytes(count: number): number {
+  return Math.min(count, PAGE_KEYS_MAX) * KEY_BYTES_MAX;
 }

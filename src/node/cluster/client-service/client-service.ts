@@ -22,6 +22,7 @@ import type { RingSettings } from '../../ring/placement/ring-settings';
 import { CacheableReads } from './cacheable-reads';
 import type { ReaderTable } from './reader-table';
 import {
+  type Admitted,
   type ClientCommit,
   type ClientPrepare,
   type ClientRead,
@@ -118,7 +119,7 @@ export class ClientService {
     }
   }
 
-  private read(step: ClientRead, done: Done): void {
+  private read(step: Admitted<ClientRead>, done: Done): void {
     const { key, cache } = step;
     if (cache !== undefined && this.context.options.clock === 'vector') {
       done(stepResult('failed', 'cache with vector clocks'));
@@ -128,11 +129,12 @@ export class ClientService {
       done(stepResult('failed', 'no quorum'));
       return;
     }
-    const { client, request } = step;
-    this.view.submit({ ...readCommand(key), request: { client, request } }, (found) => {
+    const { client, request, storedBytesMax } = step;
+    const read = { ...readCommand(key), request: { client, request }, storedBytesMax };
+    this.view.submit(read, (found) => {
       const { outcome, reason, existed, previous: value, expiresAt, siblings } = found;
       const version = cache && found.version;
-      if (outcome !== 'ok') done(stepResult('failed', reason));
+      if (outcome !== 'ok') done(stepResult('failed', reason, { number: found.storedBytes }));
       else
         done(stepResult(existed ? 'ok' : 'missing', '', { value, expiresAt, siblings, version }));
     });
@@ -142,8 +144,8 @@ export class ClientService {
    * Reads the key and assigns a higher version. The read has at least the size of a write quorum,
    * so it finds every version for which a replica would reject an ordinary write as stale.
    */
-  private prepare(step: ClientPrepare, done: Done): void {
-    const { key, operation, context } = step;
+  private prepare(step: Admitted<ClientPrepare>, done: Done): void {
+    const { key, operation, context, storedBytesMax } = step;
     const { wall } = this.context.clock;
     const { readQuorum, writeQuorum } = this.context.options;
     const quorum = operation === 'put' ? writeQuorum : Math.max(readQuorum, writeQuorum);
@@ -161,9 +163,10 @@ export class ClientService {
       else done(stepResult('ok', '', { version: stampFor(this.context, key), number }));
       return;
     }
-    const read = { ...readCommand(key), options: operationOptions({ quorum }) };
+    const read = { ...readCommand(key), options: operationOptions({ quorum }), storedBytesMax };
     this.view.submit(read, (found) => {
-      if (found.outcome !== 'ok') done(stepResult('failed', found.reason));
+      if (found.outcome !== 'ok')
+        done(stepResult('failed', found.reason, { number: found.storedBytes }));
       else if (!found.existed && operation === 'delete') done(stepResult('missing'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
       else {
@@ -238,7 +241,7 @@ export class ClientService {
   }
 }
 
-function commandOfCommit(step: ClientCommit): Command {
+function commandOfCommit(step: Admitted<ClientCommit>): Command {
   const { client, request, operation, key, value, expiresAt, context } = step;
   const { change } =
     operation === 'put'
@@ -254,6 +257,7 @@ function commandOfCommit(step: ClientCommit): Command {
     stamp: step.version,
     isRetry: step.isRetry,
     request: { client, request },
+    storedBytesMax: step.storedBytesMax,
   };
 }
 
@@ -262,7 +266,10 @@ function replyToCommit({ operation, version }: ClientCommit, result: Result): St
   // A client may retry on a new connection while the old one is being canceled.
   const reason = result.reason === 'canceled' ? 'no quorum' : result.reason;
   if (outcome !== 'ok')
-    return stepResult(outcome === 'fail' ? 'failed' : outcome, reason, { version });
+    return stepResult(outcome === 'fail' ? 'failed' : outcome, reason, {
+      version,
+      number: result.storedBytes,
+    });
   if (operation !== 'change')
     return stepResult(status === 'applied' ? 'ok' : 'missing', '', { version });
   return stepResult('ok', '', { version, changed: { status, existed, previous, number } });

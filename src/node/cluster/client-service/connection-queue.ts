@@ -2,6 +2,9 @@
  * The unfinished operations of one client connection. Operations on one key run in order, and others
  * run concurrently. An operation's time limit runs while it waits here.
  *
+ * An operation is first admitted by the size of its request. If it then finds a large value, the store
+ * defers it without any effect, and it is admitted again at its real cost.
+ *
  * No timer is needed: an operation waits only for operations in flight, which end by their own
  * deadlines.
  */
@@ -10,7 +13,7 @@ import { InFlightMap, InFlightSet } from '../../base/in-flight-map';
 import { Queue } from '../../base/queue';
 import type { Reason } from '../../messages/store-messages';
 import type { Cancel } from '../../requests/command';
-import type { AdmissionControl, Applicant } from './admission-control';
+import { type AdmissionControl, type Applicant, Share, SMALL_BYTES } from './admission-control';
 
 /** Maximum number of unfinished operations per connection. */
 const OPERATIONS_MAX = 128;
@@ -22,30 +25,62 @@ const WAIT_SHARE_MAX = 0.9;
  * right after its last request, whereas one that gives up has first waited at least this long.
  */
 const GIVE_UP_TICKS = 500;
+/** A round of consensus moves the stored value twice: in the promises and in the accepts. */
+const TRANSFERS_PER_WRITE = 2;
+/** A value may be this many times larger than expected before its operation is deferred. */
+const SIZE_TOLERANCE = 2;
+/** After a maximum-size value, about 80 small ones bring the expected size back to the minimum. */
+const ESTIMATE_DECAY = 0.95;
 
 export type Rejection = Extract<Reason, 'overloaded' | 'canceled'>;
 
-export interface ClientOperation<R> extends Pick<Applicant, 'bytes'> {
+/** The terms on which an operation has been admitted. */
+export interface Grant {
+  readonly waitedTicks: number;
+  /** The size of the key's value; 0 unless the operation has been deferred. */
+  readonly storedBytes: number;
+  /** See `Command.storedBytesMax`. */
+  readonly storedBytesMax: number;
+}
+
+export interface ClientOperation<R> {
   /** If set, the operation waits for the connection's earlier operations on this key. */
   readonly key?: string | undefined;
-  /** Starts the operation. It must call `ended` exactly once. */
-  run(ended: (result: R) => void, waitedTicks: number): Cancel | undefined;
+  /** The bytes that it moves apart from the key's stored value. */
+  readonly bytes: number;
+  readonly isWrite?: boolean;
+  /** Whether the client retries on its own schedule, so that a longer time limit would be wasted. */
+  readonly hasOwnDeadline?: boolean;
+  /** Starts the operation. Each call must call `ended` exactly once. */
+  run(ended: (result: R) => void, grant: Grant): Cancel | undefined;
+  /** If a result only defers the operation, returns the size of the value that it found. */
+  deferredFor?(result: R): number | undefined;
+  /** The size of the key's value, as far as a result shows it. */
+  bytesSeen?(result: R): number;
   /** The result of an operation that will never start. */
   rejected(reason: Rejection): R;
 }
 
 interface Entry extends Applicant {
+  cost: number;
   cancel: Cancel | undefined;
-  reject(reason: Rejection): void;
 }
 
 export class ConnectionQueue {
   isCanceled = false;
   /** Maps each key that has an operation in progress to the later operations on that key. */
   private readonly keys = new InFlightMap<string, Queue<Entry>>();
-  private readonly awaitingAdmission = new Queue<Entry>();
+  private readonly small = new Share();
+  private readonly large = new Share();
   private readonly unfinished = new InFlightSet<Entry>();
   private unfinishedBytes = 0;
+  /** A decaying maximum of the sizes of recent values, which limits how far the connection reads ahead. */
+  private expectedBytes = 0;
+  /**
+   * When a large operation last ended in good time. That restarts the time limits of the waiting
+   * operations, so a client that waits only for itself is slowed down instead of rejected.
+   */
+  private progressAt = -Infinity;
   /** When the client last sent an operation or got a result. */
   private activeAt = 0;
   /** Rejections can cause further ones, which wait here to keep the call stack shallow. */
@@ -75,7 +110,7 @@ export class ConnectionQueue {
     else if (earlier !== undefined) earlier.push(entry);
     else {
       if (key !== undefined) this.keys.set(key, new Queue());
-      this.admission.submit(entry, this.awaitingAdmission);
+      this.admit(entry);
     }
   }
 
@@ -89,56 +124,81 @@ export class ConnectionQueue {
   cancel(): void {
     if (this.isCanceled) return;
     this.isCanceled = true;
-    this.admission.withdraw(this.awaitingAdmission);
-    const queues = [this.awaitingAdmission, ...this.keys.values()];
+    const { small, large } = this.admission;
+    const waiting = [...small.withdraw(this.small), ...large.withdraw(this.large)];
+    const queues = [...this.keys.values()];
     this.keys.clear();
     for (const entry of this.unfinished.values()) entry.cancel?.();
+    for (const entry of waiting) entry.reject('canceled');
     for (const queue of queues) while (queue.length > 0) queue.shift()!.reject('canceled');
   }
 
   private track<R>(operation: ClientOperation<R>, done: (result: R) => void): Entry {
-    const { key, bytes } = operation;
-    const { now } = this.admission.options;
-    const cost = this.admission.costOf(bytes);
+    const { key, bytes, isWrite = false, hasOwnDeadline = false } = operation;
+    const { now, timeoutTicks } = this.admission.options;
+    const arrivedAt = now();
+    const reserved = Math.max(bytes, this.expectedBytes, SMALL_BYTES);
+    let storedBytes = 0;
     const end = (result: R) => {
       this.unfinished.delete(entry);
-      this.unfinishedBytes -= cost;
+      this.unfinishedBytes -= reserved;
+      const seen = operation.bytesSeen?.(result) ?? 0;
+      this.expectedBytes = Math.max(seen, Math.floor(this.expectedBytes * ESTIMATE_DECAY));
       this.activeAt = now();
       if (key !== undefined) this.submitNextOf(key);
       done(result);
       this.onEnded();
     };
+    const defer = (found: number) => {
+      storedBytes = found;
+      entry.cost = bytes + found * (isWrite ? TRANSFERS_PER_WRITE : 1);
+      entry.cancel = undefined;
+      if (this.isCanceled) entry.reject('canceled');
+      else this.admit(entry);
+    };
     const entry: Entry = {
-      bytes,
-      arrivedAt: now(),
+      cost: Math.max(bytes, SMALL_BYTES),
       cancel: undefined,
+      waitedTicks: () =>
+        Math.floor(now() - (hasOwnDeadline ? arrivedAt : Math.max(arrivedAt, this.progressAt))),
       start: (release) => {
+        const { cost } = entry;
+        const lateAt = cost > SMALL_BYTES ? now() + timeoutTicks / 2 : -Infinity;
         const ended = (result: R) => {
+          const found = operation.deferredFor?.(result);
+          if (found === undefined && now() < lateAt) this.progressAt = now();
           release();
-          end(result);
+          if (found === undefined) end(result);
+          else defer(found);
         };
-        entry.cancel = operation.run(ended, Math.floor(now() - entry.arrivedAt));
-      },
-      shed: () => {
-        entry.reject('overloaded');
+        const storedBytesMax = Math.max(SIZE_TOLERANCE * Math.max(bytes, storedBytes), SMALL_BYTES);
+        const grant = { waitedTicks: entry.waitedTicks(), storedBytes, storedBytesMax };
+        const cancel = operation.run(ended, grant);
+        // The operation may already have been deferred and started again.
+        if (storedBytes === grant.storedBytes) entry.cancel = cancel;
       },
       reject: (reason) => {
         this.admission.rejections[reason]++;
         this.runRejection(end.bind(undefined, operation.rejected(reason)));
       },
     };
-    this.activeAt = entry.arrivedAt;
+    this.activeAt = arrivedAt;
     this.unfinished.add(entry);
-    this.unfinishedBytes += cost;
+    this.unfinishedBytes += reserved;
     return entry;
   }
 
+  private admit(entry: Entry): void {
+    if (entry.cost > SMALL_BYTES) this.admission.large.submit(entry, this.large);
+    else this.admission.small.submit(entry, this.small);
+  }
+
   private submitNextOf(key: string): void {
-    const { now, timeoutTicks } = this.admission.options;
+    const { timeoutTicks } = this.admission.options;
     const next = this.keys.get(key)?.shift();
     if (next === undefined) this.keys.delete(key);
-    else if (now() - next.arrivedAt > timeoutTicks * WAIT_SHARE_MAX) next.shed();
-    else this.admission.submit(next, this.awaitingAdmission);
+    else if (next.waitedTicks() > timeoutTicks * WAIT_SHARE_MAX) next.reject('overloaded');
+    else this.admit(next);
   }
 
   private runRejection(end: () => void): void {

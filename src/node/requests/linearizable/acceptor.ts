@@ -104,8 +104,8 @@ export class Acceptor {
     this.context.scheduleSweep();
   }
 
-  /** @param settle called for each key whose round was abandoned after this replica promised */
-  sweep(settle: (key: string) => void): void {
+  /** @param settle see `Promises.sweep` */
+  sweep(settle: (key: string) => boolean): void {
     const { host, options, replica } = this.context;
     this.requests.expire();
     if (replica.recovering) return;

@@ -11,7 +11,7 @@ import {
   outcomeWithoutQuorum,
   reasonOf,
 } from '../quorum-replies';
-import { APPLIED, type Done, type Result, failure, success } from '../command';
+import { APPLIED, deferral, type Done, type Result, failure, success } from '../command';
 import type { AtomicContext } from './context';
 import type { KeyCommand } from './messages';
 import { isBallot } from './ballot';
@@ -42,8 +42,9 @@ export class FastPath {
     this.nextRequest = firstRequestOf(context.host.boot);
   }
 
-  read(key: string, done: Done): void {
-    const read = { operation: 'read', key, value: '', expiresAt: 0 } as const;
+  read(key: string, done: Done, storedBytesMax?: number): void {
+    const value = String(storedBytesMax ?? '');
+    const read = { operation: 'read', key, value, expiresAt: 0 } as const;
     this.call(read, undefined, (call) => this.resultOfRead(call), done);
   }
 
@@ -95,8 +96,9 @@ export class FastPath {
     const contents = { client, request, operation, key, value, version, expiresAt };
     const call = calls.open(contents, quorum, {
       onReply: () => {
-        const { reason } = call.replies.at(-1)!.reply;
+        const { reason, storedBytes } = call.replies.at(-1)!.reply;
         if (quorum.isMetBy(call.acknowledged)) end(onQuorum(call));
+        else if (storedBytes !== undefined) end(deferral(storedBytes));
         else if (needsRound(reason)) end(this.failureOf(call, 'unknown', reason));
         else if (calls.isExhausted(call)) end(this.failureOf(call, outcomeWithoutQuorum(call)));
       },

@@ -5,7 +5,7 @@ import type { Address } from '../../base/address';
 import { isProgram } from '../../data/program';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
-import type { Done } from '../command';
+import { deferral, type Done } from '../command';
 import type { RequestContext } from '../request-context';
 import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
@@ -16,6 +16,9 @@ import { IdleRounds } from './watch';
 
 /** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
 const UNCONTENDED_REPLICAS_MAX = 3;
+/** No client waits for the rounds that close abandoned promises, so admission cannot limit them. */
+const SETTLES_PER_SWEEP = 256;
+const SETTLE_BYTES_MAX = 1_048_576;
 
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
@@ -26,6 +29,8 @@ export class KeyCoordinator {
   private readonly attempts: Attempts;
   /** The nodes that have forwarded a program to this one. */
   private readonly programSenders = new Set<Address>();
+  /** The large values whose abandoned promises this node is closing, by key. */
+  private readonly settling = new Map<string, { readonly size: number; readonly endsAt: number }>();
   private isSweepScheduled = false;
 
   constructor(node: RequestContext) {
@@ -70,8 +75,8 @@ export class KeyCoordinator {
   }
 
   onCommand(from: Address, command: KeyCommand): void {
-    const { host, clock } = this.context;
-    const { stamp, key, type, isRetry } = command;
+    const { host, clock, replica } = this.context;
+    const { stamp, key, type, isRetry, storedBytesMax } = command;
     const respond: Done = ({
       outcome,
       reason,
@@ -81,8 +86,10 @@ export class KeyCoordinator {
       existed,
       previous,
       number,
+      storedBytes,
     }) => {
-      const result = outcome === 'ok' ? { status, existed, previous, number } : undefined;
+      const hasResult = outcome === 'ok' || storedBytes !== undefined;
+      const result = hasResult ? { status, existed, previous, number } : undefined;
       const response: KeyResponse = {
         kind: 'keyResponse',
         stamp,
@@ -91,6 +98,7 @@ export class KeyCoordinator {
         version,
         expiresAt,
         result,
+        storedBytes,
       };
       host.send(from, response);
     };
@@ -101,8 +109,11 @@ export class KeyCoordinator {
       type === 'read' ? type : isRetry ? 'retry' : 'first',
       respond,
       (done) => {
-        this.queueOf(key).add(from, command, done);
+        const excess = replica.sizeAbove(key, storedBytesMax);
+        if (excess === undefined) this.queueOf(key).add(from, command, done);
+        else done(deferral(excess));
       },
+      storedBytesMax,
     );
   }
 
@@ -127,10 +138,35 @@ export class KeyCoordinator {
     for (const queue of queues.values()) queue.sweep();
     if (this.programs.waitTicks > -this.context.sweepTicks)
       for (const node of this.programSenders) this.context.host.send(node, BUSY);
-    acceptor.sweep((key) => {
-      this.queueOf(key).settle();
-    });
+    acceptor.sweep(this.settler());
     if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
+  }
+
+  /** Returns a function that starts rounds to close abandoned promises, within one sweep's limits. */
+  private settler(): (key: string) => boolean {
+    const { host, options, replica } = this.context;
+    const { settling, queues, acceptor } = this;
+    const now = host.monotonicNow();
+    let rounds = 0;
+    let bytes = 0;
+    for (const [key, { size, endsAt }] of settling) {
+      // A round that loses to another replica's ends at once, but the value is still on its way.
+      const isOpen = now < endsAt && acceptor.promises.openOf(key) !== undefined;
+      if (isOpen || queues.has(key)) bytes += size;
+      else settling.delete(key);
+    }
+    return (key) => {
+      if (rounds === SETTLES_PER_SWEEP) return false;
+      const size = replica.sizeAbove(key, SETTLE_BYTES_MAX / SETTLES_PER_SWEEP);
+      if (size !== undefined) {
+        if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX) return false;
+        bytes += size;
+        settling.set(key, { size, endsAt: now + options.operationTimeoutTicks });
+      }
+      rounds++;
+      this.queueOf(key).settle();
+      return true;
+    };
   }
 
   private queueOf(key: string): KeyQueue {

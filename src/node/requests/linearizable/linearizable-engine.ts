@@ -16,7 +16,7 @@ import {
 import type { StoreEvent } from '../../messages/store-events';
 import type { OperationName } from '../../messages/store-messages';
 import { requestIdOf } from '../attempts';
-import { type Command, type Done, expiryTimeOf, failure, success } from '../command';
+import { type Command, type Done, expiryTimeOf, failure, isDeferred, success } from '../command';
 import type { Engine } from '../dispatcher';
 import type { Forwarder, Route } from '../forwarder';
 import { endOfOperation } from '../operations';
@@ -48,7 +48,8 @@ export class LinearizableEngine implements Engine {
         return isForeign && covers(version, stamp);
       },
       messageOf: this.keyCommandOf.bind(this),
-      asRetry: (message) => ({ ...message, isRetry: true }),
+      // A deferral could not show that the earlier attempts had no effect.
+      asRetry: (message) => ({ ...message, isRetry: true, storedBytesMax: undefined }),
       withTimeout: (message, timeoutTicks) => ({ ...message, timeoutTicks }),
       cancellationOf: ({ key, stamp }): KeyCancel => ({ kind: 'keyCancel', key, stamp }),
       idOf: ({ stamp }) => requestIdOf(stamp),
@@ -77,18 +78,19 @@ export class LinearizableEngine implements Engine {
 
   /** Answers a command with a quorum read if that suffices, and otherwise forwards it. */
   private readFirst(command: Command, endsAt: number, done: Done): void {
-    const { operation, key, change } = command;
-    this.coordinator.fastPath.read(key, (found) => {
+    const { operation, key, change, storedBytesMax } = command;
+    const onFound: Done = (found) => {
       const { outcome, reason, existed, previous, version, expiresAt } = found;
       const entry = existed ? { value: previous, expiresAt: expiresAt || undefined } : undefined;
       const now = this.context.clock.wall.now();
       if (outcome !== 'ok' && !needsRound(reason))
-        done(operation === 'read' ? found : failure('fail', reason));
+        done(operation === 'read' || isDeferred(found) ? found : failure('fail', reason));
       else if (outcome === 'ok' && operation === 'read') done(found);
       else if (outcome === 'ok' && isNoOp(change, entry, now))
         done(success(applyChange(change, entry, now).result, version, expiresAt));
       else this.forwarder.forward(command, this.route, endsAt, done);
-    });
+    };
+    this.coordinator.fastPath.read(key, onFound, storedBytesMax);
   }
 
   /**
@@ -134,6 +136,7 @@ export class LinearizableEngine implements Engine {
       id,
       isRetry: false,
       timeoutTicks: undefined,
+      storedBytesMax: command.storedBytesMax,
     };
   }
 

@@ -22,7 +22,7 @@ import {
   versionField,
 } from '../../data/record';
 import { type Change, changeField, type ChangeResult, changeResultField } from '../../data/change';
-import { failure, type Result, success } from '../command';
+import { deferral, failure, type Result, success } from '../command';
 
 /** A client's operation on one key, as the node that received it sends it to a coordinator. */
 export interface KeyCommand {
@@ -47,10 +47,15 @@ export interface KeyCommand {
   readonly isRetry: boolean;
   /** The time left until the command's deadline. Release 0.3 neither sends nor decodes it. */
   readonly timeoutTicks?: number | undefined;
+  /** See `Command.storedBytesMax`. The wire format requires `timeoutTicks` to be present too. */
+  readonly storedBytesMax?: number | undefined;
 }
 
-/** A `Result`, whose `ChangeResult` is sent only if the outcome is `ok`. */
-export interface KeyResponse extends Pick<Result, 'outcome' | 'reason' | 'version' | 'expiresAt'> {
+/** A `Result`, whose `ChangeResult` is sent only if the outcome is `ok`, or to precede `storedBytes`. */
+export interface KeyResponse extends Pick<
+  Result,
+  'outcome' | 'reason' | 'version' | 'expiresAt' | 'storedBytes'
+> {
   readonly kind: 'keyResponse';
   readonly stamp: Version;
   readonly result?: ChangeResult | undefined;
@@ -62,7 +67,9 @@ export function resultOfResponse({
   version,
   expiresAt,
   result,
+  storedBytes,
 }: KeyResponse): Result {
+  if (storedBytes !== undefined) return deferral(storedBytes);
   return result === undefined
     ? failure(outcome, reason, version)
     : success(result, version, expiresAt);
@@ -313,6 +320,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
       id,
       isRetry: flag,
       timeoutTicks: optional(counter),
+      storedBytesMax: optional(counter),
     },
   },
   keyResponse: {
@@ -325,6 +333,7 @@ export const atomicMessages = Catalog.of<AtomicMessage>({
       version: versionField,
       expiresAt: counter,
       result: optional(changeResultField),
+      storedBytes: optional(counter),
     },
   },
   keyPrepare: {

@@ -5,7 +5,15 @@
  */
 
 import { RecentMap } from '../../base/recent-map';
-import { type Command, type Done, failure, NOT_FOUND, readCommand, success } from '../command';
+import {
+  type Command,
+  type Done,
+  failure,
+  isDeferred,
+  NOT_FOUND,
+  readCommand,
+  success,
+} from '../command';
 import type { RequestContext } from '../request-context';
 import type { ProgramRunner } from './program-runner';
 import { isUnchanged, purgeHorizon, watchOf } from './watch';
@@ -37,7 +45,8 @@ export class ProgramRouter {
     const { context, runner } = this;
     const { action, expected: watch } = command.change;
     const startedAt = context.clock.wall.now();
-    this.engine.read(readCommand(command.key), endsAt, (found) => {
+    const read = { ...readCommand(command.key), storedBytesMax: command.storedBytesMax };
+    this.engine.read(read, endsAt, (found) => {
       const { outcome, reason, existed, previous: value, version } = found;
       const expiresAt = found.expiresAt || undefined;
       // The key may have expired since it was read.
@@ -50,7 +59,7 @@ export class ProgramRouter {
         else if (context.host.monotonicNow() >= endsAt) done(failure('fail', 'overloaded'));
         else context.after(Math.max(0, runner.waitTicks), evaluate);
       };
-      if (outcome !== 'ok') done(failure('fail', reason));
+      if (outcome !== 'ok') done(isDeferred(found) ? found : failure('fail', reason));
       else if (action === 'watch')
         done(success({ ...NOT_FOUND, existed, number: watchOf(found, startedAt) }, version));
       else if (watch === '' || isUnchanged(watch, { since: version, exists: existed, horizon }))

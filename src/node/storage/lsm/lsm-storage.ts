@@ -87,6 +87,10 @@ export class LsmStorage implements Storage, DiskRecords {
     return this.wal.state.isRecovered ? this.records.get(key) : undefined;
   }
 
+  sizeOf(key: string): number {
+    return this.wal.state.isRecovered ? (this.records.header(key)?.bytes ?? 0) : 0;
+  }
+
   peek(key: string): StoredRecord | undefined {
     return this.wal.state.isRecovered ? this.records.header(key)?.record : undefined;
   }

@@ -1,0 +1,139 @@
+import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
+import { commandOperation } from '../../../src/node/cluster/client-service/client-operations';
+import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
+import { PeerTable } from '../../../src/node/cluster/peer-table';
+import { changeOf } from '../../../src/node/data/change';
+import {
+  changeCommand,
+  type Command,
+  deleteCommand,
+  putCommand,
+  readCommand,
+  type Result,
+} from '../../../src/node/requests/command';
+import { ProductionCluster } from '../../support/production-cluster';
+
+const NODES = [1, 2, 3, 4, 5];
+const LARGE = 'x'.repeat(1_000_000);
+const append = (key: string) => changeCommand(key, changeOf({ action: 'append', operand: 'y' }));
+
+/** Five nodes that each send 10 MB/s, with large values of which node 1 is or is not a replica. */
+class Fixture {
+  readonly cluster = new ProductionCluster({ nodes: 5 }, '1', undefined, { kind: 'memory' }).wait(
+    2,
+  );
+  readonly keys: string[] = [];
+  private readonly admissions = NODES.map(
+    () => new AdmissionControl({ now: () => this.cluster.application.now, timeoutTicks: 5_000 }),
+  );
+
+  constructor(isReplica: boolean, count = 100) {
+    const { cluster, keys } = this;
+    const { guard } = cluster.active(1)!.store.store;
+    for (let i = 0; keys.length < count; i++)
+      if (guard.replicasOf(`k${i}`).includes(1) === isReplica) keys.push(`k${i}`);
+    this.run(
+      1,
+      keys.map((key) => putCommand(key, LARGE)),
+    );
+    cluster.inject({ link: { bandwidth: 10_000_000 } });
+  }
+
+  /** Sends commands on one connection. Meanwhile, other clients use small values on every node. */
+  run(node: number, commands: readonly Command[]) {
+    const results = this.send(node, commands);
+    const others: Result[][] = [];
+    for (let i = 0; results.length < commands.length; i++) {
+      others.push(...this.useSmallValues(i));
+      this.cluster.wait(0.5);
+    }
+    this.cluster.wait(6);
+    return { results, errors: errorsOf(results), errorsOfOthers: errorsOf(others.flat()) };
+  }
+
+  useSmallValues(round: number): Result[][] {
+    return NODES.map((node) => this.send(node, [append(`small ${node} ${round}`)]));
+  }
+
+  send(node: number, commands: readonly Command[]): Result[] {
+    const { application } = this.cluster;
+    const active = this.cluster.active(node)!;
+    const queue = new ConnectionQueue(this.admissions[node - 1]!);
+    const results: Result[] = [];
+    application.simulation.at(application.now + 1, 'application', () => {
+      for (const command of commands)
+        queue.submit(commandOperation(command, active.submit.bind(active)), (result) =>
+          results.push(result),
+        );
+    });
+    return results;
+  }
+}
+
+function errorsOf(results: readonly Result[]): string[] {
+  return results.filter(({ outcome }) => outcome !== 'ok').map(({ reason }) => reason);
+}
+
+afterEach(() => jest.restoreAllMocks());
+
+describe.each([
+  ['a replica', true],
+  ['a node that is not a replica', false],
+])('a pipeline of small commands on large values, sent to %s,', (_, isReplica) => {
+  test.each([
+    ['reads', readCommand, LARGE.length],
+    ['appends', append, LARGE.length + 1],
+    ['deletes', deleteCommand, 0],
+  ])('is slowed down and fails nobody: %s', (_, commandOn, length) => {
+    const a = new Fixture(isReplica, 128);
+    const commands = a.keys.map((key) => commandOn(key));
+    expect(a.run(1, commands)).toMatchObject({ errors: [], errorsOfOthers: [] });
+    expect(a.cluster.request(2, 'read', a.keys[0]!).replace('no such key', '')).toHaveLength(
+      length,
+    );
+  });
+});
+
+test("another client's command on a large value overtakes a pipeline", () => {
+  const a = new Fixture(true);
+  const pipeline = a.send(1, a.keys.slice(1).map(append));
+  const single = a.send(1, [append(a.keys[0]!)]);
+  a.cluster.wait(1);
+  expect([single, pipeline.length < 20]).toMatchObject([[{ outcome: 'ok' }], true]);
+});
+
+test('a write that keeps its stamp is applied once after its coordinator has deferred it', () => {
+  const a = new Fixture(false, 1);
+  const [key] = a.keys as [string];
+  const stamp = a.cluster.active(1)!.store.context.clock.stamp();
+  expect(a.run(1, [{ ...append(key), stamp }]).errors).toEqual([]);
+  expect(a.cluster.request(2, 'read', key)).toHaveLength(LARGE.length + 1);
+});
+
+test('a coordinator of an earlier release is not sent the limit', () => {
+  const a = new Fixture(false, 1);
+  const command = { ...append(a.keys[0]!), storedBytesMax: 1 };
+  expect(a.cluster.execute(1, command)).toMatchObject({ storedBytes: LARGE.length });
+  jest.spyOn(PeerTable.prototype, 'hasSizeLimits').mockReturnValue(false);
+  expect(a.cluster.execute(1, command)).toMatchObject({ outcome: 'ok' });
+});
+
+test('abandoned promises on large values are closed without failing anybody', () => {
+  const a = new Fixture(false);
+  const { cluster, keys } = a;
+  const { promises } = cluster.active(2)!.store.store;
+  // These commands bypass admission, and all of their rounds stop after the prepare.
+  cluster.inject({ link: { loss: 1 }, messages: ['keyPromise'], for: 11_000 });
+  cluster.await((done) => {
+    for (const key of keys) cluster.submit(1, append(key), () => undefined);
+    done(undefined);
+  });
+  cluster.wait(11);
+  expect(promises!.size).toBeGreaterThan(50);
+  const others = Array.from({ length: 60 }, (_, i) => {
+    cluster.wait(1);
+    return a.useSmallValues(i);
+  });
+  cluster.wait(6);
+  expect([errorsOf(others.flat(2)), promises!.size]).toEqual([[], 0]);
+});
