@@ -48,7 +48,13 @@ export interface NodeStatus {
 
 export interface NodeOptions extends Pick<
   StoreDependencies,
-  'isConnected' | 'isCurrent' | 'hasOldPeer' | 'isStopping' | 'isAtomicEnabled' | 'markUsed'
+  | 'isConnected'
+  | 'isCurrent'
+  | 'hasOldPeer'
+  | 'lacksPurgeGuard'
+  | 'isStopping'
+  | 'isAtomicEnabled'
+  | 'markUsed'
 > {
   readonly membership: MembershipOptions;
   /**
@@ -143,6 +149,7 @@ export class Node implements Program {
         isConnected: options.isConnected,
         isCurrent: options.isCurrent,
         hasOldPeer: options.hasOldPeer,
+        lacksPurgeGuard: options.lacksPurgeGuard,
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,

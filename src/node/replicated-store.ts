@@ -182,8 +182,9 @@ const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | D
   // Repair and streaming.
   offer: ({ store: { repairs, guard } }, from, { entries }) =>
     repairs.stabilizer.onOffer(from, guard.filterOwnedBy(entries, from)),
-  want: ({ store }, from, { keys }) => store.repairs.stabilizer.onWant(from, keys),
-  copy: ({ store }, from, { key, record }) => store.onCopy(from, key, record),
+  want: ({ store }, from, { keys, generation }) =>
+    store.repairs.exchange.sendCopies(from, keys, generation),
+  copy: ({ store }, from, copy) => store.onCopy(from, copy),
   held: ({ store: { repairs }, eventual }, from, { entries, mayHavePromised }) => {
     repairs.stabilizer.onHeld(from, entries);
     eventual.coordinator.repairs.onHeld(from, entries, mayHavePromised);

@@ -1,11 +1,19 @@
 /** Implements `KeyValueStore` with the commands of a node. */
 
 import type { KeyValueStore } from '../node/redis/key-value-store';
+import type { Ending } from '../node/redis/commands/error-replies';
+import type { Result } from '../node/requests/command';
+import type { StoreStatus } from '../node/store/store';
 import type { ServingNode } from './serving-node';
 
 export function nodeStore(node: ServingNode): KeyValueStore {
   return {
-    submit: (command, done) => node.execute('submit', command, done),
+    submit: (command, done) =>
+      node.execute('submit', command, (result) => {
+        done(
+          result.reason === 'out of memory' ? withMemoryUse(result, node.status().store!) : result,
+        );
+      }),
     scan: (from, count, done) => {
       node.execute('scan', { from, count }, done);
     },
@@ -13,8 +21,24 @@ export function nodeStore(node: ServingNode): KeyValueStore {
       node.execute('count', undefined, done);
     },
     info: () => {
-      const { keys, expiring } = node.status().store!;
-      return { Keyspace: { db0: `keys=${keys},expires=${expiring},avg_ttl=0` } };
+      const { keys, expiring, tombstones, tombstoneBytes, memory } = node.status().store!;
+      return {
+        Memory: {
+          records_memory: memory.usedBytes,
+          records_memory_max: memory.maxBytes ?? 0,
+          tombstones,
+          tombstones_memory: tombstoneBytes,
+        },
+        Keyspace: { db0: `keys=${keys},expires=${expiring},avg_ttl=0` },
+      };
     },
   };
+}
+
+/** The full replica may be another node, but the nodes of a cluster hold a similar mix of records. */
+function withMemoryUse(result: Result, status: StoreStatus): Result & Ending {
+  const { keys, tombstones, tombstoneBytes, memory } = status;
+  const size = (bytes: number) => `${(bytes / 1_048_576).toFixed(1)} MiB`;
+  const detail = `this node has ${keys} keys in ${size(memory.usedBytes - tombstoneBytes)} and ${tombstones} tombstones in ${size(tombstoneBytes)}`;
+  return { ...result, detail };
 }

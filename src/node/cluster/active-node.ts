@@ -88,6 +88,7 @@ export class ActiveNode {
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
       isCurrent: (peer) => peers.isCurrent(peer),
       hasOldPeer: () => peers.hasOldPeer,
+      lacksPurgeGuard: (peer) => peers.lacksPurgeGuard(peer),
       isAtomicEnabled: () => identityStore.isAtomic,
       markUsed:
         identity.isNew === true

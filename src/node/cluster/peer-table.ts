@@ -65,6 +65,11 @@ export class PeerTable {
     return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.programs;
   }
 
+  /** See `StoreDependencies.lacksPurgeGuard`. */
+  lacksPurgeGuard(number: Address): boolean {
+    return (this.links.get(number)?.protocol ?? Infinity) < REVISIONS.purgeGuard;
+  }
+
   /** A peer that has been down since this node started does not count, because it may stay down. */
   get hasOldPeer(): boolean {
     for (const [number, { protocol }] of this.links)

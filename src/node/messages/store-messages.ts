@@ -305,8 +305,19 @@ export type StabilizationMessage =
    */
   | { readonly kind: 'offer'; readonly entries: readonly KeyVersion[] }
   /** Requests the records of keys that are missing or stale on the sender. */
-  | { readonly kind: 'want'; readonly keys: readonly string[] }
-  | { readonly kind: 'copy'; readonly key: string; readonly record: StoredRecord }
+  | {
+      readonly kind: 'want';
+      readonly keys: readonly string[];
+      /** The sender's `PurgedVersions.generation`, if it guards against copies of purged keys. */
+      readonly generation?: number | undefined;
+    }
+  | {
+      readonly kind: 'copy';
+      readonly key: string;
+      readonly record: StoredRecord;
+      /** Echoes the `want` that this copy answers. */
+      readonly generation?: number | undefined;
+    }
   /** Acknowledges that the sender has stored these versions, or newer ones. */
   | {
       readonly kind: 'held';
@@ -556,8 +567,12 @@ export const storeMessages = Catalog.of<StoreMessage>({
   },
   dotReply: { number: 63, isDivisible: true, fields: preparationResult },
   offer: { number: 19, fields: { entries: keyVersions } },
-  want: { number: 20, fields: { keys: listOf(keyField, LIST_MAX) } },
-  copy: { number: 21, isDivisible: true, fields: { key: keyField, record: recordField } },
+  want: { number: 20, fields: { keys: listOf(keyField, LIST_MAX), generation: optional(counter) } },
+  copy: {
+    number: 21,
+    isDivisible: true,
+    fields: { key: keyField, record: recordField, generation: optional(counter) },
+  },
   held: { number: 22, fields: { entries: keyVersions, mayHavePromised: optional(flag) } },
   tombstones: { number: 29, fields: { entries: keyVersions } },
   forget: { number: 30, fields: { entries: keyVersions } },

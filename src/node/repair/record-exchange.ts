@@ -5,6 +5,7 @@
  */
 
 import type { Address } from '../base/address';
+import { counter } from '../base/fields';
 import type { Host } from '../host/host';
 import { utf8Length } from '../base/utf8';
 import { keyField, valuesLength, versionField } from '../data/record';
@@ -15,6 +16,8 @@ import {
   LIST_MAX,
   type StabilizationMessage,
 } from '../messages/store-messages';
+
+export type Copy = Extract<StabilizationMessage, { kind: 'copy' }>;
 
 export interface ExchangeOptions {
   /** Ticks after which a requested record that has not arrived may be requested again. */
@@ -41,7 +44,8 @@ export class RecordExchange {
     private readonly host: Host,
     private readonly options: ExchangeOptions,
     private readonly replica: Replica,
-    private readonly mayHavePromised: () => boolean = () => false,
+    private readonly isAtomic: () => boolean = () => false,
+    private readonly lacksPurgeGuard: (node: Address) => boolean = () => false,
   ) {}
 
   sendOffer(to: Address, entries: readonly KeyVersion[]): void {
@@ -51,7 +55,7 @@ export class RecordExchange {
   }
 
   sendHeld(to: Address, entries: readonly KeyVersion[]): void {
-    const mayHavePromised = this.mayHavePromised() || undefined;
+    const mayHavePromised = this.isAtomic() || undefined;
     const headerBytes = LIST_HEADER_BYTES + (mayHavePromised ? 1 : 0);
     for (const part of this.splitIntoMessages(entries, bytesOfEntry, headerBytes)) {
       this.send(to, { kind: 'held', entries: part, mayHavePromised });
@@ -71,23 +75,39 @@ export class RecordExchange {
     const wanted = keys.filter(
       (key) => this.canRequest() && mayFit(key) && this.markRequested(key),
     );
-    for (const part of this.splitIntoMessages(wanted, bytesOfKey))
-      this.send(to, { kind: 'want', keys: part });
+    const isGuarded = this.isAtomic() && !this.lacksPurgeGuard(to);
+    const generation = isGuarded ? this.replica.purged.generation : undefined;
+    const headerBytes = LIST_HEADER_BYTES + (isGuarded ? counter.size(0) : 0);
+    for (const part of this.splitIntoMessages(wanted, bytesOfKey, headerBytes))
+      this.send(to, { kind: 'want', keys: part, generation });
   }
 
   /**
    * Sends the records that a peer has requested, up to `BURST_BYTES`. The peer requests the rest
    * again later.
    */
-  sendCopies(to: Address, keys: readonly string[]): void {
+  sendCopies(to: Address, keys: readonly string[], generation?: number): void {
     let bytes = 0;
     for (const key of keys) {
       const record = this.replica.get(key);
       if (record === undefined) continue;
-      this.send(to, { kind: 'copy', key, record });
+      this.send(to, { kind: 'copy', key, record, generation });
       bytes += valuesLength(record);
       if (bytes >= BURST_BYTES) return;
     }
+  }
+
+  /**
+   * Whether a copy could bring back a purged key, like a hint or a delayed message. An old value is
+   * safe only if this node asked for it and remembers all purges since: before any earlier purge,
+   * the sender had replaced the value with the tombstone.
+   */
+  mayResurrect(from: Address, { key, record, generation }: Copy): boolean {
+    const { replica } = this;
+    if (!this.isAtomic() || record.deleted || !replica.mayHavePurged(key, record.version))
+      return false;
+    if (generation !== undefined) return !replica.purged.reachesBackTo(generation);
+    return !(this.lacksPurgeGuard(from) && this.requestedAt.has(key));
   }
 
   onCopy(key: string): void {

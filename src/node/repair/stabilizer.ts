@@ -152,10 +152,6 @@ export class Stabilizer {
     exchange.sendWant(from, wanted);
   }
 
-  onWant(from: Address, keys: readonly string[]): void {
-    this.state.exchange.sendCopies(from, keys);
-  }
-
   /** Called when a record from another node has been stored. Acknowledges it to the sender. */
   onCopyStored(key: string, from: Address): void {
     const { replica, exchange } = this.state;

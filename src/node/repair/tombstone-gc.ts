@@ -16,6 +16,8 @@ import type { KeyVersion, TombstoneMessage } from '../messages/store-messages';
 export interface TombstoneGcView {
   /** The key's current and pending replicas, with the primary first. */
   replicasOf(key: string): readonly Address[];
+  /** Whether a tombstone must outlast its grace period, because an upgrade is in progress. */
+  mustKeep(key: string): boolean;
   /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
 }
@@ -179,7 +181,7 @@ export class TombstoneGc {
     const due = this.host.monotonicNow() - this.retryTicks;
     let left = KEYS_PER_BATCH;
     for (const [key, at] of this.replicatedAt) {
-      if (at > due || left-- === 0) break;
+      if (at > due || left-- === 0 || this.view.mustKeep(key)) break;
       this.progress++;
       this.replicatedAt.delete(key);
       this.startPhase(key, 'forget');

@@ -1,6 +1,7 @@
 /**
- * A durable version above all tombstones that a replica has purged. If the clocks are set back, it
- * keeps a key's fencing tokens from falling below those of its earlier holders.
+ * A durable version above all tombstones that a replica has purged. It stands in for them,
+ * whatever the clocks say: an older write cannot resurrect a key, and a key's fencing tokens cannot
+ * fall below those of its earlier holders.
  */
 
 import {
@@ -12,6 +13,7 @@ import {
   versionAt,
 } from '../data/record';
 import type { SystemRecords } from '../storage/system-records';
+import { LONG_GRACE_TICKS } from './default-grace';
 
 const NAME = `${INTERNAL_KEY_PREFIX}purged`;
 
@@ -24,6 +26,16 @@ export class PurgeMark {
     private readonly systemRecords: SystemRecords,
     private readonly graceTicks = 0,
   ) {}
+
+  /**
+   * Whether a purged tombstone may have superseded a version. New keys must exceed the mark, and
+   * their tombstones stay until the clocks pass it. Versions far below the mark are therefore left to
+   * the grace period, or clocks that were once years ahead would stop all purging.
+   */
+  covers(version: Version): boolean {
+    const lead = this.version.timestamp - version.timestamp;
+    return this.version !== NO_VERSION && covers(this.version, version) && lead <= LONG_GRACE_TICKS;
+  }
 
   /** Called before a tombstone's removal is submitted, so that storage has the mark first. */
   onPurging(purged: Version): void {

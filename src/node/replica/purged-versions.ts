@@ -13,6 +13,8 @@ import { covers, type Version } from '../data/record';
 const KEYS_PER_GENERATION = 16_384;
 
 export class PurgedVersions {
+  /** The number of maps that have been filled. */
+  generation = 0;
   private latest = new Map<string, Version>();
   private earlier: ReadonlyMap<string, Version> = new Map();
 
@@ -24,6 +26,12 @@ export class PurgedVersions {
     if (this.latest.size < KEYS_PER_GENERATION) return;
     this.earlier = this.latest;
     this.latest = new Map();
+    this.generation++;
+  }
+
+  /** Whether every key that has been purged since the start of a generation is still remembered. */
+  reachesBackTo(generation: number): boolean {
+    return generation === this.generation || generation === this.generation - 1;
   }
 
   /** The version of the key's newest purged tombstone. */

@@ -144,6 +144,8 @@ export interface ReplicaListener {
   writing?(key: string, before: Version, version: Version, isAccept: boolean): void;
   /** A tombstone is about to be removed from storage. */
   purging?(version: Version): void;
+  /** See `PurgeMark.covers`. */
+  isBelowPurgeMark?(version: Version): boolean;
   /** Returns the version of a promise or record that forbids a write, if there is one. */
   conflictOf?(write: ReplicaRequest): Version | undefined;
   /** A key that this node no longer owns is being dropped. */
@@ -158,6 +160,7 @@ export class Replica {
   readonly memory: MemoryBudget;
   readonly retryMemory: RetryMemory;
   readonly conflicts: ConflictResolution;
+  readonly purged = new PurgedVersions();
   /** Set if the records stay on disk. All work on them must then be limited to a window of keys. */
   readonly table: DiskRecords | undefined;
   /** The records that storage has acknowledged, by key. In memory, only `setRecord` modifies them. */
@@ -173,13 +176,14 @@ export class Replica {
   /** For each request in flight, the coordinators that are waiting for its reply (at least one). */
   private readonly waiting = new RequestMap<Address[]>();
   private readonly replies: ReplyCache<CachedReply>;
-  private readonly purged = new PurgedVersions();
   private readonly expiryScheduler: ExpiryScheduler;
   private readonly deadlines: ExpiryScheduler | TableExpiry;
   private isRecovering = true;
   /** The number of entries in `records` that have a TTL; never negative. */
   private expiringKeys = 0;
   private expiriesInFlight = 0;
+  /** The part of the memory in use that tombstones take. */
+  tombstoneBytes = 0;
 
   /**
    * @param storage the storage engine, which the replica shares with other components such as
@@ -264,6 +268,16 @@ export class Replica {
     const latest = this.latest(key);
     const purged = latest === undefined ? this.purged.get(key) : undefined;
     return purged === undefined ? latest : this.conflicts.afterPurge(purged);
+  }
+
+  /** Whether this replica may have purged a tombstone of the key that superseded a version. */
+  mayHavePurged(key: string, version: Version): boolean {
+    const isPastGrace = this.expiryScheduler.isOlderThanGrace(version);
+    const isBelowMark = this.listener.isBelowPurgeMark?.(version) === true;
+    if (!isPastGrace && !isBelowMark) return false;
+    const latest = this.latest(key);
+    // A delayed copy can bring back an older tombstone than the purged one.
+    return latest === undefined || (isBelowMark && latest.deleted);
   }
 
   /** Whether a write's timestamp is too far in the future for a key that has the given record. */
@@ -430,7 +444,7 @@ export class Replica {
       return;
     }
     const latest = this.latest(key);
-    const isLate = latest === undefined && this.expiryScheduler.isOlderThanGrace(version);
+    const isLate = this.mayHavePurged(key, version);
     const decision = this.conflicts.decide(request, { latest, now, isLate });
     const conflict = this.listener.conflictOf?.(request);
     if (this.isTooFarAhead(version, latest)) this.reply(coordinators, request, 'clock ahead');
@@ -490,6 +504,7 @@ export class Replica {
     // Ignore the request if the write is older than the tombstone grace period. The key may have
     // been deleted and its tombstone purged, so storing the write again could resurrect it.
     if (this.expiryScheduler.isOlderThanGrace(record!.version)) return;
+    if (this.mayHavePurged(request.key, record!.version)) return;
     if (this.listener.conflictOf?.(request) !== undefined) return;
     this.waiting.set(request, [from]);
     const purpose = { kind: 'request', request, made: record!, before: replaced?.[0] } as const;
@@ -618,6 +633,8 @@ export class Replica {
     if (!(this.records instanceof HashTrie)) return;
     const before = this.records.get(key);
     this.memory.add(recordBytes(key, record) - recordBytes(key, before));
+    if (before?.deleted === true) this.tombstoneBytes -= recordBytes(key, before);
+    if (record?.deleted === true) this.tombstoneBytes += recordBytes(key, record);
     if (before?.expiresAt !== undefined) this.expiringKeys--;
     if (record?.expiresAt !== undefined) this.expiringKeys++;
     invariant(this.expiringKeys >= 0, 'the count of keys with a TTL is not negative');

@@ -17,6 +17,7 @@ import { RangeStreamer } from '../streaming/range-streamer';
 import { StreamSessions } from '../streaming/sessions';
 import type { VersionClock } from '../clock/hybrid-clock';
 import type { TokenIndex } from '../index/token-index';
+import { defaultGraceTicks, LONG_GRACE_TICKS } from '../replica/default-grace';
 import type { Promises } from '../replica/promises';
 import type { Replica } from '../replica/replica';
 import type { SystemRecords } from '../storage/system-records';
@@ -39,6 +40,7 @@ interface RepairedStore {
 }
 
 export class Repairs {
+  readonly exchange: RecordExchange;
   readonly offers: Offers;
   readonly stabilizer: Stabilizer;
   readonly tombstones: TombstoneGc;
@@ -65,7 +67,15 @@ export class Repairs {
     const { policy, streamFrom = 'any' } = dependencies.rules ?? {};
     const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
     const ring = () => dependencies.ring();
-    const exchange = new RecordExchange(host, options, replica, () => store.isAtomic);
+    const lacksPurgeGuard = (node: Address) => dependencies.lacksPurgeGuard?.(node) ?? false;
+    const exchange = new RecordExchange(
+      host,
+      options,
+      replica,
+      () => store.isAtomic,
+      lacksPurgeGuard,
+    );
+    this.exchange = exchange;
     const listed = { replica, index, exchange };
     const isMerkle = antiEntropy?.kind === 'merkle';
     this.syncsOnReturn = isMerkle && policy === 'operator';
@@ -79,8 +89,16 @@ export class Repairs {
         isStreamed: guard.isStreamed,
       },
     );
+    const { graceTicks } = options;
+    const hasShortDefault =
+      graceTicks === defaultGraceTicks(options) && graceTicks < LONG_GRACE_TICKS;
     this.tombstones = new TombstoneGc(host, offerRetryTicks, replica, exchange, {
       replicasOf: (key) => guard.replicasOf(key),
+      // The default of an older release is longer, and its replicas accept writes of that age.
+      mustKeep: (key) =>
+        hasShortDefault &&
+        (!store.isAtomic || guard.replicasOf(key).some(lacksPurgeGuard)) &&
+        replica.get(key)!.version.timestamp + LONG_GRACE_TICKS > store.clock.wall.now(),
       isUp,
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;

@@ -27,6 +27,11 @@ export interface StoreDependencies {
   readonly isCurrent?: ((node: Address) => boolean) | undefined;
   /** See `RequestContext.hasOldPeer`; false by default. */
   readonly hasOldPeer?: (() => boolean) | undefined;
+  /**
+   * Whether a node is known to run a release before 0.5, which accepts any copy of a purged key and
+   * cannot decode a `generation`. False by default.
+   */
+  readonly lacksPurgeGuard?: ((node: Address) => boolean) | undefined;
   /** Whether all nodes are known to support atomic operations; true by default. */
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */

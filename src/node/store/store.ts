@@ -13,6 +13,7 @@ import type {
   ReplicaRequest,
   SiblingsRequest,
 } from '../messages/store-messages';
+import type { Copy } from '../repair/record-exchange';
 import { DotIssuer } from '../replica/dot-issuer';
 import type { MemoryStatus } from '../replica/memory-budget';
 import { promisedKeyOf, Promises } from '../replica/promises';
@@ -39,6 +40,10 @@ export interface StoreStatus {
   readonly keys: number;
   /** The number of keys that have a TTL. */
   readonly expiring: number;
+  /** The number of deleted or expired keys that have not been purged yet. */
+  readonly tombstones: number;
+  /** The part of `memory.usedBytes` that they take. */
+  readonly tombstoneBytes: number;
   readonly memory: MemoryStatus;
   /** Present only with `lsm` storage. */
   readonly table?: TableStatus;
@@ -187,9 +192,16 @@ export class Store {
     else if (this.recovery.isIntact(request.key)) this.dots?.onRequest(from, request);
   }
 
-  onCopy(from: Address, key: string, record: StoredRecord): void {
+  onCopy(from: Address, copy: Copy): void {
+    const { key, record } = copy;
     this.clock.observe(record.version);
-    if (this.recovery.acceptsCopies) this.replica.onCopy(from, key, record);
+    if (!this.recovery.acceptsCopies) return;
+    if (!this.repairs.exchange.mayResurrect(from, copy)) this.replica.onCopy(from, key, record);
+    // Ask for the sender's current record. An older release's answer would look like its next hint.
+    else if (this.dependencies.lacksPurgeGuard?.(from) !== true) {
+      const offer = this.guard.filterOwnedBy([{ key, version: record.version }], from);
+      this.repairs.stabilizer.onOffer(from, offer);
+    }
   }
 
   /** Handles a timer event. Returns false if the timer belongs to another component. */
@@ -208,6 +220,8 @@ export class Store {
       isRecovered: !replica.recovering,
       keys: index.size - repairs.tombstones.count,
       expiring: replica.expiring,
+      tombstones: repairs.tombstones.count,
+      tombstoneBytes: replica.tombstoneBytes,
       memory: replica.memory.status(),
       ...(replica.table && { table: replica.table.status() }),
       droppedHints: repairs.hints?.dropped ?? 0,
@@ -319,6 +333,7 @@ export class Store {
       purging: (version) => {
         if (this.isAtomic) this.purgeMark.onPurging(version);
       },
+      isBelowPurgeMark: (version) => this.purgeMark.covers(version),
       conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),
       dropped: (record) => this.dots?.onDropped(record),
       canCollect: () => this.repairs.tombstones.hasRoom,

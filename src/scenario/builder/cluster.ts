@@ -18,7 +18,11 @@ import {
 } from '../model/expectation';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { atomicByDefault, requireAtomicChecks, requireAtomicSettings } from '../validate/atomic';
+import {
+  withDerivedDefaults,
+  requireAtomicChecks,
+  requireAtomicSettings,
+} from '../validate/atomic';
 import { membershipOptions, requireMembership } from './membership';
 import { requireOwnerChanges } from '../validate/owner-changes';
 import {
@@ -156,7 +160,7 @@ export function cluster(
       later: options.later ?? [],
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
-      store: store && options.preset ? atomicByDefault(store, ring) : store,
+      store: store && options.preset ? withDerivedDefaults(store, ring) : store,
       ...(plugins.store === undefined ? {} : { customStore: referenceTo(plugins.store) }),
       storage: storageOptions(options.storage),
       ring,

@@ -97,7 +97,8 @@ export interface ReplicationWords {
   readonly ties?: 'actor' | 'arrival';
   /**
    * Minimum time to keep tombstones and expired values, measured from when they were written.
-   * Default: never purge.
+   * `serve` and the production preset derive their default from the other settings, normally
+   * 90s. Default: never purge.
    */
   readonly tombstoneGrace?: Duration;
   /**

@@ -1,7 +1,7 @@
 /**
  * The `production` preset: the settings that `serve` uses by default, as the `cluster` section of a scenario file.
- * Real nodes and simulated ones both read this definition. `replication.atomic` depends on the other
- * settings, so `atomicByDefault` adds it.
+ * Real nodes and simulated ones both read this definition. `atomic` and `tombstoneGrace` depend on
+ * the other settings, so `withDerivedDefaults` adds them.
  */
 export const PRODUCTION = {
   membership: { protocol: 'lifeguard' },
@@ -22,6 +22,5 @@ export const PRODUCTION = {
     readFrom: 'quorum',
     hints: { window: '180min' },
     antiEntropy: { every: '10s' },
-    tombstoneGrace: '240min',
   },
 } as const;

@@ -3,6 +3,7 @@
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import type { RingSettings } from '../../node/ring/placement/ring-settings';
+import { defaultGraceTicks } from '../../node/replica/default-grace';
 import { missingForAtomic } from '../../node/requests/linearizable/requirements';
 import type { StoreOptions } from '../../node/store/store-options';
 import { assumesPlainWrites } from '../model/expectation';
@@ -11,9 +12,13 @@ import { storeBehind } from '../../node/custom-store/attached-store';
 
 const ATOMIC = fieldAt('store', 'atomic');
 
-/** Applies the default of `serve` and the production preset: atomic, if the other settings allow it. */
-export function atomicByDefault(store: StoreOptions, ring: RingSettings): StoreOptions {
-  return { ...store, atomic: store.atomic ?? missingForAtomic(store, ring) === undefined };
+/**
+ * Applies the defaults of `serve` and the production preset that depend on other settings: atomic
+ * operations if those allow them, and the tombstone grace period.
+ */
+export function withDerivedDefaults(store: StoreOptions, ring: RingSettings): StoreOptions {
+  const options = { ...store, atomic: store.atomic ?? missingForAtomic(store, ring) === undefined };
+  return { ...options, graceTicks: store.graceTicks ?? defaultGraceTicks(options) };
 }
 
 /** @throws InputError if the store is atomic, but another setting rules that out */

@@ -89,7 +89,7 @@ export function generate(
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const generated: Scenario = {
     ...joined,
-    cluster: beyond ? joined.cluster : withLongerGrace(joined.cluster, steps, durationTicks),
+    cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),
     durationTicks,
     workload: withTtls(joined.workload, steps, random),
     faults: [...scenario.faults, ...steps],
@@ -233,14 +233,19 @@ function withNewcomer(scenario: Scenario): Scenario {
   return { ...scenario, cluster: { ...cluster, nodes, later: [...cluster.later, nodes] } };
 }
 
-/** Extends the tombstone grace period so that it exceeds the clock skew that the faults cause. */
+/**
+ * Extends the tombstone grace period so that it exceeds the clock skew that the faults cause. The
+ * purge mark of an atomic store makes that unnecessary, except for WATCH.
+ */
 function withLongerGrace(
-  cluster: Scenario['cluster'],
+  { cluster, workload }: Scenario,
   faults: readonly FaultStep[],
   durationTicks: number,
 ): Scenario['cluster'] {
   const { store } = cluster;
   if (store?.graceTicks === undefined) return cluster;
+  const watches = 'clients' in workload && (workload.clients?.mix.transaction ?? 0) > 0;
+  if (store.atomic === true && !watches) return cluster;
   const small = faults.filter((step) => !isClockJump(step));
   // Count clock jumps as only `maxClockOffset` of skew. A node whose clock has jumped uses an
   // estimate of the cluster's time instead, which is off by at most that much.

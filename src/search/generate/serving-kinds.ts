@@ -68,6 +68,46 @@ const clockStepOnMost: FaultKind = {
   steps: clockStepSteps,
 };
 
+/** Longer than the default grace period, which a run is too short to wait for. */
+const PURGE_STEP_TICKS_MIN = 120_000;
+
+/**
+ * Deletes keys while their writes to one replica are held, and steps all clocks past the grace period
+ * so that the tombstones are purged. The writes arrive after the clocks have been corrected.
+ */
+const earlyPurge: FaultKind = {
+  needs: ['clock', 'delay'],
+  isSevere: true,
+  focuses: ['order'],
+  faultClass: 'clocks',
+  timing: 'once',
+  conflicts: () => ['clock jump', 'clock step on most nodes'],
+  appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
+  steps: (draw, { id }, { nodes, clients, keyOn, firstTick, lastTick }) => {
+    const at = (percent: number) =>
+      firstTick + Math.floor((percent * (lastTick - firstTick)) / 100);
+    const stepTicks = logUniform(draw, PURGE_STEP_TICKS_MIN, CLOCK_STEP_TICKS.max);
+    const burst = {
+      burst: clients.slice(-1),
+      keys: nodes.map((node) => keyOn(node, `purged ${node} `)),
+    };
+    return [
+      {
+        id: `${id} hold`,
+        at: at(5),
+        link: { hold: true },
+        to: { nodes: [oneOf(draw, nodes)] },
+        messages: ['replicaRequest', 'copy'],
+        for: lastTick - at(5),
+      },
+      { id: `${id} puts`, at: at(6), ...burst, operations: ['put'] },
+      { id: `${id} deletes`, at: at(15), ...burst, operations: ['delete'] },
+      { id, at: at(25), clock: { nodes }, stepTicks },
+      { id: `${id} ends`, at: at(85), clock: { nodes }, stepTicks: -stepTicks },
+    ];
+  },
+};
+
 const clientDisconnect: FaultKind = {
   needs: ['load'],
   appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
@@ -94,6 +134,7 @@ export const SERVING_KINDS: FaultKinds = {
   'slow disks on every node': slowDisks,
   'distant node': distantNode,
   'clock step on most nodes': clockStepOnMost,
+  'early purge': earlyPurge,
   'client disconnect': clientDisconnect,
 };
 

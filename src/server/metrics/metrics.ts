@@ -148,6 +148,12 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
   );
   const { usedBytes, maxBytes } = store?.memory ?? {};
   gauge('ringsim_memory_used_bytes', 'Estimated size of the stored records.', usedBytes);
+  gauge('ringsim_tombstones', 'Deleted or expired keys that await purging.', store?.tombstones);
+  gauge(
+    'ringsim_memory_tombstone_bytes',
+    'Estimated size of the tombstones among the stored records.',
+    store?.tombstoneBytes,
+  );
   gauge(
     'ringsim_memory_max_bytes',
     'Memory limit for stored records; writes are rejected above it.',

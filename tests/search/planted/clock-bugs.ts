@@ -25,4 +25,12 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     right: 'new ExpiryScheduler(host, options, clock, onDeadline',
     wrong: 'new ExpiryScheduler(host, options, unguardedClock(host), onDeadline',
   },
+  {
+    name: 'purge mark ignored',
+    effect: 'A delayed write resurrects a key that was purged while the clocks were ahead.',
+    scenario,
+    file: 'store/store.ts',
+    right: '(version) => this.purgeMark.covers(version)',
+    wrong: '() => false',
+  },
 ];

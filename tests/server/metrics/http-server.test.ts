@@ -90,6 +90,8 @@ const HEALTHY: NodeStatus = {
     isRebuilding: false,
     expiring: 0,
     memory: { usedBytes: 0, maxBytes: undefined },
+    tombstones: 0,
+    tombstoneBytes: 0,
     droppedHints: 0,
     keys: 0,
     operations: 0,

@@ -10,6 +10,8 @@ import { error } from '../protocol/reply';
 export interface Ending {
   readonly outcome: Outcome;
   readonly reason: string;
+  /** Figures that explain the reason. */
+  readonly detail?: string;
 }
 
 const OUT_OF_MEMORY = 'out of memory';
@@ -24,7 +26,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   'not atomic':
     'replication.atomic is off; it needs the default clock and ring settings, and r and w above half of n',
   [OUT_OF_MEMORY]:
-    'a node is at its memory limit; delete keys, give the nodes more memory, or set storage.kind to lsm for data larger than memory',
+    'a node is at its memory limit; deleted and expired keys count until tombstoneGrace has passed and all their replicas are up; delete keys, give the nodes more memory, or set storage.kind to lsm',
   overloaded: 'the command waited too long behind earlier commands; retry with backoff',
   canceled: 'the client closed its connection while the command was waiting',
   'clock skew':
@@ -48,6 +50,10 @@ export function withAdvice(reason: string): string {
   if (reason === '') return 'no node responded';
   const advice = ADVICE[reason];
   return advice === undefined ? reason : `${reason} (${advice})`;
+}
+
+function causeOf({ reason, detail }: Ending): string {
+  return detail === undefined ? withAdvice(reason) : `${withAdvice(reason)}; ${detail}`;
 }
 
 /** Whether the same write would fail again, however healthy the cluster is. */
@@ -74,7 +80,7 @@ function failureCode(reason: string): string {
 export function readError(answer: Ending): string | undefined {
   if (answer.outcome === 'ok') return undefined;
   const code = answer.reason === 'cache with vector clocks' ? 'ERR' : 'UNAVAILABLE';
-  return error(`${code} the value could not be read: ${withAdvice(answer.reason)}`);
+  return error(`${code} the value could not be read: ${causeOf(answer)}`);
 }
 
 /**
@@ -87,12 +93,10 @@ export function writeError(answer: Ending): string | undefined {
       return undefined;
     case 'fail':
       return error(
-        `${failureCode(answer.reason)} the write failed and had no effect: ${withAdvice(answer.reason)}`,
+        `${failureCode(answer.reason)} the write failed and had no effect: ${causeOf(answer)}`,
       );
     case 'unknown':
-      return error(
-        `UNKNOWN the write may or may not have taken effect: ${withAdvice(answer.reason)}`,
-      );
+      return error(`UNKNOWN the write may or may not have taken effect: ${causeOf(answer)}`);
   }
 }
 
@@ -127,7 +131,7 @@ export function multiWriteError(
   ];
   const certainCode = failed.length === keys.length ? failureCode(problem.reason) : 'PARTIAL';
   const code = unknown.length > 0 ? 'UNKNOWN' : certainCode;
-  return error(`${code} ${parts.join('; ')}. Cause: ${withAdvice(problem.reason)}`);
+  return error(`${code} ${parts.join('; ')}. Cause: ${causeOf(problem)}`);
 }
 
 /** The error reply for a FLUSHDB that stopped after it had deleted `deleted` keys. */

@@ -10,11 +10,11 @@ import {
   compareVersions,
   covers,
   isSameVersion,
+  laterVersion,
   NO_VERSION,
   tombstone,
 } from '../../data/record';
 import type { Version } from '../../data/record';
-import { isPastGrace } from '../../replica/expiry';
 import { recordBytes } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
@@ -116,18 +116,18 @@ export class Acceptor {
   /** Returns true if this replica may act on a ballot. Otherwise it refuses or ignores it. */
   private admits(from: Address, proposal: Prepare | Accept, ballot: Version): boolean {
     const { context } = this;
-    const { clock, options, replica } = context;
+    const { clock, replica, store } = context;
     const { key, ring } = proposal;
     clock.observe(ballot);
     if (!context.store.guard.servesRing(ring))
       return this.refuse(from, proposal, ballot, 'wrong epoch');
     if (!context.store.recovery.isIntact(key)) return false;
-    const record = replica.stateOf(key);
     if (this.isClockAhead(proposal, ballot))
       return this.refuse(from, proposal, ballot, 'clock ahead');
-    // A tombstone above an old ballot may have been purged.
-    if (record === undefined && isPastGrace(ballot, options, clock.wall.now()))
-      return this.refuse(from, proposal, ballot, 'stale', clock.stamp());
+    if (replica.mayHavePurged(key, ballot)) {
+      const mark = store.purgeMark.covers(ballot) ? store.purgeMark.version : NO_VERSION;
+      return this.refuse(from, proposal, ballot, 'stale', laterVersion(mark, clock.stamp()));
+    }
     return (
       covers(ballot, this.promises.floorOf(key)) || this.refuse(from, proposal, ballot, 'stale')
     );

@@ -16,7 +16,7 @@ import { ring } from '../../schema/keys/ring';
 import { storage } from '../../schema/keys/storage';
 import { membershipOptions, requireMembership } from '../../builder/membership';
 import { PRODUCTION } from '../../model/production-preset';
-import { atomicByDefault, requireAtomicSettings } from '../../validate/atomic';
+import { withDerivedDefaults, requireAtomicSettings } from '../../validate/atomic';
 import { requireRing } from '../../validate/ring';
 import { COURSE_STORE, requireStore } from '../../validate/store';
 import { ringSettings } from '../../parts/ring-options';
@@ -129,7 +129,7 @@ function resolveSettings({ cluster }: BuiltConfig): ClusterSettings {
   const ring = ringSettings(cluster.ring);
   const settings = {
     membership: membershipOptions(cluster.membership),
-    store: atomicByDefault({ ...COURSE_STORE, ...cluster.store }, ring),
+    store: withDerivedDefaults({ ...COURSE_STORE, ...cluster.store }, ring),
     storage: storageOptions(cluster.storage),
     ring,
     ...(cluster.redis === undefined ? {} : { redis: cluster.redis }),

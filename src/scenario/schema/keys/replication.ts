@@ -135,7 +135,7 @@ const settings = map(
       { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
-      'Minimum time to keep tombstones and expired values, measured from when they were written.',
+      'Minimum time to keep tombstones and expired values, measured from when they were written. `serve` and the production preset derive their default from the other settings, normally 90s.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     maxMemory: {

@@ -1,0 +1,18 @@
+/** The default of `tombstoneGrace` for `serve` and the production preset. */
+
+import type { StoreOptions } from '../store/store-options';
+
+/** Four hours: the default before release 0.5, and still that of stores without a purge mark. */
+export const LONG_GRACE_TICKS = 14_400_000;
+const SHORT_GRACE_TICKS = 90_000;
+
+/**
+ * A short grace period needs the purge mark of an atomic store, clocks that agree, and anti-entropy
+ * to repair what expired hints leave. Half of it must exceed the age of any write in progress.
+ */
+export function defaultGraceTicks(options: StoreOptions): number {
+  const { atomic, clockGuard, antiEntropy, operationTimeoutTicks, maxClockOffsetTicks } = options;
+  if (atomic !== true || clockGuard !== true || antiEntropy === undefined) return LONG_GRACE_TICKS;
+  const writeTicks = 3 * operationTimeoutTicks + 2 * (maxClockOffsetTicks ?? Infinity);
+  return Math.min(LONG_GRACE_TICKS, Math.max(SHORT_GRACE_TICKS, 2 * writeTicks));
+}
