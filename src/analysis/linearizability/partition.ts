@@ -11,7 +11,7 @@ import {
   Search,
   type SearchResult,
 } from './search';
-import { valueKey } from './value-key';
+import { type TextKey, valueKey } from './value-key';
 import { findZoneConflict } from './zones';
 
 /** The model's description of an operation, with states as numbers. */
@@ -33,6 +33,7 @@ interface StateSpace extends Pick<Problem, 'isUseless'> {
 
 /** Storing a composite state costs one step per this many characters, which bounds memory use. */
 const CHARACTERS_PER_STEP = 4;
+const LONG_TEXT = 1_024;
 
 export class Partition {
   /** The operations, ordered by call time. */
@@ -40,6 +41,7 @@ export class Partition {
   private readonly traits: readonly Traits[];
   private readonly hasFootprints: boolean;
   private readonly states: unknown[] = [];
+  private readonly texts = new Map<string, number>();
   private readonly primitiveStates = new Map<unknown, number>();
   private readonly compositeStates = new Map<unknown, number>();
   private readonly initial: number;
@@ -178,7 +180,7 @@ export class Partition {
   private numberOf(state: unknown): number {
     if (state === undefined) return NONE;
     const isComposite = typeof state === 'object' && state !== null;
-    const key = isComposite ? compositeKey(state) : state;
+    const key = isComposite ? compositeKey(state, (text) => this.textKey(text)) : state;
     const numbers = isComposite ? this.compositeStates : this.primitiveStates;
     if (isComposite) this.meter.steps += Math.ceil((key as string).length / CHARACTERS_PER_STEP);
     const known = numbers.get(key);
@@ -186,10 +188,22 @@ export class Partition {
     numbers.set(key, this.states.length);
     return this.states.push(state) - 1;
   }
+
+  /** A long text is stored once, however many states have it. Each operation may bring one for free. */
+  private textKey(text: string): string {
+    if (text.length < LONG_TEXT) return JSON.stringify(text);
+    const { texts } = this;
+    if (!texts.has(text)) {
+      texts.set(text, texts.size);
+      if (texts.size > this.operations.length)
+        this.meter.steps += Math.ceil(text.length / CHARACTERS_PER_STEP);
+    }
+    return `@${texts.get(text)}`;
+  }
 }
 
-function compositeKey(state: object): string {
-  const key = valueKey(state);
+function compositeKey(state: object, textKey: TextKey): string {
+  const key = valueKey(state, textKey);
   if (key !== undefined) return key;
   throw new InputError(
     'model',

@@ -4,9 +4,13 @@
  */
 
 import { type Address, isClient } from '../../node/base/address';
+import { SMALL_BYTES } from '../../node/cluster/client-service/admission-control';
 import { isIncident, type ResolvedFault, type Target } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
+
+/** A node is healthy while it can send this much within the operation timeout. */
+const BYTES_PER_TIMEOUT = 20 * 1024 * 1024;
 
 /** A period in which some hosts had a fault. */
 export interface Impairment {
@@ -34,11 +38,17 @@ export function impairmentsOf(faults: readonly ResolvedFault[], scenario: Scenar
   return timeline.all;
 }
 
+/** The least bandwidth of a healthy node, in bytes per 1,000 ticks. */
+export function healthyBandwidthOf({ store }: Scenario['cluster']): number {
+  return Math.ceil((1_000 * BYTES_PER_TIMEOUT) / (store?.operationTimeoutTicks ?? 1));
+}
+
 class Timeline {
   readonly all: Impairment[] = [];
   /** The impairments that have not ended, by the setting that ends them. */
   private readonly open = new Map<string, Impairment>();
   private readonly clocks = new Map<Address, { offset: number; driftPpm: number; at: number }>();
+  private readonly largeKeys = new Set<string>();
 
   constructor(private readonly cluster: Scenario['cluster']) {}
 
@@ -52,12 +62,15 @@ class Timeline {
       for (const node of listed(step.stop)) this.set(`boot ${node}`, step, [node]);
     else if ('start' in step)
       for (const node of listed(step.start)) this.set(`boot ${node}`, step, []);
+    else if ('burst' in step) this.onBurst(step);
     else if ('lose' in step) this.disturb(step, [step.lose.from]);
     else if (isIncident(step) && 'clone' in step) this.disturb(step, listed(step.clone));
   }
 
   private onLink(step: StepOf<'link'>): void {
     const { from, to, link } = step;
+    const isAmple = (link.bandwidth ?? 0) >= healthyBandwidthOf(this.cluster);
+    if (isAmple && Object.keys(link).length === 1) return;
     const ends = [from, to].filter((end) => end !== undefined);
     const hosts = ends.length === 2 ? outsideLargest(ends) : ends[0] && listed(ends[0]);
     const isDelay = link.delay !== undefined && Object.keys(link).length === 1;
@@ -65,6 +78,13 @@ class Timeline {
       ? ({ of: 'link', ticks: 2 * typicalTicks(link.delay) } as const)
       : undefined;
     this.set(`link ${step.id}`, step, hosts ?? 'all', slowdown);
+  }
+
+  /** A client that sends a burst on large values may be slowed down until its calls time out. */
+  private onBurst(step: StepOf<'burst'>): void {
+    const { burst, keys = ['hot'], valueBytes = 0 } = step;
+    if (valueBytes > SMALL_BYTES) for (const key of keys) this.largeKeys.add(key);
+    if (keys.some((key) => this.largeKeys.has(key))) this.disturb(step, burst);
   }
 
   private onHeal(step: StepOf<'heal'>): void {

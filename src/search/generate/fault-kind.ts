@@ -59,6 +59,8 @@ export interface FaultTargets {
   readonly shortTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */
   readonly spareTicks: Readonly<Record<Contention, number>>;
+  /** The least bandwidth of a node that does not excuse errors, in bytes per 1,000 ticks. */
+  readonly healthyBandwidth: number;
   /** The earliest tick at which a fault may start. */
   readonly firstTick: number;
   /** The tick by which every temporary fault must have ended. */

@@ -2,6 +2,7 @@
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
+import { healthyBandwidthOf } from '../../analysis/state/impairments';
 import { hasWal } from '../../node/storage/storage-options';
 import { storeBehind } from '../../node/custom-store/attached-store';
 import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
@@ -107,6 +108,7 @@ export function faultTargetsOf(
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
+    healthyBandwidth: healthyBandwidthOf(cluster),
     spareTicks: {
       contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
       uncontended: Math.max(1, spareRoundTripTicks(scenario, 'uncontended')),

@@ -85,7 +85,11 @@ export function generate(
     ? scenario
     : withVariedSettings(scenario, random, shape);
   const { steps, kinds } = faultsFor(scenario, limited, random, { beyond, shape, tolerance });
-  const joined = kinds.get('late join')?.length ? withNewcomer(limited) : limited;
+  // Frequent snapshots of large values would take minutes to simulate.
+  const stored = kinds.get('large values')?.length
+    ? { ...limited, cluster: { ...limited.cluster, storage: scenario.cluster.storage } }
+    : limited;
+  const joined = kinds.get('late join')?.length ? withNewcomer(stored) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const generated: Scenario = {
     ...joined,

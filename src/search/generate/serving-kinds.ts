@@ -21,6 +21,9 @@ const BURST_REQUESTS = 150;
 /** More requests than the client library runs at once, and more than a node admits at once. */
 const OVERLOAD_REQUESTS = [700, 1_300];
 
+/** As many values as one connection reads ahead, which together take seconds to send. */
+const LARGE_VALUES = { count: 128, valueBytes: 262_144 };
+
 const WRITES = ['put', 'put', 'increment', 'increment', 'delete'] as const;
 
 const inProduction = ({ isProduction }: FaultTargets) => isProduction;
@@ -170,6 +173,31 @@ export const SINGLE_FAULTS: FaultKinds = {
       return [{ id, at, burst, keys, count: oneOf(draw, OVERLOAD_REQUESTS), overTicks }];
     },
   },
+  'large values': {
+    needs: ['load'],
+    timing: 'once',
+    steps: (draw, { id }, { clients, nodes, firstTick, lastTick, healthyBandwidth }) => {
+      const burst = [oneOf(draw, clients)];
+      const keys = Array.from({ length: LARGE_VALUES.count }, (_, i) => `large${i + 1}`);
+      const overTicks = Math.floor((lastTick - firstTick) / 10);
+      const at = firstTick + 2 * overTicks;
+      const { valueBytes } = LARGE_VALUES;
+      const limit = { link: { bandwidth: healthyBandwidth }, from: { nodes }, to: { nodes } };
+      return [
+        {
+          id: `${id} writes`,
+          at: firstTick,
+          burst,
+          keys,
+          operations: ['put'],
+          valueBytes,
+          overTicks,
+        },
+        { id: `${id} bandwidth`, at, ...limit, for: lastTick - at },
+        { id, at, burst, keys, operations: [oneOf(draw, ['expire', 'expire', 'read', 'delete'])] },
+      ];
+    },
+  },
 };
 
 /** The loads that a single-fault run may have besides its fault. */
@@ -177,7 +205,7 @@ export const SINGLE_FAULT_LOADS: FaultKinds = {
   'hot key burst': {
     needs: ['load'],
     timing: 'once',
-    conflicts: () => ['overload'],
+    conflicts: () => ['overload', 'large values'],
     steps: (draw, { id, at }, { clients, victim, keyOn }) => {
       // The last clients are those that use a single node each.
       const burst = clients.slice(-3);

@@ -45,4 +45,12 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     right: 'replica.retryMemory.enforce();',
     wrong: 'while (history.facts > 128) this.forgetOldest();',
   },
+  {
+    name: 'availability: unpriced values',
+    effect: "Admission ignores the size of stored values, so one client's burst fails others.",
+    scenario,
+    file: 'replica/replica.ts',
+    right: 'return bytes > bytesMax ? bytes : undefined;',
+    wrong: 'return undefined;',
+  },
 ];
