@@ -10,6 +10,7 @@ class Fixture {
   readonly results: string[] = [];
   readonly running: { readonly waited: number; readonly end: () => void }[] = [];
   cancellations = 0;
+  bytes = 0;
   readonly admission = new AdmissionControl({ now: () => this.now, timeoutTicks: 5_000 });
   readonly queue = new ConnectionQueue(this.admission);
 
@@ -21,7 +22,7 @@ class Fixture {
       };
     };
     for (let i = 0; i < count; i++)
-      queue.submit<string>({ key, bytes: 0, run, rejected: String }, (result) =>
+      queue.submit<string>({ key, bytes: this.bytes, run, rejected: String }, (result) =>
         this.results.push(result),
       );
     return this;
@@ -48,6 +49,17 @@ test('a saturated node sheds the operations that have used half of their time', 
   a.submit(1, undefined, new ConnectionQueue(a.admission)).submit(1).endAt(2_501).endAt(2_501);
   expect(a.admission.rejections).toEqual({ overloaded: 20_000, canceled: 0 });
   expect(a.running.slice(-2)).toMatchObject([{ waited: 1_501 }, { waited: 1_501 }]);
+});
+
+test.each([
+  ['finish', 4_000, 0],
+  ['time out', 5_000, 4],
+])('large operations that wait for their connection, while earlier ones %s', (_, ticks, shed) => {
+  const a = new Fixture();
+  a.bytes = 2_097_152;
+  a.submit(5);
+  while (a.running.length > 0) a.endAt(a.now + ticks);
+  expect([a.results.length, a.admission.rejections.overloaded]).toEqual([5, shed]);
 });
 
 test('a client that gives up loses its queued operations, and the running one is canceled', () => {

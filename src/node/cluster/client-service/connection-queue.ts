@@ -77,7 +77,7 @@ export class ConnectionQueue {
   /** A decaying maximum of the sizes of recent values, which limits how far the connection reads ahead. */
   private expectedBytes = 0;
   /**
-   * When a large operation last ended in good time. That restarts the time limits of the waiting
+   * When a large operation last ended before its deadline. That restarts the time limits of the waiting
    * operations, so a client that waits only for itself is slowed down instead of rejected.
    */
   private progressAt = -Infinity;
@@ -163,7 +163,9 @@ export class ConnectionQueue {
         Math.floor(now() - (hasOwnDeadline ? arrivedAt : Math.max(arrivedAt, this.progressAt))),
       start: (release) => {
         const { cost } = entry;
-        const lateAt = cost > SMALL_BYTES ? now() + timeoutTicks / 2 : -Infinity;
+        const waitedTicks = entry.waitedTicks();
+        const leftTicks = timeoutTicks * WAIT_SHARE_MAX - waitedTicks;
+        const lateAt = cost > SMALL_BYTES ? now() + leftTicks : -Infinity;
         const ended = (result: R) => {
           const found = operation.deferredFor?.(result);
           if (found === undefined && now() < lateAt) this.progressAt = now();
@@ -172,7 +174,7 @@ export class ConnectionQueue {
           else defer(found);
         };
         const storedBytesMax = Math.max(SIZE_TOLERANCE * Math.max(bytes, storedBytes), SMALL_BYTES);
-        const grant = { waitedTicks: entry.waitedTicks(), storedBytes, storedBytesMax };
+        const grant = { waitedTicks, storedBytes, storedBytesMax };
         const cancel = operation.run(ended, grant);
         // The operation may already have been deferred and started again.
         if (storedBytes === grant.storedBytes) entry.cancel = cancel;
