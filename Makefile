@@ -11,9 +11,11 @@ BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/clien
 LUA := dist/lua/redis_lua.wasm
 build: $(BUNDLES) dist/course.js.cache dist/licences.txt
 
-$(DEPENDENCIES): package-lock.json
-	npm ci --ignore-scripts --no-audit --no-fund
+# The build needs the development dependencies, which npm omits if NODE_ENV is `production`.
+$(DEPENDENCIES): package-lock.json $(if $(wildcard node_modules/typescript),,incomplete-install)
+	npm ci --include=dev --ignore-scripts --no-audit --no-fund
 	@touch $@
+.PHONY: incomplete-install
 
 # Bundles must not depend on tsconfig.json, which the container build does not copy.
 STRICT := --tsconfig-raw='{ "compilerOptions": { "strict": true } }'
@@ -29,7 +31,7 @@ METAFILE = --metafile=dist/meta/$(@F).json
 LAZY := $(addprefix --external:,yaml zod esbuild acorn @jridgewell/trace-mapping)
 
 # An older Node.js skips this optional package when it installs the dependencies.
-INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --no-save --ignore-scripts --no-audit --no-fund
+INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --include=dev --no-save --ignore-scripts --no-audit --no-fund
 
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 

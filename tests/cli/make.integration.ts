@@ -78,6 +78,18 @@ test('a second make has nothing to do', () => {
   expect(statSync(bundle()).mtimeMs).toBe(built);
 });
 
+test('make installs missing development dependencies, even if NODE_ENV is production', () => {
+  const typescript = join(copy, 'node_modules', 'typescript');
+  rmSync(typescript);
+  try {
+    expect(run('env', 'NODE_ENV=production', 'make', '--dry-run')).toMatch(
+      /^npm ci --include=dev /,
+    );
+  } finally {
+    symlinkSync(join(ROOT, 'node_modules', 'typescript'), typescript);
+  }
+});
+
 test('make rebuilds after a source file changes', () => {
   const source = join(copy, 'src', 'cli', 'main.ts');
   writeFileSync(source, `${readFileSync(source, 'utf8')}\nconsole.log('changed');\n`);
