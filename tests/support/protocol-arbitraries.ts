@@ -3,10 +3,8 @@
 import fc from 'fast-check';
 
 import { ADDRESS_MAX } from '../../src/node/base/address';
-import type {
-  HeartbeatMessage,
-  Rows,
-} from '../../src/node/membership/heartbeat/heartbeat-messages';
+import type { HeartbeatMessage } from '../../src/node/membership/heartbeat/heartbeat-messages';
+import type { WideRows } from '../../src/node/membership/heartbeat/rows';
 import { siblingRecord, type StoredRecord, type Version } from '../../src/node/data/record';
 import {
   type KeyVersion,
@@ -206,12 +204,12 @@ export const storeMessage: {
 };
 
 const int31 = fc.integer({ min: 0, max: INT31_MAX });
-const rows: fc.Arbitrary<Rows> = fc
+const rows: fc.Arbitrary<WideRows> = fc
   .array(fc.tuple(fc.integer({ min: 1, max: ADDRESS_MAX }), int31, int31), { maxLength: 300 })
   .map((members) => rowsOf(...members));
 
 /** Packs member rows into their own array, as in a decoded message. */
-export function rowsOf(...members: readonly (readonly [number, number, number])[]): Rows {
+export function rowsOf(...members: readonly (readonly [number, number, number])[]): WideRows {
   const words = Int32Array.from(members.flat());
   return { words, start: 0, end: words.length };
 }

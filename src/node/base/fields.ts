@@ -7,6 +7,20 @@ import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 /** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
 const { imul } = Math;
 
+/** The multipliers of the four accumulators that hash an array. */
+const FACTOR_A = 0x2c1b3c6d;
+const FACTOR_B = 0x297a2d39;
+const FACTOR_C = 0x1b873593;
+const FACTOR_D = 0x5bd1e995;
+
+function mix(accumulator: number, word: number, factor: number): number {
+  const product = imul(accumulator ^ word, factor);
+  return product ^ (product >>> 15);
+}
+
+/** Scratch space for up to three triples. Their middle words stay zero. */
+const LAST_TRIPLES = new Int32Array(9);
+
 /**
  * An incremental, non-cryptographic 64-bit hash, kept as two 32-bit halves. Changing one input word
  * always changes the hash.
@@ -39,20 +53,52 @@ export class Digest {
    * multiplication per word.
    */
   addWords(words: Int32Array, start: number, end: number): void {
-    let a = end - start;
+    this.finishWords(end - start, 0, 0, 0, words, start, end);
+  }
+
+  /**
+   * Equivalent to `addWords` on three words for each given one: its high 16 bits, zero, and its low
+   * 16 bits.
+   */
+  addPackedTriples(packed: Int32Array, start: number, end: number): void {
+    let a = (3 * (end - start)) | 0;
     let b = 0;
     let c = 0;
     let d = 0;
     const whole = end - ((end - start) & 3);
+    for (let i = start | 0; i < whole; i = (i + 4) | 0) {
+      const first = packed[i]!;
+      const second = packed[(i + 1) | 0]!;
+      const third = packed[(i + 2) | 0]!;
+      const fourth = packed[(i + 3) | 0]!;
+      a = mix(mix(mix(a, first >>> 16, FACTOR_A), 0, FACTOR_A), third & 0xffff, FACTOR_A);
+      b = mix(mix(mix(b, 0, FACTOR_B), second & 0xffff, FACTOR_B), fourth >>> 16, FACTOR_B);
+      c = mix(mix(mix(c, first & 0xffff, FACTOR_C), third >>> 16, FACTOR_C), 0, FACTOR_C);
+      d = mix(mix(mix(d, second >>> 16, FACTOR_D), 0, FACTOR_D), fourth & 0xffff, FACTOR_D);
+    }
+    for (let i = whole, at = 0; i < end; i++, at += 3) {
+      LAST_TRIPLES[at] = packed[i]! >>> 16;
+      LAST_TRIPLES[at + 2] = packed[i]! & 0xffff;
+    }
+    this.finishWords(a, b, c, d, LAST_TRIPLES, 0, 3 * (end - whole));
+  }
+
+  /** Adds the remaining words to the four accumulators, and the accumulators to the hash. */
+  private finishWords(
+    a: number,
+    b: number,
+    c: number,
+    d: number,
+    words: Int32Array,
+    start: number,
+    end: number,
+  ): void {
+    const whole = end - ((end - start) & 3);
     for (let i = start; i < whole; i += 4) {
-      a = imul(a ^ words[i]!, 0x2c1b3c6d);
-      b = imul(b ^ words[i + 1]!, 0x297a2d39);
-      c = imul(c ^ words[i + 2]!, 0x1b873593);
-      d = imul(d ^ words[i + 3]!, 0x5bd1e995);
-      a ^= a >>> 15;
-      b ^= b >>> 15;
-      c ^= c >>> 15;
-      d ^= d >>> 15;
+      a = mix(a, words[i]!, FACTOR_A);
+      b = mix(b, words[i + 1]!, FACTOR_B);
+      c = mix(c, words[i + 2]!, FACTOR_C);
+      d = mix(d, words[i + 3]!, FACTOR_D);
     }
     this.add(a);
     this.add(b);

@@ -5,7 +5,7 @@
 
 import type { Address } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
-import { ROW_WORDS, type Rows } from '../../../node/membership/heartbeat/heartbeat-messages';
+import { ROW_WORDS, type Rows, widen } from '../../../node/membership/heartbeat/rows';
 import { ALIVE } from '../../../node/membership/swim/table/members';
 import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/table/updates';
 
@@ -51,7 +51,7 @@ export class SignsOfLife {
 
   private inRows(rows: Rows | undefined): Claim | undefined {
     if (rows === undefined) return undefined;
-    const { words, start, end } = rows;
+    const { words, start, end } = widen(rows);
     for (let at = start; at < end; at += ROW_WORDS) {
       if (words[at] === this.member)
         return { incarnation: words[at + 1]!, heartbeat: words[at + 2]! };

@@ -6,6 +6,7 @@
 import { type NodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import type { HeartbeatMessage } from '../../../node/membership/heartbeat/heartbeat-messages';
+import { widen } from '../../../node/membership/heartbeat/rows';
 import { eventTimeOf, type Moment, type TickLength, timeOf } from '../format/times';
 
 interface Heartbeat {
@@ -68,7 +69,7 @@ function ownHeartbeatIn(message: HeartbeatMessage): Heartbeat | undefined {
   if (message.kind === 'joinRequest') return message;
   if (message.kind !== 'gossip' && message.kind !== 'joinReply') return undefined;
   // The first row of a member table describes the sender.
-  const { words, start } = message.rows;
+  const { words, start } = widen(message.rows);
   return { incarnation: words[start + 1]!, heartbeat: words[start + 2]! };
 }
 

@@ -6,17 +6,7 @@
 import { ADDRESS_MAX, nodeName } from '../../base/address';
 import { type Field, unsigned } from '../../base/fields';
 import { Catalog } from '../../base/message';
-
-/**
- * Consecutive [address, incarnation, heartbeat] rows, stored in `words` from `start` to `end`.
- * Several messages may share the array, so words must not be modified once written.
- */
-export interface Rows {
-  readonly words: Int32Array;
-  readonly start: number;
-  readonly end: number;
-}
-export const ROW_WORDS = 3;
+import { countRows, ROW_WORDS, type Rows, widen } from './rows';
 
 export type HeartbeatMessage =
   /** Asks a seed node to add the sender to the group. Retried until a reply arrives. */
@@ -52,48 +42,14 @@ export function bytesForRows(rows: number): number {
   return HEADER_BYTES + rows * ROW_BYTES;
 }
 
-/**
- * The size, in 32-bit words, of a buffer for outgoing member table rows. Many messages share one
- * buffer, because allocating small typed arrays is expensive.
- */
-const PAGE_WORDS = 4096;
-
-/** Writes member table rows for outgoing messages into shared buffers. */
-export class RowWriter {
-  private words = new Int32Array(0);
-  private start = 0;
-  private end = 0;
-
-  /** Starts a message and reserves space for up to `rows` rows. */
-  begin(rows: number): void {
-    const words = rows * ROW_WORDS;
-    if (this.end + words > this.words.length) {
-      this.words = new Int32Array(Math.max(PAGE_WORDS, words));
-      this.end = 0;
-    }
-    this.start = this.end;
-  }
-
-  add(address: number, incarnation: number, heartbeat: number): void {
-    const { words, end } = this;
-    words[end] = address;
-    words[end + 1] = incarnation;
-    words[end + 2] = heartbeat;
-    this.end = end + ROW_WORDS;
-  }
-
-  /** Returns the member table rows that were added since the last call to `begin`. */
-  finish(): Rows {
-    return { words: this.words, start: this.start, end: this.end };
-  }
-}
-
 const rowsField: Field<Rows> = {
-  size: ({ start, end }) => 2 + ((end - start) / ROW_WORDS) * ROW_BYTES,
-  digest: ({ words, start, end }, digest) => {
-    digest.addWords(words, start, end);
+  size: (rows) => 2 + countRows(rows) * ROW_BYTES,
+  digest: (rows, digest) => {
+    if ('packed' in rows) digest.addPackedTriples(rows.packed, rows.start, rows.end);
+    else digest.addWords(rows.words, rows.start, rows.end);
   },
-  write: ({ words, start, end }, writer) => {
+  write: (rows, writer) => {
+    const { words, start, end } = widen(rows);
     writer.u16((end - start) / ROW_WORDS);
     for (let i = start; i < end; i += ROW_WORDS) {
       writer.u32(words[i]!);
@@ -118,11 +74,13 @@ const rowsField: Field<Rows> = {
     }
     return { words, start: 0, end: words.length };
   },
-  plain: ({ words, start, end }) =>
-    Array.from({ length: (end - start) / ROW_WORDS }, (_, i) => {
+  plain: (rows) => {
+    const { words, start, end } = widen(rows);
+    return Array.from({ length: (end - start) / ROW_WORDS }, (_, i) => {
       const at = start + i * ROW_WORDS;
       return { member: nodeName(words[at]!), incarnation: words[at + 1], heartbeat: words[at + 2] };
-    }),
+    });
+  },
 };
 
 export const heartbeatMessages = Catalog.of<HeartbeatMessage>({

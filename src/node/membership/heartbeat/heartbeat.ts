@@ -17,14 +17,8 @@ import type { Message } from '../../base/message';
 import { CONTACT } from './introducers';
 import { fanOutFor } from './fan-out';
 import { HeartbeatBase, PERIOD } from './heartbeat-base';
-import {
-  bytesForRows,
-  type HeartbeatMessage,
-  ROW_WORDS,
-  type Rows,
-  rowsThatFit,
-  RowWriter,
-} from './heartbeat-messages';
+import { bytesForRows, type HeartbeatMessage, rowsThatFit } from './heartbeat-messages';
+import { packedAddress, packedHeartbeat, packRow, ROW_WORDS, type Rows, RowWriter } from './rows';
 import { firstIncarnationOfBoot } from '../core/incarnations';
 import { ALIVE, MemberTable, OWN_ROW, REMOVED, SUSPECTED } from './member-table';
 import type { MembershipListener, MemberState } from '../core/membership';
@@ -65,13 +59,12 @@ export const MIN_MESSAGE_BYTES = bytesForRows(2);
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
   /**
-   * The member table row numbers of the peers that were alive at the last timeout check. Only the
-   * first `peerCount` elements are valid.
+   * The peers that were alive at the last timeout check, each as its packed row or else as the
+   * complement (`~`) of its row number. Only the first `peerCount` elements are valid.
    */
   private peers = new Int32Array(0);
   private peerCount = 0;
-  /** A copy of `peers` that is shuffled in place to pick gossip targets. */
-  private targets = new Int32Array(0);
+  private areAllPeersPacked = true;
   /** The member table row numbers of the peers that were suspected at the last timeout check. */
   private suspects: number[] = [];
   private readonly writer = new RowWriter();
@@ -167,19 +160,24 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     const { table, failPeriods, removePeriods } = this;
     const { heartbeat, heardAt, size } = table;
     const now = heartbeat[OWN_ROW]!;
-    if (this.peers.length < size) {
-      this.peers = new Int32Array(2 * size);
-      this.targets = new Int32Array(2 * size);
-    }
+    if (this.peers.length < size) this.peers = new Int32Array(table.address.length);
     this.peerCount = 0;
+    this.areAllPeersPacked = true;
     this.suspects = [];
+    const timeout = Math.ceil(Math.min(failPeriods, removePeriods));
     for (let row = 1; row < size; row++) {
+      const first = row;
+      row = table.packLivePeers(first, timeout, this.peers, this.peerCount);
+      this.peerCount += row - first;
+      if (row === size) break;
       if (table.stateOf(row) === REMOVED) continue;
       table.refresh(row);
       const silence = now - heardAt[row]!;
       if (silence >= removePeriods) this.removeNode(row);
-      else if (silence < failPeriods) this.peers[this.peerCount++] = row;
-      else {
+      else if (silence < failPeriods) {
+        this.peers[this.peerCount++] = ~row;
+        this.areAllPeersPacked = false;
+      } else {
         this.suspects.push(row);
         if (table.stateOf(row) === ALIVE) this.suspectNode(row);
       }
@@ -192,18 +190,18 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    */
   private gossip(): void {
     const fanOut = this.fanOut();
-    const { targets, peerCount } = this;
-    targets.set(this.peers);
-    this.forEachChunk((rows) => {
+    const { peers, peerCount } = this;
+    // The chunks are copies, so `peers` can be shuffled in place.
+    for (const rows of this.encodeChunks()) {
       const message: HeartbeatMessage = { kind: 'gossip', rows };
       for (let sent = 0; sent < fanOut && sent < peerCount; sent++) {
         const pick = sent + this.host.random.below(peerCount - sent);
-        const target = targets[pick]!;
-        targets[pick] = targets[sent]!;
-        targets[sent] = target;
-        this.host.send(this.table.address[target]!, message);
+        const target = peers[pick]!;
+        peers[pick] = peers[sent]!;
+        peers[sent] = target;
+        this.host.send(target < 0 ? this.table.address[~target]! : packedAddress(target), message);
       }
-    });
+    }
   }
 
   /**
@@ -232,7 +230,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   private sendOwnRow(to: Address): void {
-    this.sendTo(to, { kind: 'gossip', rows: this.encodeRows(0, 0) });
+    this.sendTo(to, { kind: 'gossip', rows: this.encodeRows(0, 0, false) });
   }
 
   private fanOut(): number {
@@ -248,28 +246,46 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    * Splits the member table evenly over as few messages as possible. Every message includes this
    * node's own heartbeat.
    */
-  private forEachChunk(use: (rows: Rows) => void): void {
+  private encodeChunks(): Rows[] {
     const capacity = rowsThatFit(this.host.maxMessageBytes) - 1;
     const count = Math.max(1, Math.ceil(this.peerCount / capacity));
     const length = Math.ceil(this.peerCount / count);
-    for (let part = 0; part < count; part++) use(this.encodeRows(part * length, length));
+    // Packing a small table gains little, and recordings of real nodes contain wide rows.
+    const mayPack = count > 1 && this.areAllPeersPacked;
+    const chunks = [];
+    for (let part = 0; part < count; part++)
+      chunks.push(this.encodeRows(part * length, length, mayPack));
+    return chunks;
   }
 
-  private encodeRows(first: number, length: number): Rows {
-    const { writer } = this;
+  private encodeRows(first: number, length: number, mayPack: boolean): Rows {
+    const { writer, peers } = this;
     const { address, incarnation, heartbeat } = this.table;
     const end = Math.min(first + length, this.peerCount);
+    const own = packRow(this.host.self, incarnation[OWN_ROW]!, heartbeat[OWN_ROW]!);
+    if (mayPack && own >= 0) return writer.writePacked(own, peers.subarray(first, end));
     writer.begin(1 + end - first);
     writer.add(this.host.self, incarnation[OWN_ROW]!, heartbeat[OWN_ROW]!);
     for (let peer = first; peer < end; peer++) {
-      const row = this.peers[peer]!;
-      writer.add(address[row]!, incarnation[row]!, heartbeat[row]!);
+      const word = peers[peer]!;
+      if (word >= 0) writer.add(packedAddress(word), 0, packedHeartbeat(word));
+      else writer.add(address[~word]!, incarnation[~word]!, heartbeat[~word]!);
     }
     return writer.finish();
   }
 
   /** Merges received member table rows, keeping the newer information about each member. */
-  private merge({ words, start, end }: Rows): void {
+  private merge(rows: Rows): void {
+    const { start, end } = rows;
+    if ('packed' in rows) {
+      const { packed } = rows;
+      for (let i = start; i < end; i++) {
+        i = this.table.mergePacked(packed, i, end);
+        if (i < end) this.mergeChange(packedAddress(packed[i]!), 0, packedHeartbeat(packed[i]!));
+      }
+      return;
+    }
+    const { words } = rows;
     for (let i = start; i < end; i += ROW_WORDS) {
       i = this.table.mergeHeartbeats(words, i, end);
       if (i < end) this.mergeChange(words[i]!, words[i + 1]!, words[i + 2]!);
@@ -404,9 +420,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     if (row > OWN_ROW) this.notifyIfRemoved(from, row, incarnation);
     this.mergeChange(from, incarnation, heartbeat);
     this.checkTimeouts();
-    this.forEachChunk((rows) => {
-      this.sendTo(from, { kind: 'joinReply', rows });
-    });
+    for (const rows of this.encodeChunks()) this.sendTo(from, { kind: 'joinReply', rows });
   }
 
   /** Sends a removal notice if a removed member tries to join without a higher incarnation. */

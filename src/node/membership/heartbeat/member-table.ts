@@ -3,7 +3,7 @@
  */
 
 import type { Address } from '../../base/address';
-import { ROW_WORDS } from './heartbeat-messages';
+import { packedAddress, packedHeartbeat, packRow, ROW_WORDS } from './rows';
 
 export const ALIVE = 1;
 export const SUSPECTED = 2;
@@ -15,6 +15,12 @@ export const OWN_ROW = 0;
 const NO_ROW = -1;
 const UNTRACKED = -1;
 const FIRST_CAPACITY = 16;
+
+/** The maximum of two non-negative integers. A branch would often be mispredicted. */
+function branchlessMax(a: number, b: number): number {
+  const lead = (a - b) | 0;
+  return (a - (lead & (lead >> 31))) | 0;
+}
 
 export class MemberTable {
   /**
@@ -59,11 +65,50 @@ export class MemberTable {
     for (let i = start; i < end; i += ROW_WORDS) {
       i = this.mergeTracked(words, i, end);
       if (i === end) break;
-      const row = this.find(words[i]!);
-      if (row < 0 || !this.isLivePeer(row) || this.incarnation[row] !== words[i + 1]) return i;
-      this.advance(row, words[i + 2]!);
+      if (!this.mergeHeartbeat(words[i]!, words[i + 1]!, words[i + 2]!)) return i;
     }
     return end;
+  }
+
+  /** Like `mergeHeartbeats`, for packed rows. Their addresses must be distinct. */
+  mergePacked(packed: Int32Array, start: number, end: number): number {
+    for (let i = start; i < end; i++) {
+      i = this.mergeTrackedFours(packed, i, end);
+      if (i === end) break;
+      const address = packedAddress(packed[i]!);
+      const heartbeat = packedHeartbeat(packed[i]!);
+      const known = address < this.received.length ? this.received[address]! : UNTRACKED;
+      if (known >= 0) this.received[address] = branchlessMax(known, heartbeat);
+      else if (!this.mergeHeartbeat(address, 0, heartbeat)) return i;
+    }
+    return end;
+  }
+
+  /**
+   * Refreshes the rows from `first` on, and packs them into `packed` from offset `at`. Stops at the
+   * first row that is not a tracked peer, does not fit in a word or has been silent for `timeout`
+   * periods. Returns that row, or `size` if there is none.
+   */
+  packLivePeers(first: number, timeout: number, packed: Int32Array, at: number): number {
+    const { address, heartbeat, heardAt, received } = this;
+    const size = this.size | 0;
+    const length = received.length | 0;
+    const limit = Math.min(timeout, 0x7fffffff) | 0;
+    const now = heartbeat[OWN_ROW]!;
+    const offset = (at - first) | 0;
+    for (let row = first | 0; row < size; row = (row + 1) | 0) {
+      const member = address[row]!;
+      if (member >= length) return row;
+      const newest = received[member]!;
+      const word = packRow(member, 0, newest);
+      // The mask is zero if the heartbeat has advanced. A branch would often be mispredicted.
+      const silence = (now - heardAt[row]!) & ~((heartbeat[row]! - newest) >> 31);
+      if (word < 0 || silence >= limit) return row;
+      heartbeat[row] = newest;
+      heardAt[row] = (now - silence) | 0;
+      packed[(row + offset) | 0] = word;
+    }
+    return size;
   }
 
   /** Applies merged heartbeats to a row, before it is read or the local heartbeat changes. */
@@ -105,11 +150,46 @@ export class MemberTable {
       if (address >= received.length || words[i + 1] !== 0) return i;
       const known = received[address]!;
       if (known < 0) return i;
-      // Computes the maximum without a branch, which would often be mispredicted.
-      const lead = (words[i + 2]! - known) | 0;
-      received[address] = known + (lead & ~(lead >> 31));
+      received[address] = branchlessMax(known, words[i + 2]!);
     }
     return end;
+  }
+
+  /**
+   * Merges packed rows in groups of four, and stops at the first group that is incomplete or has an
+   * untracked member. The loop is unrolled because V8 checks both arrays again in each iteration.
+   */
+  private mergeTrackedFours(packed: Int32Array, start: number, end: number): number {
+    const { received } = this;
+    const length = received.length | 0;
+    const last = (end - 4) | 0;
+    let i = start | 0;
+    for (; i <= last; i = (i + 4) | 0) {
+      const a = packed[i]!;
+      const b = packed[(i + 1) | 0]!;
+      const c = packed[(i + 2) | 0]!;
+      const d = packed[(i + 3) | 0]!;
+      // The length is a power of two, so this tests all four addresses.
+      if (packedAddress(a | b | c | d) >= length) break;
+      const knownA = received[packedAddress(a)]!;
+      const knownB = received[packedAddress(b)]!;
+      const knownC = received[packedAddress(c)]!;
+      const knownD = received[packedAddress(d)]!;
+      if ((knownA | knownB | knownC | knownD) < 0) break;
+      received[packedAddress(a)] = branchlessMax(knownA, packedHeartbeat(a));
+      received[packedAddress(b)] = branchlessMax(knownB, packedHeartbeat(b));
+      received[packedAddress(c)] = branchlessMax(knownC, packedHeartbeat(c));
+      received[packedAddress(d)] = branchlessMax(knownD, packedHeartbeat(d));
+    }
+    return i;
+  }
+
+  /** Merges a row that `received` does not track. Returns false unless it concerns a live peer. */
+  private mergeHeartbeat(address: Address, incarnation: number, heartbeat: number): boolean {
+    const row = this.find(address);
+    if (row < 0 || !this.isLivePeer(row) || this.incarnation[row] !== incarnation) return false;
+    this.advance(row, heartbeat);
+    return true;
   }
 
   private advance(row: number, heartbeat: number): void {

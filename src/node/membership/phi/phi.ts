@@ -10,14 +10,8 @@ import type { Address } from '../../base/address';
 import type { Host, TimerId, TimerKind } from '../../host/host';
 import type { Message } from '../../base/message';
 import { HeartbeatBase, PERIOD } from '../heartbeat/heartbeat-base';
-import {
-  bytesForRows,
-  type HeartbeatMessage,
-  ROW_WORDS,
-  type Rows,
-  rowsThatFit,
-  RowWriter,
-} from '../heartbeat/heartbeat-messages';
+import { bytesForRows, type HeartbeatMessage, rowsThatFit } from '../heartbeat/heartbeat-messages';
+import { ROW_WORDS, type Rows, RowWriter, widen } from '../heartbeat/rows';
 import { firstIncarnationOfBoot } from '../core/incarnations';
 import type { MembershipListener, MemberState } from '../core/membership';
 import { type AccrualOptions, initialWindow, isSample, suspicionTimeout } from './accrual';
@@ -271,7 +265,8 @@ export class Phi extends HeartbeatBase<PhiOptions> {
    * enters the view only when it responds. If joining nodes trusted the list instead, they would
    * keep re-adding dead members and spreading them to others.
    */
-  private merge(from: Address, { words, start, end }: Rows): void {
+  private merge(from: Address, rows: Rows): void {
+    const { words, start, end } = widen(rows);
     for (let i = start; i < end; i += ROW_WORDS) {
       const address = words[i]!;
       const reported = words[i + 1]!;

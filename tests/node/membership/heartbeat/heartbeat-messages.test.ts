@@ -4,10 +4,14 @@ import { Digest } from '../../../../src/node/base/fields';
 import {
   type HeartbeatMessage,
   heartbeatMessages,
-  RowWriter,
-  type Rows,
   rowsThatFit,
 } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
+import {
+  packRow,
+  type Rows,
+  RowWriter,
+  widen,
+} from '../../../../src/node/membership/heartbeat/rows';
 import { heartbeatMessage, rowsOf } from '../../../support/protocol-arbitraries';
 
 const ROW = [1, 2, 3] as const;
@@ -127,6 +131,27 @@ describe('rows in a shared buffer', () => {
         },
       ),
       { seed: 4, numRuns: 500 },
+    );
+  });
+});
+
+describe('packed rows', () => {
+  const row = fc.tuple(fc.integer({ min: 1, max: 0x7fff }), fc.constant(0), fc.nat(0xffff));
+
+  test('have the same size, digest and encoding as wide rows', () => {
+    fc.assert(
+      fc.property(fc.array(row, { minLength: 1, maxLength: 20, size: 'max' }), (rows) => {
+        const words = Int32Array.from(rows, (each) => packRow(...each));
+        const writer = new RowWriter();
+        writer.writePacked(1, words);
+        const written = writer.writePacked(words[0]!, words.subarray(1));
+        expect(widen(written)).toEqual(rowsOf(...rows));
+        const [packed, wide] = [gossip(written), gossip(rowsOf(...rows))];
+        expect(digestOf(packed)).toBe(digestOf(wide));
+        expect(heartbeatMessages.size(packed)).toBe(heartbeatMessages.size(wide));
+        expect(heartbeatMessages.encode(packed)).toEqual(heartbeatMessages.encode(wide));
+      }),
+      { seed: 5 },
     );
   });
 });

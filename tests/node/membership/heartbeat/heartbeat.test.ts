@@ -7,9 +7,16 @@ import {
 } from '../../../../src/node/membership/heartbeat/heartbeat';
 import {
   type HeartbeatMessage,
+  bytesForRows,
   heartbeatMessages,
-  type Rows,
 } from '../../../../src/node/membership/heartbeat/heartbeat-messages';
+import {
+  countRows,
+  packRow,
+  type Rows,
+  widen,
+} from '../../../../src/node/membership/heartbeat/rows';
+import { type MemberTable, OWN_ROW } from '../../../../src/node/membership/heartbeat/member-table';
 import type { MembershipEvent } from '../../../../src/node/membership/core/membership-events';
 import type { Message } from '../../../../src/node/base/message';
 import { RandomRoot } from '../../../../src/simulation/random';
@@ -141,7 +148,7 @@ const gossip = (rows: Rows): HeartbeatMessage => ({ kind: 'gossip', rows });
 
 function rowCount(sent: Sent): number {
   const { rows } = sent.message as Extract<HeartbeatMessage, { kind: 'gossip' }>;
-  return (rows.end - rows.start) / 3;
+  return countRows(rows);
 }
 
 describe('joining', () => {
@@ -264,7 +271,7 @@ describe('a member that stops sending heartbeats', () => {
     const before = group.history.length;
     group.run(5);
     for (const { message } of group.sentOf('gossip', before)) {
-      const { words, start, end } = (message as { rows?: Rows }).rows!;
+      const { words, start, end } = widen((message as { rows?: Rows }).rows!);
       const ids = [...words.subarray(start, end)].filter((_, i) => i % 3 === 0);
       expect(ids).not.toContain(4);
     }
@@ -578,7 +585,7 @@ describe('suspects', () => {
     );
     for (const sent of toFour) {
       expect(rowCount(sent)).toBe(1);
-      const { words, start } = (sent.message as { rows?: Rows }).rows!;
+      const { words, start } = widen((sent.message as { rows?: Rows }).rows!);
       expect(words[start]).toBe(sent.from);
     }
     const fromFour = group.sentOf('gossip', before).filter(({ from }) => from === 4);
@@ -672,5 +679,88 @@ describe('the view of a node', () => {
     expect(recorded.map((event) => `${event.kind} n${event.member}`)).toEqual(
       told.map((line) => line.split(' ').slice(0, 2).join(' ')),
     );
+  });
+});
+
+describe('packed rows', () => {
+  const TWENTY = Array.from({ length: 20 }, (_, i) => i + 1);
+  const chunked = () => new Group({}, undefined, bytesForRows(11));
+
+  /** The rows that node 1 gossips in the next period, and whether they were all packed. */
+  function nextGossip(group: Group) {
+    const since = group.history.length;
+    const sent = group
+      .run(1)
+      .sentOf('gossip', since)
+      .filter(({ from }) => from === 1);
+    const all = sent.map(({ message }) => (message as { rows?: Rows }).rows!);
+    const rows = all
+      .map(widen)
+      .flatMap(({ words, start, end }) =>
+        Array.from({ length: (end - start) / 3 }, (_, i) => [
+          ...words.subarray(start + 3 * i, start + 3 * i + 3),
+        ]),
+      );
+    return { rows, isPacked: all.every((each) => 'packed' in each) };
+  }
+
+  test.each([
+    [[21, 0, 0xffff], true],
+    [[21, 0, 0x1_0000], false],
+    [[21, 0, 0x7fff_ffff], false],
+    [[21, 1, 5], false],
+    [[0x8000, 0, 5], false],
+    [[0x1_0015, 0, 5], false],
+  ] as const)('the row %j is gossiped unchanged (packed: %s)', (row, isPacked) => {
+    const group = chunked().start(1);
+    group.deliver(1, 2, gossip(rowsOf(...TWENTY.slice(1).map((id) => [id, 0, 1] as const), row)));
+    const next = nextGossip(group);
+    expect(next.rows).toContainEqual(row);
+    expect(next.isPacked).toBe(isPacked);
+  });
+
+  test('addresses are packed only up to 15 bits', () => {
+    expect([packRow(0x7fff, 0, 0xffff), packRow(0x8000, 0, 0), packRow(0x1_0001, 0, 0)]).toEqual([
+      0x7fff_ffff, -1, -1,
+    ]);
+  });
+
+  test('a group keeps its views while its heartbeats outgrow 16 bits', () => {
+    const group = chunked().start(...TWENTY);
+    for (const node of TWENTY)
+      (Reflect.get(group.program(node).heartbeat, 'table') as MemberTable).heartbeat[OWN_ROW] =
+        0xffff - 25 - node;
+    expect(nextGossip(group.run(20)).isPacked).toBe(true);
+    const next = nextGossip(group.crash(20).run(2 * TREMOVE));
+    expect(next.rows.filter(([, , heartbeat]) => heartbeat! <= 0xffff)).toEqual([]);
+    expect(group.disagreeing).toEqual([]);
+    expect(
+      TWENTY.flatMap((node) => group.toldOf(node)).filter((line) => line.startsWith('removed')),
+    ).toEqual(Array(19).fill('removed n20'));
+  });
+
+  test('a group behaves the same if every message is widened in transit', () => {
+    const [packed, wide] = [chunked(), chunked()];
+    wide.order = (mail) =>
+      mail.map((sent) => ({
+        ...sent,
+        message: heartbeatMessages.decode(heartbeatMessages.encode(sent.message))!,
+      }));
+    const outcome = (group: Group) => {
+      group
+        .start(...TWENTY, 5000)
+        .crash(5000)
+        .run(3)
+        .start(21)
+        .run(10)
+        .cutOff(3, 4)
+        .run(8)
+        .heal()
+        .crash(7)
+        .run(25);
+      return [...group.programs.values()].map((member) => [member.told, member.inspect()]);
+    };
+    expect(outcome(packed)).toEqual(outcome(wide));
+    expect(nextGossip(packed).isPacked).toBe(true);
   });
 });
