@@ -154,9 +154,10 @@ lint: $(DEPENDENCIES)
 	$(BIN)/typedoc --emit none
 
 # The bench targets print the tables of docs/internals/benchmarks.md. All but bench-page accept
-# QUICK=1 for a smoke test.
+# QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
+# accepts CASES and ROUNDS.
 bench: build
-	$(BUNDLE) bench/main.ts --outfile=dist/bench.js
+	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=dist/bench.js
 	node dist/bench.js
 
 # Measures one real node with each storage engine. Needs Node.js 22.18 or later.

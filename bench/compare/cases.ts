@@ -1,0 +1,110 @@
+/** The workloads that two builds are compared on. */
+
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { IS_QUICK } from '../report';
+import { buildClone, copyPackage, execute } from './builds';
+import type { Measurement } from './rounds';
+
+export interface Subject {
+  /** The directory of the build. */
+  readonly build: string;
+  readonly commit: string;
+  /** The base's `testcases` directory. Both builds run the same files. */
+  readonly testcases: string;
+  /** An empty directory for this case and build. */
+  readonly scratch: string;
+}
+
+interface Case {
+  readonly rounds: number;
+  readonly isOptional?: true;
+  /** Prepares a build, and returns a function that measures it once. */
+  prepare(subject: Subject): () => Measurement;
+}
+
+function time(...args: Parameters<typeof execute>): { seconds: number; stdout: string } {
+  const startedAt = performance.now();
+  const stdout = execute(...args);
+  return { seconds: (performance.now() - startedAt) / 1000, stdout };
+}
+
+function timeCli({ build, scratch }: Subject, ...args: string[]) {
+  // Loading extra certificates would add the same time to both builds.
+  const env = { NODE_EXTRA_CA_CERTS: undefined, XDG_CACHE_HOME: join(scratch, 'cache') };
+  return time([process.execPath, join(build, 'Application'), ...args], scratch, env);
+}
+
+function startUp(subject: Subject): () => Measurement {
+  const measure = () => timeCli(subject, join(subject.testcases, 'create.conf'));
+  // The first run fills the caches.
+  measure();
+  return measure;
+}
+
+function courseRun(nodes: number): Case['prepare'] {
+  return (subject) => {
+    const { scratch } = subject;
+    writeFileSync(
+      join(scratch, 'a.conf'),
+      `MAX_NNB: ${IS_QUICK ? 20 : nodes}\nSINGLE_FAILURE: 1\n`,
+    );
+    return () => {
+      const { seconds, stdout } = timeCli(subject, 'a.conf', '--json');
+      const hash = createHash('sha256');
+      for (const log of ['dbg.log', 'stats.log', 'msgcount.log']) {
+        hash.update(readFileSync(join(scratch, log)));
+      }
+      const { run } = JSON.parse(stdout) as { run: { fingerprint: string } };
+      return {
+        seconds,
+        output: `fingerprint ${run.fingerprint}, logs ${hash.digest('hex').slice(0, 16)}`,
+      };
+    };
+  };
+}
+
+export const CASES: Readonly<Record<string, Case>> = {
+  start: { rounds: 21, prepare: startUp },
+  installed: {
+    rounds: 21,
+    prepare(subject) {
+      const build = join(subject.scratch, 'package');
+      copyPackage(subject.build, build);
+      return startUp({ ...subject, build });
+    },
+  },
+  // Without generated faults, so that a change of the generator does not change the work.
+  search: {
+    rounds: 5,
+    prepare: (subject) => () => {
+      const file = join(subject.testcases, 'production.yaml');
+      return timeCli(
+        subject,
+        'search',
+        file,
+        '--seeds',
+        IS_QUICK ? '1..1' : '1..10',
+        '--jobs',
+        '1',
+      );
+    },
+  },
+  course100: { rounds: 5, prepare: courseRun(100) },
+  course1000: { rounds: 1, prepare: courseRun(1000) },
+  test: {
+    rounds: 1,
+    isOptional: true,
+    prepare:
+      ({ commit, scratch }) =>
+      () => {
+        // Jest keeps its cache in the temporary directory.
+        const TMPDIR = mkdtempSync(`${scratch}-`);
+        const clone = join(scratch, 'clone');
+        rmSync(clone, { recursive: true, force: true });
+        buildClone(commit, clone);
+        return time(['make', 'test'], clone, { TMPDIR });
+      },
+  },
+};
