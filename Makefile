@@ -38,9 +38,13 @@ CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-wi
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
 
-# This bundle runs only .conf files, so it omits the YAML reader. Cached code cannot use import().
+# This bundle runs only .conf files, so it omits the modules that other runs load on demand. If one
+# were included, esbuild would wrap all its imports for lazy evaluation, which slows the start.
+NOT_IN_COURSE := formats/yaml/read programs/compile-program seed-run.js sweep.js plugin-modules.js viewer-html.js
+
+# Cached code cannot use import().
 dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
-	$(BUNDLE) src/cli/course-main.ts $(CLI) --external:'*/formats/yaml/read' \
+	$(BUNDLE) src/cli/course-main.ts $(CLI) $(patsubst %,--external:'*/%',$(NOT_IN_COURSE)) \
 	  --supported:dynamic-import=false $(METAFILE) --outfile=$@
 
 dist/course.js.cache: dist/course.js entry/code-cache.js scripts/course-cache.js

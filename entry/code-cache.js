@@ -1,49 +1,95 @@
 'use strict';
-// Loads a bundle with the V8 bytecode that `make` saved next to it, which avoids compiling it.
+// Loads a bundle with saved V8 bytecode, which avoids compiling it. `make` saves the bytecode next
+// to the bundle. It is valid for only one version of Node.js, so an installed package keeps its own
+// in the user's cache directory.
 const { Buffer } = require('node:buffer');
-const { createHash } = require('node:crypto');
-const { readFileSync, writeFileSync } = require('node:fs');
-const { createRequire } = require('node:module');
-const { dirname } = require('node:path');
+const fs = require('node:fs');
+const { dirname, isAbsolute, join } = require('node:path');
 const { Script } = require('node:vm');
+const zlib = require('node:zlib');
 
-const DIGEST_BYTES = 20;
+const CHECKSUM_BYTES = 4;
 
-/** V8 compares only the length of the source, and may crash on damaged bytecode. */
-function digestOf(source, bytecode) {
-  const hash = createHash('sha1').update(process.version + process.arch);
-  return hash.update(source).update(bytecode).digest();
+/** Loading node:crypto is slow, but Node.js has `crc32` only since 20.15. */
+function checksumOf(...parts) {
+  const all = [process.version + process.arch, ...parts];
+  if (zlib.crc32 !== undefined) return all.reduce((sum, part) => zlib.crc32(part, sum), 0);
+  const hash = require('node:crypto').createHash('sha1');
+  for (const part of all) hash.update(part);
+  return hash.digest().readUInt32LE();
 }
 
-/** Returns undefined unless the file is intact and matches the source and this Node.js. */
+/**
+ * Returns undefined unless the file is intact and matches the source and this Node.js. V8 compares
+ * only the length of the source, and may crash on damaged bytecode.
+ */
 function readBytecode(file, source) {
   try {
-    const content = readFileSync(file);
-    const bytecode = content.subarray(DIGEST_BYTES);
-    const isValid = digestOf(source, bytecode).equals(content.subarray(0, DIGEST_BYTES));
-    return isValid ? bytecode : undefined;
+    const content = fs.readFileSync(file);
+    const bytecode = content.subarray(CHECKSUM_BYTES);
+    return checksumOf(source, bytecode) === content.readUInt32LE() ? bytecode : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Evaluates a CommonJS bundle that does not use `import()`. Only `saveCache` writes anything. */
+/** Replaces the file atomically, because other runs may be reading it. */
+function writeBytecode(file, source, bytecode) {
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(checksumOf(source, bytecode));
+  const temporary = `${file}.${process.pid}.tmp`;
+  try {
+    fs.writeFileSync(temporary, Buffer.concat([checksum, bytecode]));
+    fs.renameSync(temporary, file);
+  } finally {
+    fs.rmSync(temporary, { force: true });
+  }
+}
+
+/** Returns undefined unless there is a cache directory that only this user can write to. */
+function userCacheFile(bundle) {
+  const { XDG_CACHE_HOME, LOCALAPPDATA, HOME } = process.env;
+  const root = XDG_CACHE_HOME || LOCALAPPDATA || join(HOME ?? '', '.cache');
+  if (!isAbsolute(root)) return undefined;
+  const directory = join(root, 'ringsim');
+  try {
+    for (const each of [root, directory]) if (!fs.existsSync(each)) fs.mkdirSync(each, 0o700);
+    const { uid, mode } = fs.statSync(directory);
+    // Windows has neither user ids nor modes.
+    const isPrivate = process.getuid === undefined || (uid === process.getuid() && !(mode & 0o022));
+    return isPrivate ? join(directory, `${checksumOf(bundle).toString(16)}.cache`) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Evaluates a CommonJS bundle that does not use `import()`. */
 module.exports = (bundle) => {
-  const file = `${bundle}.cache`;
-  const source = readFileSync(bundle);
+  const source = fs.readFileSync(bundle);
+  const built = readBytecode(`${bundle}.cache`, source);
+  const userFile = built === undefined ? userCacheFile(bundle) : undefined;
   const script = new Script(`(function (module, require, __filename, __dirname) {${source}\n})`, {
     filename: bundle,
-    cachedData: readBytecode(file, source),
+    cachedData: userFile === undefined ? built : readBytecode(userFile, source),
   });
   const loaded = { exports: {} };
-  script.runInThisContext()(loaded, createRequire(bundle), bundle, dirname(bundle));
+  script.runInThisContext()(loaded, require, bundle, dirname(bundle));
+  const isCached = script.cachedDataRejected === false;
   return {
     exports: loaded.exports,
-    isCached: script.cachedDataRejected === false,
-    /** Saves the bytecode of every function that has run so far. */
+    isCached,
+    /** Saves the bytecode of every function that has run so far, next to the bundle. */
     saveCache() {
-      const bytecode = script.createCachedData();
-      writeFileSync(file, Buffer.concat([digestOf(source, bytecode), bytecode]));
+      writeBytecode(`${bundle}.cache`, source, script.createCachedData());
+    },
+    /** Saves it in the user's cache directory, unless valid bytecode was found. */
+    saveUserCache() {
+      if (isCached || userFile === undefined) return;
+      try {
+        writeBytecode(userFile, source, script.createCachedData());
+      } catch {
+        // Without a cache, runs only start more slowly.
+      }
     },
   };
 };

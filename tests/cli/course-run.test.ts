@@ -1,6 +1,15 @@
 /** The launcher's fast path for course runs: its argument parser and its code cache. */
 
-import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { QUICK, type Result, ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -34,6 +43,7 @@ describe('the code cache', () => {
     readonly exports: () => string;
     readonly isCached: boolean;
     saveCache(): void;
+    saveUserCache(): void;
   }
   const loadBundle = jest.requireActual<(file: string) => Loaded>('../../entry/code-cache.js');
   const CACHE = 'bundle.js.cache';
@@ -47,6 +57,7 @@ describe('the code cache', () => {
   }
 
   beforeEach(() => {
+    jest.replaceProperty(process, 'env', { XDG_CACHE_HOME: a.here.at('user') });
     const first = loadBundle(a.here.at(writeBundle('old')));
     first.exports();
     first.saveCache();
@@ -55,6 +66,22 @@ describe('the code cache', () => {
 
   test('is used if it matches the bundle', () => {
     expect(load()).toEqual(['old', true]);
+  });
+
+  test("is kept in the user's directory if the build has none, unless others can write there", () => {
+    rmSync(a.here.at(CACHE));
+    loadBundle(a.here.at('bundle.js')).saveUserCache();
+    expect(load()).toEqual(['old', true]);
+    chmodSync(a.here.at('user/ringsim'), 0o777);
+    expect(load()).toEqual(['old', false]);
+  });
+
+  test("is not needed if the user's directory cannot be created", () => {
+    rmSync(a.here.at(CACHE));
+    rmSync(a.here.at('user'), { recursive: true });
+    a.here.write('user', 'a file');
+    loadBundle(a.here.at('bundle.js')).saveUserCache();
+    expect(load()).toEqual(['old', false]);
   });
 
   test('is ignored after a change that keeps the length of the bundle', () => {
@@ -110,8 +137,10 @@ test('runs never write to the installation, so it can be read-only or shared', (
   here.write('a.conf', QUICK);
   const modified = () => statSync(here.at('copy/dist')).mtimeMs;
   const before = modified();
-  const run = (out: string) => `copy/Application a.conf --quiet --out ${out}`;
+  const run = (out: string) =>
+    `XDG_CACHE_HOME=$PWD/user copy/Application a.conf --quiet --out ${out}`;
   const { stdout } = here.shell(`${run('one')} & ${run('two')}; wait`);
   expect(stdout.match(/earned all 3 points/g)).toHaveLength(2);
   expect([modified(), here.read('copy/dist/course.js.cache')]).toEqual([before, 'damaged']);
+  expect(readdirSync(here.at('user/ringsim'))).toEqual([expect.stringMatching(/\.cache$/)]);
 });

@@ -8,7 +8,7 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { CourseScenario, Scenario } from '../../scenario/model/scenario';
 import { requireMemory } from '../process/memory-check';
 import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
-import { whyNotShown } from '../../io/viewer-html';
+import { findViewerLimit } from '../../page/viewer-limits';
 import { PROGRAM } from '../process/program-name';
 import { RUN_FILE } from './saved-run-file';
 import { warn } from '../terminal/terminal';
@@ -104,7 +104,7 @@ export function viewCommand(
   seed: string,
   part: Part | undefined,
 ): string | undefined {
-  if (part !== undefined || whyNotShown(scenario) !== undefined) return undefined;
+  if (part !== undefined || findViewerLimit(scenario) !== undefined) return undefined;
   return `${formatCommand('view', file)} ${formatFlag('seed', seed)}${formatPluginFlags(pluginPathsOf(scenario))}`;
 }
 

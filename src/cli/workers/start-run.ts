@@ -3,7 +3,6 @@
 import { Application, type ApplicationOptions } from '../../experiment/application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
-import { reloadPlugins } from '../files/plugin-modules';
 import { attachPlugins, pluginPathsOf, pluginSourcesOf } from '../../scenario/builder/plugins';
 
 /**
@@ -18,6 +17,7 @@ export async function startRun(
 ): Promise<Application> {
   if (pluginSourcesOf(scenario).length === 0)
     return new Application(scenario, seed, sinks, options);
+  const { reloadPlugins } = await import('../files/plugin-modules.js');
   const plugins = await reloadPlugins(pluginPathsOf(scenario));
   return new Application(attachPlugins(scenario, plugins), seed, sinks, options);
 }

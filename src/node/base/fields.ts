@@ -454,11 +454,23 @@ export function struct<T extends object>(fields: {
   readonly [K in keyof T]: Field<T[K]>;
 }): Field<T> {
   const names = Object.keys(fields) as (keyof T)[];
-  return {
-    ...compileCodec<T, Digest, ByteWriter, ByteReader>(fields),
+  // A run uses few of the declared types, so each compiles its codec on first use.
+  let compiled: Field<T> | undefined;
+  const compile = (): Field<T> =>
+    (compiled ??= Object.assign(field, compileCodec<T, Digest, ByteWriter, ByteReader>(fields)));
+  const field: Field<T> = {
+    size: (value) => compile().size(value),
+    digest: (value, digest) => {
+      compile().digest(value, digest);
+    },
+    write: (value, writer) => {
+      compile().write(value, writer);
+    },
+    read: (reader) => compile().read(reader),
     plain: (value) =>
       Object.fromEntries(names.map((name) => [name, plainValue(fields[name], value[name])])),
   };
+  return field;
 }
 
 /** Plain data in its JSON encoding, which real nodes use for handshakes. */

@@ -12,7 +12,6 @@ import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
-import { renderViewerHtml } from '../../../io/viewer-html';
 import { VERSION } from '../../process/program-name';
 import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
 
@@ -82,9 +81,10 @@ export class RunSaver {
   }
 
   /** Writes the HTML viewer and run.json, if requested, once the run has finished. */
-  finish(run: RunRecord): void {
+  async finish(run: RunRecord): Promise<void> {
     const { lines, checks } = this;
     if (this.pageFile !== undefined) {
+      const { renderViewerHtml } = await import('../../../io/viewer-html.js');
       const before = { fingerprint: run.fingerprint, ifOther: DIVERGED_MESSAGE };
       this.pageFile.write(
         basename(this.options.page!),

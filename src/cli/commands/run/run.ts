@@ -33,7 +33,7 @@ import {
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';
-import { whyNotShown } from '../../../io/viewer-html';
+import { findViewerLimit } from '../../../page/viewer-limits';
 import { type SaveOptions, RunSaver } from './run-saver';
 import {
   explainCommand,
@@ -45,7 +45,6 @@ import {
 } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed, parseSeeds } from '../../flags/seeds';
-import { sweep } from './sweep';
 import {
   yieldToEventLoop,
   loadColors,
@@ -54,7 +53,6 @@ import {
   printLine,
 } from '../../terminal/terminal';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
-import { loadPlugins } from '../../files/plugin-modules';
 import { type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
@@ -76,7 +74,7 @@ export const run = command({
       json: flags.json,
       faults: parseFaultMode(flags, requireScenarioFiles(flags, 'run')),
       paths: pluginPathsIn(flags),
-      plugins: await loadPlugins(flags),
+      plugins: await (await import('../../files/plugin-modules.js')).loadPlugins(flags),
       saveOptions: parseSaveOptions(flags),
     }),
 });
@@ -202,7 +200,10 @@ export async function runCommand(flags: RunFlags): Promise<number> {
       'this flag can be used only with a single run; pass one scenario and omit --seeds',
     );
   }
-  if (flags.seeds !== undefined) return sweep(scenarios, flags.seeds, flags);
+  if (flags.seeds !== undefined) {
+    const { sweep } = await import('./sweep.js');
+    return sweep(scenarios, flags.seeds, flags);
+  }
   if (flags.saveOptions.events !== undefined && scenarios.length > 1) {
     throw new InputError(
       '--events',
@@ -267,7 +268,7 @@ async function runOne(
     { scenario: named.scenarioFor(seed), seed },
     faults,
   );
-  const whyNoPage = whyNotShown(scenario);
+  const whyNoPage = findViewerLimit(scenario);
   if (saveOptions.page !== undefined && whyNoPage !== undefined) {
     throw new InputError(named.file, whyNoPage);
   }
@@ -347,7 +348,7 @@ async function record(
   }
   for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
   const run = application.run();
-  saver.finish(run);
+  await saver.finish(run);
   return {
     run,
     operations: operations.finish(),
