@@ -91,7 +91,8 @@ const earlyPurge: FaultKind = {
       firstTick + Math.floor((percent * (lastTick - firstTick)) / 100);
     const stepTicks = logUniform(draw, PURGE_STEP_TICKS_MIN, CLOCK_STEP_TICKS.max);
     const burst = {
-      burst: clients.slice(-1),
+      // The last client may use gRPC, whose puts always take a round.
+      burst: clients.slice(0, 1),
       keys: nodes.map((node) => keyOn(node, `purged ${node} `)),
     };
     return [
@@ -101,12 +102,13 @@ const earlyPurge: FaultKind = {
         link: { hold: true },
         to: { nodes: [oneOf(draw, nodes)] },
         messages: ['replicaRequest', 'copy'],
-        for: lastTick - at(5),
+        for: at(85) - at(5),
       },
       { id: `${id} puts`, at: at(6), ...burst, operations: ['put'] },
       { id: `${id} deletes`, at: at(15), ...burst, operations: ['delete'] },
       { id, at: at(25), clock: { nodes }, stepTicks },
-      { id: `${id} ends`, at: at(85), clock: { nodes }, stepTicks: -stepTicks },
+      { id: `${id} ends`, at: at(70), clock: { nodes }, stepTicks: -stepTicks },
+      { id: `${id} reads`, at: at(90), ...burst, operations: ['read'] },
     ];
   },
 };

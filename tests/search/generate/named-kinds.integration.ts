@@ -85,7 +85,7 @@ test('the faults of a production cluster change only together with the generator
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(3);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
-    5,
-    '3de2c88aec25406c',
+    6,
+    'da0de130493e6c0a',
   ]);
 });
