@@ -22,6 +22,8 @@ export interface CompiledProgram {
   /** The bundled program, which reports its position as an index into `sites`. */
   readonly code: string;
   readonly sites: readonly SourceSite[];
+  /** The text of each file that has a site, for the viewer. */
+  readonly sources: Readonly<Record<string, string>>;
   /** The calls of `ringsim/check` that some run should reach. */
   readonly assertions: readonly SourceSite[];
   /** The bundle of `src/apps/runtime`, which every boot evaluates before the program. */

@@ -3,7 +3,7 @@
 import { type Address, isClient, nodeName } from '../node/base/address';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
-import { indexAfter } from './data/event-columns';
+import { findInFlight, indexAfter } from './data/event-columns';
 import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
 import { element, link, findPart } from './ui/dom';
 import { fitRange, type TimeRange } from './diagram/fit-range';
@@ -12,13 +12,13 @@ import { nodeRows, showNodes } from './panels/node-table';
 import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
 import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
-import { drawRing, hostNear, type HostPositions } from './panels/ring';
+import { describePlacement, drawRing, hostNear, type HostPositions } from './panels/ring';
 import { showConflict } from './panels/conflict-timeline';
 import { showFailure } from './panels/failure';
 import { drawStoreStates } from './panels/store-states';
 import { findOpeningEvent } from './data/opening-event';
 import { showKeys } from './panels/key-table';
-import type { KeysResponse } from './worker/key-holdings';
+import type { KeyPlacement, KeysResponse } from './worker/key-holdings';
 import { StateView } from './panels/node-state-tree';
 import type {
   ExplanationResponse,
@@ -69,6 +69,7 @@ export class RunView implements PlayerListener {
   /** Only keys that contain this text are shown. An empty string disables the filter. */
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
+  private placement: KeyPlacement | undefined;
   /**
    * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
    * scanned the run.
@@ -158,7 +159,11 @@ export class RunView implements PlayerListener {
       this.request({ explainCheck: failed });
     }
     if (event === undefined || failed >= 0) this.player.goTo(moment ?? this.durationTicks / 2);
-    else this.jump(event, undefined);
+    else {
+      // Concurrent operations on other keys would hide the one that is selected.
+      this.selectKey(columns.keys[columns.key[event]!]!);
+      this.jump(event, undefined);
+    }
   }
 
   showFailure(response: ExplanationResponse): void {
@@ -166,7 +171,7 @@ export class RunView implements PlayerListener {
     this.highlight = undefined;
     if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
     if (!this.hasFailurePanel) return;
-    showFailure(this.view, this.outcome.checks, response, this.run.exception?.source, {
+    showFailure(this.view, this.outcome.checks, response, this.run, {
       explain: (check) => {
         this.request({ explainCheck: check });
       },
@@ -229,8 +234,14 @@ export class RunView implements PlayerListener {
   showKeys(keys: KeysResponse): void {
     this.keys.next();
     showKeys(this.view, keys, (key) => {
-      this.filterKeys(key);
+      this.selectKey(key);
     });
+    const text = keys.placement === undefined ? '' : describePlacement(keys.placement);
+    const caption = findPart(this.view, 'replicas');
+    if (text === caption.textContent) return;
+    caption.textContent = text;
+    this.placement = keys.placement;
+    this.draw();
   }
 
   showState(inspectedNode: NodeStateResponse): void {
@@ -257,11 +268,15 @@ export class RunView implements PlayerListener {
     this.draw();
   }
 
-  private filterKeys(text: string): void {
+  private selectKey(key: string): void {
+    this.filterKeys(key, (each) => each === key);
+  }
+
+  private filterKeys(text: string, matches = (key: string) => key.includes(text)): void {
     (findPart(this.view, 'key') as HTMLInputElement).value = text;
     this.keyText = text;
     const { keys } = this.outcome.columns;
-    this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && key.includes(text) ? [i] : [])));
+    this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && matches(key) ? [i] : [])));
     this.draw();
   }
 
@@ -279,7 +294,7 @@ export class RunView implements PlayerListener {
         return element(
           'li',
           '',
-          element('span', result, labels[result]),
+          element('span', hasFailed ? 'short' : result, labels[result]),
           element('span', '', named, ` ${text}`),
         );
       },
@@ -417,6 +432,7 @@ export class RunView implements PlayerListener {
     const rows = nodeRows(outcome, this.state, moment);
     // Draw the canvases before updating the DOM. Drawing reads their width, which would force a
     // reflow if the DOM had just changed.
+    const isShown = (event: number) => this.isShown(event);
     const ring = findPart(this.view, 'ring') as HTMLCanvasElement;
     this.positions = drawRing(
       ring,
@@ -424,11 +440,11 @@ export class RunView implements PlayerListener {
       this.outcome.columns.hosts.filter(isClient),
       columns,
       moment,
-      index,
+      findInFlight(columns, index).filter(isShown),
+      this.placement,
     );
     const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
     findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
-    const isShown = (event: number) => this.isShown(event);
     this.diagramZoom.sync(
       this.diagram.draw(moment, this.range, { hosts, isShown }, this.highlight),
     );
@@ -440,6 +456,10 @@ export class RunView implements PlayerListener {
       this.states.request({ stateOf: this.inspectedNode, at: index });
     if (this.run.scenario.cluster.customStore !== undefined)
       this.storeStates.request({ storeStatesAt: index });
-    else if (columns.keys.length > 1) this.keys.request({ keysAt: index, text: this.keyText });
+    else if (columns.keys.length > 1) {
+      const [only] = this.shownKeys.size === 1 ? this.shownKeys : [];
+      const selected = columns.keys[only ?? columns.key[this.highlight?.event ?? -1] ?? 0]!;
+      this.keys.request({ keysAt: index, text: this.keyText, selected });
+    }
   }
 }

@@ -85,7 +85,7 @@ page.onmessage = ({ data }) => {
       page.postMessage({ nodeState: { node: data.stateOf, state } });
     } else {
       keys ??= new KeyHoldings(history, run!.scenario);
-      page.postMessage({ keys: keys.at(data.keysAt, data.text) });
+      page.postMessage({ keys: keys.at(data.keysAt, data.text, data.selected) });
     }
   } catch (error) {
     page.postMessage({

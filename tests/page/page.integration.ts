@@ -99,6 +99,8 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     expect(await texts('.banner.failure')).toEqual([
       'c1 violated always(no order is counted twice) (bug.mjs:10)',
     ]);
+    expect(await page.locator('.source').textContent()).toMatch(/^bug.mjs:10\n.*redis.incr/s);
+    expect(await page.locator('.source .failing').textContent()).toMatch(/^> +10 +always\(/);
   });
 
   test('explains a clicked course test', async () => {
@@ -172,11 +174,48 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     expect(await labels.allTextContents()).toEqual(['passed unexpectedly', 'failed as expected']);
     expect(await tab.page.locator('.checks .short').allTextContents()).toEqual([
       'passed unexpectedly',
+      'failed as expected',
     ]);
+  });
+
+  test('shows an expected failure as a failure', async () => {
+    a.here.write('x.yaml', readFileSync(STALE, 'utf8').replace('expect:', 'expectFailure:'));
+    await open('x.yaml');
+    expect(await tab.page.locator('.verdict.short').textContent()).toBe(
+      'The run reproduces the failure of acknowledgedWritesSurvive.',
+    );
+    expect(await tab.page.locator('.shrink').textContent()).toBe('');
+  });
+
+  test('opens a passing store run on one key and its replicas', async () => {
+    const { page } = tab;
+    await open('testcases/create.conf');
+    const key = await page.getByLabel('Filter keys').inputValue();
+    const { stdout } = await runCli(a.here, 'locate', key);
+    const [first, second, third] = stdout.match(/\d+(?=:0)/g)!.map((number) => `n${number}`);
+    const text = `Replicas of "${key}": ${first} primary, ${second} secondary, ${third} tertiary.`;
+    await page.locator('.replicas', { hasText: key }).waitFor();
+    expect(await page.locator('.replicas').textContent()).toBe(text);
+  });
+
+  describe('a Raft that votes twice in a term', () => {
+    beforeEach(async () => {
+      const source = readFileSync('examples/raft-store.ts', 'utf8');
+      a.here.write('mine.ts', source.replace(' && (this.votedFor ?? candidate) === candidate', ''));
+      a.here.write('raft.yaml', readFileSync('examples/raft.yaml', 'utf8'));
+      await open('raft.yaml', '--store', 'mine.ts', '--faults');
+    });
+
+    test('has a command that shrinks its generated faults', async () => {
+      expect(await tab.page.locator('.shrink code').textContent()).toMatch(
+        / shrink raft.yaml --seed 1 --faults --store mine.ts$/,
+      );
+    });
   });
 
   test('steps, plays, and describes a clicked message', async () => {
     await open('testcases/create.conf');
+    await tab.page.getByLabel('Filter keys').clear();
     const chosen = (id: number) => {
       return tab.page.getByText(`tick 0, event ${id}`, { exact: true }).waitFor();
     };

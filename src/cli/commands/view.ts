@@ -14,14 +14,19 @@ import { openInBrowser } from '../process/open-in-browser';
 import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
 import { PROGRAM, VERSION } from '../process/program-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../files/saved-run-file';
-import { readScenarios } from '../files/scenario-file';
+import {
+  formatCommand,
+  formatFlag,
+  formatPluginFlags,
+  readScenarios,
+} from '../files/scenario-file';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { parseSeed } from '../flags/seeds';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { PLUGIN_KINDS, type Plugins, pluginSourcesOf } from '../../scenario/builder/plugins';
-import { parseFaultMode, withFaultFlags } from '../flags/fault-flags';
+import { formatFaultFlag, parseFaultMode, withFaultFlags } from '../flags/fault-flags';
 import { withGeneratedFaults } from '../workers/with-generated-faults';
 import type { FaultMode } from '../../search/saved-search';
 import { withException } from '../workers/viewer-exception';
@@ -194,7 +199,10 @@ async function loadScenarioRun(
   );
   const mayThrow = crashTick !== undefined || pluginSourcesOf(scenario).length > 0;
   const run = mayThrow ? await withException({ scenario, seed }) : { scenario, seed };
-  return { name: named!.name, files: [file], run };
+  const paths = Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));
+  const flags = formatFlag('seed', seed) + formatFaultFlag(faults) + formatPluginFlags(paths);
+  const shrinkCommand = faults === 'none' ? undefined : `${formatCommand('shrink', file)} ${flags}`;
+  return { name: named!.name, files: [file], run: { ...run, shrinkCommand } };
 }
 
 function loadSavedRun(given: string, plugins: Plugins): GivenRun {

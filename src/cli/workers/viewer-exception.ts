@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
+import { formatSourceExcerpt } from '../../common/source-excerpt';
 import { HANDLER_KINDS } from '../../experiment/last-handled';
 import type { EventView } from '../../node/base/events';
 import type { ViewerRun } from '../../page/worker/protocol';
@@ -12,10 +13,6 @@ import { printProse } from '../terminal/terminal';
 import { isHang } from './advance';
 import { driveRun, type SeededScenario } from './drive-run';
 import { UserCodeError } from './user-code-error';
-
-/** Number of lines shown before and after the line that threw. */
-const CONTEXT_LINES = 2;
-const LINE_MAX = 200;
 
 /** Runs the scenario here, where source maps and a time limit apply, to find how it ends. */
 export async function withException({ scenario, seed }: SeededScenario): Promise<ViewerRun> {
@@ -43,15 +40,5 @@ function sourceAt(frame = ''): string | undefined {
   const [, location, number] = /^at (?:.*? \()?(.+):(\d+):\d+\)?$/.exec(frame) ?? [];
   const path = location?.startsWith('file:') === true ? fileURLToPath(location) : location;
   if (path === undefined || !existsSync(path)) return undefined;
-  const thrownAt = Number(number);
-  const first = Math.max(1, thrownAt - CONTEXT_LINES);
-  const lines = readFileSync(path, 'utf8')
-    .split(/\r?\n/)
-    .slice(first - 1, thrownAt + CONTEXT_LINES);
-  const indent = Math.min(...lines.map((text) => text.search(/\S/)).filter((at) => at >= 0));
-  const numbered = lines.map((text, i) => {
-    const marker = first + i === thrownAt ? '>' : ' ';
-    return `${marker} ${String(first + i).padStart(3)}  ${text.slice(indent, LINE_MAX)}`;
-  });
-  return [`${basename(path)}:${thrownAt}`, ...numbered].join('\n');
+  return formatSourceExcerpt(basename(path), readFileSync(path, 'utf8'), Number(number));
 }

@@ -114,10 +114,19 @@ function compile(entry: string, base: string): Compilation {
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}return $main();`,
     sites,
+    sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
   };
   return { program, inputs: files, versions: versionsOf(files) };
+}
+
+function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
+  // A source map can name files that do not exist.
+  const files = [...new Set(sites.map(({ file }) => file))].filter((file) =>
+    existsSync(resolve(base, file)),
+  );
+  return Object.fromEntries(files.map((file) => [file, readFileSync(resolve(base, file), 'utf8')]));
 }
 
 function importersOf(module: string, { inputs }: Metafile): string[] {

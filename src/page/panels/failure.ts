@@ -1,5 +1,6 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
+import { formatSourceExcerpt } from '../../common/source-excerpt';
 import { element, findPart, link } from '../ui/dom';
 import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
 import { drawSequence } from './sequence-diagram';
@@ -16,11 +17,12 @@ export function showFailure(
   view: HTMLElement,
   checks: readonly ViewerCheck[],
   { check: index, explanation, states }: ExplanationResponse,
-  source: NonNullable<ViewerRun['exception']>['source'],
+  run: ViewerRun,
   { explain, showTimeline }: FailureActions,
 ): void {
   const { name, text, isExpectedToFail } = checks[index]!;
   const { reason, sections, report, sequence, key } = explanation;
+  const source = run.exception?.source ?? sourceAt(explanation.site, run);
   const others = checks.flatMap((other, i) => {
     const choose = () => {
       explain(i);
@@ -43,7 +45,7 @@ export function showFailure(
       'symptom',
       text.startsWith('verifies ') ? `This test ${text}.` : sentence(keepUnits(text)),
     ),
-    ...(source === undefined ? [] : [element('pre', 'source', source)]),
+    ...(source === undefined ? [] : [drawSource(source)]),
     ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),
     ...(reason === ''
       ? []
@@ -70,6 +72,19 @@ export function showFailure(
     ...(sequence === undefined ? [] : [details]),
   );
   section.hidden = false;
+}
+
+function sourceAt(site = '', { programs = [] }: ViewerRun): string | undefined {
+  const [, file = '', line] = /^(.*):(\d+)$/.exec(site) ?? [];
+  const text = programs.find(({ sources }) => file in sources)?.sources[file];
+  return text && formatSourceExcerpt(file.replace(/.*\//, ''), text, Number(line));
+}
+
+function drawSource(excerpt: string): HTMLElement {
+  const lines = excerpt
+    .split('\n')
+    .map((line) => element('span', line.startsWith('>') ? 'failing' : '', `${line}\n`));
+  return element('pre', 'source', ...lines);
 }
 
 /** Keeps a number and its time unit on one line. */

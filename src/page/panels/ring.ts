@@ -6,8 +6,9 @@ import { least } from 'd3-array';
 import { pointRadial } from 'd3-shape';
 import { isClient, nodeName } from '../../node/base/address';
 import type { NodeState } from '../data/cluster-state';
-import { type EventColumns, findInFlight } from '../data/event-columns';
+import type { EventColumns } from '../data/event-columns';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
+import type { KeyPlacement } from '../worker/key-holdings';
 
 export interface RingNode {
   readonly node: number;
@@ -34,6 +35,8 @@ const TOP_MARGIN = 38;
 /** Maximum number of labeled nodes. In a larger cluster, only nodes that are not up get a label. */
 const LABELS_MAX = 24;
 const CLIENT_LABELS_MAX = 8;
+const ROLES = ['primary', 'secondary', 'tertiary'];
+const KEY_CHARACTERS_MAX = 14;
 /** Maximum number of in-flight messages drawn. */
 const MESSAGES_MAX = 500;
 
@@ -63,7 +66,7 @@ export function hostNear(positions: HostPositions, x: number, y: number): number
 
 /**
  * Draws the ring at the current time and returns the canvas position of each host.
- * @param index index of the first event after the current time
+ * @param inFlight indexes of the events that start the messages and operations to draw
  */
 export function drawRing(
   canvas: HTMLCanvasElement,
@@ -71,7 +74,8 @@ export function drawRing(
   clients: readonly number[],
   columns: EventColumns,
   moment: number,
-  index: number,
+  inFlight: readonly number[],
+  placement: KeyPlacement | undefined,
 ): HostPositions {
   // Keep the radius from going negative: the window can be one pixel wide while the browser takes a
   // screenshot.
@@ -92,7 +96,7 @@ export function drawRing(
   context.beginPath();
   context.arc(center.x, center.y, radius, 0, 2 * Math.PI);
   context.stroke();
-  drawMessages(pen, points, columns, moment, index);
+  drawMessages(pen, points, columns, moment, inFlight);
   const size = Math.min(9, Math.max(2, (radius * 2.2) / nodes.length));
   const candidates =
     nodes.length <= LABELS_MAX ? nodes : nodes.filter(({ state }) => state !== 'up');
@@ -100,7 +104,56 @@ export function drawRing(
   for (const shown of nodes) drawNode(pen, shown, points.get(shown.node)!, size);
   for (const shown of named) drawNodeLabel(pen, shown, points.get(shown.node)!, center);
   for (const client of clients) drawClient(pen, client, points.get(client)!, clients.length);
+  if (placement !== undefined) drawPlacement(pen, placement, points, center, nodes.length);
   return points;
+}
+
+/** The text equivalent of the key and the replicas on the ring. */
+export function describePlacement({ key, replicas }: KeyPlacement): string {
+  const roles = replicas.map((node, i) => `${nodeName(node)} ${roleOf(i)}`);
+  return `Replicas of ${JSON.stringify(key)}: ${roles.join(', ') || 'none'}.`;
+}
+
+function roleOf(index: number): string {
+  return ROLES[index] ?? `replica ${index + 1}`;
+}
+
+/** Nodes are evenly spaced, so the key is drawn just before its primary, not at its token. */
+function drawPlacement(
+  { context, color }: DrawingContext,
+  { key, replicas }: KeyPlacement,
+  points: HostPositions,
+  center: Point,
+  count: number,
+): void {
+  const label = (text: string, { x, y }: Point, width: number) => {
+    const radius = Math.hypot(x - center.x, y - center.y);
+    const [dx, dy] = [(center.x - x) / radius, (center.y - y) / radius];
+    const gap = width + 3;
+    const half = context.measureText(text).width / 2;
+    context.fillText(text, x + dx * (gap + half), y + dy * (gap + 8));
+  };
+  const [primary] = replicas;
+  if (primary === undefined) return;
+  context.save();
+  context.textAlign = 'center';
+  context.fillStyle = context.strokeStyle = color('accent');
+  context.lineWidth = 2;
+  for (const [i, node] of replicas.entries()) {
+    const point = points.get(node)!;
+    context.beginPath();
+    context.arc(point.x, point.y, 16, 0, 2 * Math.PI);
+    context.stroke();
+    if (count <= LABELS_MAX) label(roleOf(i), point, 18);
+  }
+  const { x, y } = points.get(primary)!;
+  const angle = Math.atan2(x - center.x, center.y - y) - Math.PI / Math.min(count, 12);
+  const [dx, dy] = pointRadial(angle, Math.hypot(x - center.x, y - center.y));
+  const at = { x: center.x + dx, y: center.y + dy };
+  context.fillStyle = color('cut');
+  context.fillRect(at.x - 5, at.y - 5, 10, 10);
+  label(key.length > KEY_CHARACTERS_MAX ? `${key.slice(0, KEY_CHARACTERS_MAX)}…` : key, at, 8);
+  context.restore();
 }
 
 function drawMessages(
@@ -108,11 +161,11 @@ function drawMessages(
   points: ReadonlyMap<number, Point>,
   columns: EventColumns,
   moment: number,
-  index: number,
+  inFlight: readonly number[],
 ): void {
   const { at, end, node, peer, kind, kinds } = columns;
   const sent = kinds.indexOf('sent');
-  const messages = findInFlight(columns, index).filter((i) => kind[i] === sent);
+  const messages = inFlight.filter((i) => kind[i] === sent);
   for (const i of messages.slice(-MESSAGES_MAX)) {
     const [from, to] = [points.get(node[i]!), points.get(peer[i]!)];
     if (from === undefined || to === undefined) continue;

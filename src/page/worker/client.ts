@@ -84,18 +84,29 @@ export async function simulate(
 
 function showOutcome(
   view: HTMLElement,
-  { before, recorded }: ViewerRun,
+  { before, recorded, shrinkCommand }: ViewerRun,
   outcome: ViewerOutcome,
 ): void {
   findPart(view, 'progress').remove();
-  const { fingerprint, events, summary, result } = outcome;
+  const { fingerprint, events, summary, result, checks, faults } = outcome;
   const kept = outcome.columns.at.length;
   const shown = kept < events ? ` (showing the first ${formatNumber(kept)})` : '';
   const hash = recorded === undefined ? `, fingerprint ${fingerprint}` : '';
   findPart(view, 'facts').append(`, ${formatNumber(events)} events${shown}${hash}`);
   const verdict = findPart(view, 'verdict');
-  verdict.textContent = recorded?.notes.join(' ') ?? `The run ${summary}.`;
-  verdict.classList.add(recorded === undefined ? result : 'muted');
+  const failed = checks.filter(({ hasFailed }) => hasFailed).map(({ name }) => name);
+  // A shrunk scenario expects its failure, but that is still a bug.
+  const isReproduced = result === 'good' && failed.length > 0;
+  const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : summary;
+  verdict.textContent = recorded?.notes.join(' ') ?? `The run ${text}.`;
+  verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'short' : result);
+  if (shrinkCommand !== undefined && failed.length > 0 && faults.length > 1) {
+    findPart(view, 'shrink').append(
+      'The faults are generated. To keep only those that cause the failure, run ',
+      element('code', '', shrinkCommand),
+      ' and view the file that it writes.',
+    );
+  }
   if (before !== undefined && before.fingerprint !== fingerprint) {
     findPart(view, 'other').textContent =
       `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;

@@ -99,7 +99,9 @@ export function explainFailure(
   }
   const { lines, picture, findings, story } = replayPasses(explain!(), history, run);
   if (story !== undefined) {
+    const failure = history.at(story.event - 1)!;
     return {
+      site: 'source' in failure ? failure.source : undefined,
       reason: withoutIds(story.title),
       sections: [],
       report: lines,

@@ -37,6 +37,13 @@ export interface KeysResponse {
   readonly place: number;
   readonly rows: readonly KeyRow[];
   readonly count: number;
+  readonly placement: KeyPlacement | undefined;
+}
+
+export interface KeyPlacement {
+  readonly key: string;
+  /** Primary first. */
+  readonly replicas: readonly Address[];
 }
 
 const ROWS_MAX = 8;
@@ -62,8 +69,9 @@ export class KeyHoldings {
   /**
    * Returns the keys whose names contain `text`, with the value on each replica just before the
    * event at index `place`.
+   * @param selected the key whose placement is wanted, if any
    */
-  at(place: number, text: string): KeysResponse {
+  at(place: number, text: string, selected = ''): KeysResponse {
     if (place < this.place) {
       this.copies = this.emptyCopies();
       this.place = 0;
@@ -76,7 +84,9 @@ export class KeyHoldings {
     const rows = latest.map(([key, copies]) => {
       return { key, holdings: this.holdings(key, copies, copies.expiresAt <= now) };
     });
-    return { place, rows, count: found.length };
+    const placement =
+      selected === '' ? undefined : { key: selected, replicas: this.copies.replicasOf(selected) };
+    return { place, rows, count: found.length, placement };
   }
 
   private emptyCopies(): ReplicaTracker {

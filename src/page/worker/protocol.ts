@@ -22,6 +22,8 @@ export interface ViewerRun {
   readonly programs?: readonly CompiledProgram[];
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
+  /** For a run with generated faults, the shell command that minimizes it. */
+  readonly shrinkCommand?: string | undefined;
   /**
    * Set when viewing a saved run: its recorded fingerprint (a hash of all events), and the warning
    * to show if the rerun has a different one.
@@ -67,6 +69,8 @@ export interface ViewerExplanation {
   readonly cause?: FailureCause;
   readonly key?: string | undefined;
   readonly sequence?: Sequence;
+  /** The line of an app at which it failed, as `file:line`. */
+  readonly site?: string | undefined;
 }
 
 export interface ExplanationResponse {
@@ -212,6 +216,8 @@ export interface KeysRequest {
   readonly keysAt: number;
   /** Only keys that contain this text are returned. */
   readonly text: string;
+  /** The key whose replicas the ring shows; empty for none. */
+  readonly selected: string;
 }
 
 export type WorkerResponse =

@@ -151,6 +151,11 @@ export class ReplicaTracker implements EventSink {
     return replicasLacking.sort((a, b) => a - b);
   }
 
+  /** The key's replicas, primary first. */
+  replicasOf(key: string): readonly Address[] {
+    return this.placement.replicasOf(key);
+  }
+
   /** The key's live replicas, in ascending order. */
   liveReplicas(key: string): Address[] {
     const placement = this.placement.replicasOf(key).filter((node) => this.up.has(node));
