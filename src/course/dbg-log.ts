@@ -13,6 +13,7 @@ import type { EventSink, EventView } from '../node/base/events';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';
+const VALUE_LENGTH_MAX = 16_384;
 const STATS_PREFIX = '#STATSLOG#';
 
 /** One entry of a dbg.log. */
@@ -110,9 +111,15 @@ export class DbgLog implements EventSink {
   }
 }
 
+/** Each value appears in several entries, so large ones would exceed the size limit of a string. */
+function formatValue(value: string): string {
+  if (value.length <= VALUE_LENGTH_MAX) return escapeControlCharacters(value);
+  return `${escapeControlCharacters(value.slice(0, 32))}... (${value.length} characters)`;
+}
+
 function invocation({ operation, key, value }: StoreInvokedEvent, time: number): string {
   // Escape line breaks, so that a key or value cannot forge a log entry.
-  const part = value === '' ? '' : ` VALUE: ${escapeControlCharacters(value)}`;
+  const part = value === '' ? '' : ` VALUE: ${formatValue(value)}`;
   return `${operation.toUpperCase()} OPERATION KEY: ${escapeControlCharacters(key)}${part} at time: ${time}`;
 }
 
@@ -125,6 +132,6 @@ function outcome(
   const result = outcome === 'ok' ? 'success' : 'fail';
   const keyOnly = operation === 'delete' || (operation === 'read' && outcome !== 'ok');
   const ofKey = `key=${escapeControlCharacters(key)}`;
-  const content = keyOnly ? ofKey : `${ofKey}, value=${escapeControlCharacters(value)}`;
+  const content = keyOnly ? ofKey : `${ofKey}, value=${formatValue(value)}`;
   return `${role}: ${operation} ${result} at time ${time}, transID=${request}, ${content}`;
 }

@@ -212,3 +212,8 @@ describe.each(COURSE_SCENARIOS)('a whole log of %s', (name) => {
     });
   }
 });
+
+test('a large value is abbreviated', () => {
+  const put = { kind: 'invoked', operation: 'put', key: 'k', value: 'x'.repeat(16_385) };
+  expect(linesOf('create', put)).toContain(`VALUE: ${'x'.repeat(32)}... (16385 characters) at`);
+});
