@@ -64,7 +64,10 @@ export class ClientServices {
       ...settings.redis,
       password,
       connectionsMax: maxClientConnections(),
-      admission: { timeoutTicks: settings.store!.operationTimeoutTicks },
+      admission: {
+        timeoutTicks: settings.store!.operationTimeoutTicks,
+        replicas: settings.store!.replicas,
+      },
       ring: this.operator,
       library: libraryHandler(active, this.store),
     });

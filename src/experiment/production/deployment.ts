@@ -94,7 +94,10 @@ export class Deployment {
     const program = new ServerProgram(
       host,
       new SimulatedProcess(host, environment, flags),
-      flags.settings.store!.operationTimeoutTicks,
+      {
+        timeoutTicks: flags.settings.store!.operationTimeoutTicks,
+        replicas: flags.settings.store!.replicas,
+      },
       this.scenario.cluster.redis,
     );
     server.program = program;

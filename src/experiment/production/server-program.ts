@@ -20,7 +20,10 @@ import type { Segment } from '../apps/tcp';
 import type { Clone } from './clone';
 import type { WithPort } from './library-client';
 import type { Packet, SimulatedProcess } from './simulated-process';
-import { AdmissionControl } from '../../node/cluster/client-service/admission-control';
+import {
+  AdmissionControl,
+  type AdmissionOptions,
+} from '../../node/cluster/client-service/admission-control';
 import {
   commandOperation,
   stepOperation,
@@ -45,10 +48,10 @@ export class ServerProgram implements Program {
   constructor(
     readonly host: Host,
     readonly main: SimulatedProcess,
-    private readonly timeoutTicks: number,
+    private readonly limits: Omit<AdmissionOptions, 'now'>,
     private readonly redisOptions: RedisOptions = {},
   ) {
-    this.admission = new AdmissionControl({ now: () => host.monotonicNow(), timeoutTicks });
+    this.admission = new AdmissionControl({ now: () => host.monotonicNow(), ...limits });
   }
 
   get active(): ActiveNode | undefined {
@@ -57,8 +60,8 @@ export class ServerProgram implements Program {
 
   /** Serves the connections of apps. */
   get redis(): RedisPort {
-    const { host, main, timeoutTicks } = this;
-    const options = { ...this.redisOptions, admission: { timeoutTicks } };
+    const { host, main } = this;
+    const options = { ...this.redisOptions, admission: this.limits };
     this.redisPort ??= new RedisPort(host, main.requests, options, this.exitIfIdle.bind(this));
     return this.redisPort;
   }

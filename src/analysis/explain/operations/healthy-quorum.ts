@@ -41,7 +41,9 @@ function describeImpairment({ hosts, from, until, cause }: Impairment, scenario:
   const what =
     typeof cause === 'string'
       ? `${nodeName(hosts[0] as number)} ${cause}`
-      : describeFault(cause, scenario.tickMicros);
+      : 'burst' in cause
+        ? `${nodeName(hosts[0] as number)} sent a burst on large values`
+        : describeFault(cause, scenario.tickMicros);
   const end = until === Infinity ? ' on' : ` to ${timeOf(until, scenario)}`;
   return `  ${what}, ${until === from ? 'at' : 'from'} ${timeOf(from, scenario)}${until === from ? '' : end}`;
 }

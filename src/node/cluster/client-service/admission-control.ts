@@ -25,6 +25,8 @@ export interface AdmissionOptions {
   readonly now: () => number;
   /** The time limit of an operation, from its arrival. */
   readonly timeoutTicks: number;
+  /** The replication factor; 3 by default. */
+  readonly replicas?: number | undefined;
   /** Replaces the limits on the total size of the small and of the large operations in flight. */
   readonly bytesMax?: number | undefined;
 }
@@ -51,9 +53,15 @@ export class AdmissionControl {
   readonly large: Lane;
 
   constructor(readonly options: AdmissionOptions) {
-    const { bytesMax, timeoutTicks } = options;
+    const { bytesMax, timeoutTicks, replicas = 3 } = options;
+    // A coordinator sends each value to all other replicas, and the limits allow for two of them.
+    const scale = 2 / Math.max(2, replicas - 1);
     this.small = new Lane(bytesMax ?? SMALL_OPERATIONS_MAX * SMALL_BYTES, Infinity, timeoutTicks);
-    this.large = new Lane(bytesMax ?? LARGE_BYTES_MAX, LARGE_BYTES_PER_CONNECTION, timeoutTicks);
+    this.large = new Lane(
+      bytesMax ?? scale * LARGE_BYTES_MAX,
+      scale * LARGE_BYTES_PER_CONNECTION,
+      timeoutTicks,
+    );
   }
 }
 

@@ -720,7 +720,7 @@ test.each([
 test.each([
   [
     'link: ^{ from: n1 }',
-    'faults[0].link: has no effect without `latency`, `loss`, `duplicate`, `reorder`, `capacity`, `cut` or `hold`',
+    'faults[0].link: has no effect without `latency`, `loss`, `duplicate`, `reorder`, `capacity`, `bandwidth`, `cut` or `hold`',
   ],
   ['clock: ^n1', 'faults[0].clock: has no effect without `drift` or `step`'],
   [
