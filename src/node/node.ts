@@ -163,6 +163,7 @@ export class Node implements Program {
         serving: () => this.clockGuard?.start(),
         changed: options.readers?.onChanged.bind(options.readers),
         hasVotes: () => ring.hasVotes,
+        isRingOutdated: () => ring.isOutdated,
         streamed: (version) => {
           ring.onStreamingDone(version);
         },

@@ -79,6 +79,7 @@ export class ReplicatedStore {
       calls,
       writeBack,
       isReachable,
+      isRingOutdated: () => dependencies.isRingOutdated?.() ?? false,
       isStopping: (node) => dependencies.isStopping?.(node) ?? false,
       isCurrent: (node) => node === host.self || (dependencies.isCurrent?.(node) ?? true),
       hasOldPeer: () => dependencies.hasOldPeer?.() ?? false,

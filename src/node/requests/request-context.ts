@@ -24,6 +24,8 @@ export interface RequestContext extends ClusterView {
   isReachable(node: Address): boolean;
   /** Whether a node has announced that it is shutting down. */
   isStopping(node: Address): boolean;
+  /** See `RingPolicy.isOutdated`. */
+  isRingOutdated(): boolean;
   /** Whether a node understands the message fields that release 0.3 lacks. */
   isCurrent(node: Address): boolean;
   /** Whether some peer is known to run release 0.3 or an earlier one. */

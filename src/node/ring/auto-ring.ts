@@ -16,6 +16,7 @@ export class AutoRing implements RingPolicy {
    * consensus.
    */
   readonly hasVotes = true;
+  readonly isOutdated = false;
   private version: RingVersion;
   /**
    * Membership changes that are not yet applied to the ring. Maps each member to its new

@@ -230,6 +230,10 @@ export class OperatorRing implements RingPolicy {
     );
   }
 
+  get isOutdated(): boolean {
+    return this.consensus.newest.epoch > this.state.epoch;
+  }
+
   get hasVotes(): boolean {
     return this.consensus.hasVote;
   }

@@ -42,6 +42,8 @@ export interface RingPolicy {
    * until the other owners have decided a new ring state that it proposed.
    */
   readonly hasVotes: boolean;
+  /** Whether this node knows of a newer ring than it uses, because it has not stored that one yet. */
+  readonly isOutdated: boolean;
   /**
    * Reconstructs a ring version from the name that an earlier boot stored. Returns undefined for an
    * invalid name.

@@ -25,6 +25,8 @@ export interface StoreDependencies {
   readonly isStopping?: ((node: Address) => boolean) | undefined;
   /** See `RequestContext.isCurrent`; true by default. */
   readonly isCurrent?: ((node: Address) => boolean) | undefined;
+  /** See `RingPolicy.isOutdated`; false by default. */
+  readonly isRingOutdated?: () => boolean;
   /** See `RequestContext.hasOldPeer`; false by default. */
   readonly hasOldPeer?: (() => boolean) | undefined;
   /**

@@ -427,7 +427,10 @@ export class KeyQueue {
   }
 
   private respond({ command, done, isProposed }: Queued, response: Result): void {
-    done(withUncertainty(response, isProposed || command.type === 'read'));
+    // A full disk also keeps nodes on an old ring, so another coordinator may find a quorum.
+    const isOutdated = response.reason === 'full' && this.context.isRingOutdated();
+    const result: Result = isOutdated ? { ...response, reason: 'wrong epoch' } : response;
+    done(withUncertainty(result, isProposed || command.type === 'read'));
   }
 
   private record(event: AtomicEvent): void {

@@ -38,7 +38,7 @@ export class LinearizableEngine implements Engine {
   ) {
     this.coordinator = new KeyCoordinator(context);
     this.route = {
-      transientReasons: ['clock skew', 'clock ahead'],
+      transientReasons: ['clock skew', 'clock ahead', 'wrong epoch'],
       readsLocally: false,
       hasFixedStamp: ({ stamp }) => stamp !== undefined,
       isUncontended: (command) => this.coordinator.isUncontendedPut(command),
