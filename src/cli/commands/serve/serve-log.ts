@@ -99,7 +99,8 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     clockSkewed: ({ direction, ticks }) =>
       `clock is ${(Number(ticks) / 1000).toFixed(1)} s ${String(direction)}: rejecting writes until it is corrected`,
     clockRecovered: () => 'clock is back in sync with the cluster; accepting writes again',
-    memoryFull: () => 'memory limit reached: rejecting writes; delete keys or raise the limit',
+    memoryFull: () =>
+      'memory limit reached: rejecting writes; delete keys or raise the limit; INFO shows what uses the memory',
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,
