@@ -16,3 +16,9 @@ export function defaultGraceTicks(options: StoreOptions): number {
   const writeTicks = 3 * operationTimeoutTicks + 2 * (maxClockOffsetTicks ?? Infinity);
   return Math.min(LONG_GRACE_TICKS, Math.max(SHORT_GRACE_TICKS, 2 * writeTicks));
 }
+
+/** Whether the grace period is a default that is shorter than earlier releases and clients expect. */
+export function hasShortDefaultGrace(options: StoreOptions): boolean {
+  const { graceTicks } = options;
+  return graceTicks === defaultGraceTicks(options) && graceTicks < LONG_GRACE_TICKS;
+}

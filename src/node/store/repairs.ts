@@ -17,7 +17,7 @@ import { RangeStreamer } from '../streaming/range-streamer';
 import { StreamSessions } from '../streaming/sessions';
 import type { VersionClock } from '../clock/hybrid-clock';
 import type { TokenIndex } from '../index/token-index';
-import { defaultGraceTicks, LONG_GRACE_TICKS } from '../replica/default-grace';
+import { hasShortDefaultGrace, LONG_GRACE_TICKS } from '../replica/default-grace';
 import type { Promises } from '../replica/promises';
 import type { Replica } from '../replica/replica';
 import type { SystemRecords } from '../storage/system-records';
@@ -89,9 +89,7 @@ export class Repairs {
         isStreamed: guard.isStreamed,
       },
     );
-    const { graceTicks } = options;
-    const hasShortDefault =
-      graceTicks === defaultGraceTicks(options) && graceTicks < LONG_GRACE_TICKS;
+    const hasShortDefault = hasShortDefaultGrace(options);
     this.tombstones = new TombstoneGc(host, offerRetryTicks, replica, exchange, {
       replicasOf: (key) => guard.replicasOf(key),
       // The default of an older release is longer, and its replicas accept writes of that age.

@@ -1,4 +1,6 @@
 import { PeerTable } from '../../../src/node/cluster/peer-table';
+import { putCommand } from '../../../src/node/requests/command';
+import { withTimestamp } from '../../../src/node/requests/eventual/planned-writes';
 import { readSettings } from '../../../src/server/config/settings';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -136,4 +138,18 @@ test('a tombstone stays for four hours while a replica runs an older release', (
   expect(statusOf(step(sim, 2 * HOUR)).tombstones).toBe(1);
   isOld.mockReturnValue(false);
   expect(statusOf(sim.wait(3)).tombstones).toBe(0);
+});
+
+test('an old external timestamp updates a key that exists, but does not restore a purged one', () => {
+  const sim = start();
+  for (const key of ['kept', 'k']) sim.request(1, 'put', key, 'first');
+  const timestamp = sim.wait(1).application.now;
+  sim.wait(1).request(1, 'delete', 'k');
+  step(sim, HOUR);
+  const write = (key: string) =>
+    sim.execute(1, withTimestamp(putCommand(key, 'old'), { timestamp }));
+  expect(statusOf(sim).tombstones).toBe(0);
+  expect(write('kept').outcome).toBe('ok');
+  expect(write('k')).toMatchObject({ outcome: 'fail', reason: 'stale' });
+  expect(['kept', 'k'].map((key) => sim.request(2, 'read', key))).toEqual(['old', NO_KEY]);
 });

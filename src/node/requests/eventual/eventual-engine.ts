@@ -19,6 +19,7 @@ import type {
   OperationResponse,
   Reason,
 } from '../../messages/store-messages';
+import { hasShortDefaultGrace, LONG_GRACE_TICKS } from '../../replica/default-grace';
 import { isPastGrace } from '../../replica/expiry';
 import {
   type Command,
@@ -108,8 +109,11 @@ export class EventualEngine implements Engine {
     // A future timestamp would advance the hybrid clocks of the replicas.
     if (command.stamp!.timestamp > now) return 'clock ahead';
     // An old write could resurrect a key whose tombstone was purged. Half of the grace period is
-    // left as a margin for clock skew and message delay.
-    const { graceTicks = Infinity } = options;
+    // left as a margin for clock skew and message delay. With the short default, the replicas decide,
+    // because only they know which keys they may have purged.
+    const graceTicks = hasShortDefaultGrace(options)
+      ? LONG_GRACE_TICKS
+      : (options.graceTicks ?? Infinity);
     return isPastGrace(command.stamp!, { graceTicks: graceTicks / 2 }, now) ? 'stale' : undefined;
   }
 
