@@ -248,7 +248,7 @@ function withLongerGrace(
 ): Scenario['cluster'] {
   const { store } = cluster;
   if (store?.graceTicks === undefined) return cluster;
-  const watches = 'clients' in workload && (workload.clients?.mix.transaction ?? 0) > 0;
+  const watches = 'clients' in workload && (workload.clients.mix.transaction ?? 0) > 0;
   if (store.atomic === true && !watches) return cluster;
   const small = faults.filter((step) => !isClockJump(step));
   // Count clock jumps as only `maxClockOffset` of skew. A node whose clock has jumped uses an
