@@ -1,0 +1,34 @@
+import { writeError } from '../../src/node/redis/commands/error-replies';
+import { failure, putCommand, type Result } from '../../src/node/requests/command';
+import { nodeStore } from '../../src/server/node-store';
+import type { ServingNode } from '../../src/server/serving-node';
+
+const MIB = 1_048_576;
+
+/** A node whose memory is full, mostly with tombstones. */
+const store = nodeStore({
+  status: () => ({
+    store: {
+      keys: 5,
+      expiring: 0,
+      tombstones: 900,
+      tombstoneBytes: 3 * MIB,
+      memory: { usedBytes: 4 * MIB, maxBytes: 4 * MIB },
+    },
+  }),
+  execute: (_name: string, _command: unknown, done: (result: Result) => void) => {
+    done(failure('fail', 'out of memory'));
+  },
+} as unknown as ServingNode);
+
+test('INFO shows the memory that tombstones use', () => {
+  expect(store.info()).toMatchObject({
+    Memory: { records_memory: 4 * MIB, tombstones: 900, tombstones_memory: 3 * MIB },
+  });
+});
+
+test('the OOM error shows what uses the memory', () => {
+  let reply;
+  store.submit(putCommand('k', 'v'), (result) => (reply = writeError(result)));
+  expect(reply).toMatch(/^-OOM .* 5 keys in 1\.0 MiB and 900 tombstones in 3\.0 MiB/);
+});
