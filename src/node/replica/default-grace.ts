@@ -1,6 +1,13 @@
 /** The default of `tombstoneGrace` for `serve` and the production preset. */
 
-import type { StoreOptions } from '../store/store-options';
+import type { ClockOptions } from '../clock/hybrid-clock';
+import type { TombstoneGraceOptions } from './expiry';
+
+interface GraceOptions extends ClockOptions, TombstoneGraceOptions {
+  readonly atomic?: boolean | undefined;
+  readonly antiEntropy?: object | undefined;
+  readonly operationTimeoutTicks: number;
+}
 
 /** Four hours: the default before release 0.5, and still that of stores without a purge mark. */
 export const LONG_GRACE_TICKS = 14_400_000;
@@ -10,7 +17,7 @@ const SHORT_GRACE_TICKS = 90_000;
  * A short grace period needs the purge mark of an atomic store, clocks that agree, and anti-entropy
  * to repair what expired hints leave. Half of it must exceed the age of any write in progress.
  */
-export function defaultGraceTicks(options: StoreOptions): number {
+export function defaultGraceTicks(options: GraceOptions): number {
   const { atomic, clockGuard, antiEntropy, operationTimeoutTicks, maxClockOffsetTicks } = options;
   if (atomic !== true || clockGuard !== true || antiEntropy === undefined) return LONG_GRACE_TICKS;
   const writeTicks = 3 * operationTimeoutTicks + 2 * (maxClockOffsetTicks ?? Infinity);
@@ -18,7 +25,7 @@ export function defaultGraceTicks(options: StoreOptions): number {
 }
 
 /** Whether the grace period is a default that is shorter than earlier releases and clients expect. */
-export function hasShortDefaultGrace(options: StoreOptions): boolean {
+export function hasShortDefaultGrace(options: GraceOptions): boolean {
   const { graceTicks } = options;
   return graceTicks === defaultGraceTicks(options) && graceTicks < LONG_GRACE_TICKS;
 }
