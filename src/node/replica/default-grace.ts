@@ -4,7 +4,6 @@ import type { ClockOptions } from '../clock/hybrid-clock';
 import type { TombstoneGraceOptions } from './expiry';
 
 interface GraceOptions extends ClockOptions, TombstoneGraceOptions {
-  readonly atomic?: boolean | undefined;
   readonly antiEntropy?: object | undefined;
   readonly operationTimeoutTicks: number;
 }
