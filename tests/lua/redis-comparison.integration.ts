@@ -17,6 +17,8 @@ import { exchange, request } from '../support/resp-servers';
 import { scaledTrials } from '../support/trials';
 
 const SCRIPTS_PER_SEED = 200;
+/** Four commands per script. They run one at a time, and all have a deadline from their arrival. */
+const PIPELINE_LENGTH = 4 * 25;
 
 const nodes = new RealNodes();
 let redis: ChildProcess;
@@ -41,9 +43,17 @@ async function transcript(port: number, protocol: number, scripts: string[]): Pr
     ['GET', 'k'],
     ['PEXPIRETIME', 'k'],
   ]);
-  const sent = [['HELLO', String(protocol)], ['DEL', 'k'], ...commands];
-  const text = await exchange(port, Buffer.concat(sent.map((words) => request(...words))));
-  const replies = text.split('+PONG\r\n').slice(1);
+  const replies: string[] = [];
+  for (let at = 0; at < commands.length; at += PIPELINE_LENGTH) {
+    const reset = at === 0 ? [['DEL', 'k']] : [];
+    const sent = [
+      ['HELLO', String(protocol)],
+      ...reset,
+      ...commands.slice(at, at + PIPELINE_LENGTH),
+    ];
+    const text = await exchange(port, Buffer.concat(sent.map((words) => request(...words))));
+    replies.push(...text.split('+PONG\r\n').slice(1));
+  }
   return scripts.map((script, i) => [script, replies[i]!]);
 }
 
