@@ -7,6 +7,7 @@ import type { Passes } from '../../analysis/explain/passes';
 import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
 import type { Scenario } from '../../scenario/model/scenario';
+import type { SeededScenario } from '../../scenario/model/seeding';
 import type { EventSink } from '../../node/base/events';
 import { ProgramError } from '../../simulation/execution-context';
 import { advance, isHang } from './advance';
@@ -19,11 +20,7 @@ import { yieldToEventLoop, Progress } from '../terminal/terminal';
  */
 export const SLICE_EVENTS = 100_000;
 
-/** A scenario and a seed, which together determine a run. */
-export interface SeededScenario {
-  readonly scenario: Scenario;
-  readonly seed: string;
-}
+export type { SeededScenario };
 
 /**
  * A progress bar for one run. Shows simulated milliseconds, or ticks if the scenario defines no

@@ -2,6 +2,12 @@
 
 import type { Scenario } from './scenario';
 
+/** A scenario and a seed, which together determine a run. */
+export interface SeededScenario {
+  readonly scenario: Scenario;
+  readonly seed: string;
+}
+
 /** Registered, because the library and the matchers are separate bundles. */
 const SEEDING = Symbol.for('ringsim.seeding');
 

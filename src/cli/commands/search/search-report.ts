@@ -1,14 +1,11 @@
 /** Prints the results of a search. */
 
 import { join } from 'node:path';
-import {
-  exitCodeOf,
-  type RunEvaluation,
-  describeFailedRuns,
-} from '../../../experiment/run-evaluator';
+import { exitCodeOf } from '../../../experiment/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { ASSERTION_GOAL, type FailureGroup, type Goal } from '../../../search/results';
+import type { FailureGroup } from '../../../search/results';
+import { formatShare, verdictOf } from '../../../search/verdict';
 import { NONDETERMINISM } from '../../../search/failure-signature';
 import {
   countOf,
@@ -20,7 +17,7 @@ import {
 import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { skippedChecks } from '../../../search/generate/checks';
-import { coverageLines, describeInjected, injectedKinds } from './coverage-report';
+import { coverageLines, injectedKinds } from '../../../search/coverage-report';
 import { formatJson } from '../../terminal/json';
 import { NO_LOGS } from '../../files/run-directory';
 import {
@@ -73,26 +70,15 @@ export async function printSearch(
   const { runs, unknown, failures, undecided, goals, coverage } = found;
   const skipped =
     search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
-  const short = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  // A `sometimes` condition must occur in at least one run. Report it as missed only after all
-  // seeds have run.
-  const isWhole = runs === countOf(search.seeds);
-  const conditions = goals.filter(({ goal }) => !goal.startsWith(ASSERTION_GOAL));
-  const isMissed = isWhole && conditions.some((goal) => goal.runs === 0);
-  const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
-  const results: RunEvaluation['result'][] = [];
-  if (short > 0 || isMissed) results.push('short');
-  const injected = injectedKinds(coverage);
-  const isVacuous = injected?.length === 0 && short === 0;
-  if (unknown > 0 || missing.length > 0 || isVacuous || unreached.length > 0)
-    results.push('unknown');
-  const code = exitCodeOf(results);
+  const ifMissed = runs === countOf(search.seeds) ? 'short' : 'good';
+  const { result, passed, goalLines, problems, faults } = verdictOf(found, ifMissed);
+  const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'good']);
   if (isJson) {
     const withCommands = [];
     for (const failure of failures) {
       withCommands.push({ ...failure, ...(await buildCommands(failure, report)) });
     }
-    const passed = runs - short - unknown;
+    const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
     const groups = { failures: withCommands, undecided: open };
     printLine(
@@ -110,37 +96,14 @@ export async function printSearch(
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
   if (skipped.length > 0) printProse(`Not checked under generated faults: ${skipped.join(', ')}`);
   for (const line of coverageLines(coverage)) printProse(escapeControlCharacters(line));
-  for (const goal of conditions) printLine(escapeControlCharacters(goalLine(goal, runs)));
-  for (const { goal } of unreached) printLine(escapeControlCharacters(`No run reached ${goal}`));
+  for (const line of goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
-  const verdict = [
-    ...(short + unknown > 0 ? [describeFailedRuns(short, unknown, runs)] : []),
-    ...(failures.length > 1 ? [`There are ${failures.length} distinct failures.`] : []),
-    ...(isMissed
-      ? ['A "sometimes" check failed because the expected event did not occur in any run.']
-      : []),
-    ...(unreached.length > 0 && !results.includes('short')
-      ? ['The search is undecided, because some assertions were never reached.']
-      : []),
-  ];
   const color = await loadColors();
   const paint = code !== 0 ? color.red : color.green;
-  const isGood = `${formatAllRuns(runs)} met the expectations.`;
-  if (verdict.length === 0) verdict.push(runs === 0 ? 'No run completed.' : isGood);
-  if (injected !== undefined && (injected.length > 0 || isVacuous))
-    verdict.push(describeInjected(coverage));
+  const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} met the expectations.`;
+  const verdict = [...(problems.length > 0 ? problems : [allMet]), ...faults];
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
-}
-
-/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2%)`. */
-function goalLine({ goal, runs }: Goal, all: number): string {
-  return runs === 0 ? `${goal} never happened` : `${goal} happened in ${formatShare(runs, all)}`;
-}
-
-/** Formats a share such as `12 of 1000 runs (1.2%)`. */
-function formatShare(runs: number, all: number): string {
-  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))}%)`;
 }
 
 function formatRerunHint({ search }: PrintableSearch): string {

@@ -1,9 +1,9 @@
 /** Describes what a search with generated faults did and did not test. */
 
-import type { Coverage, KindCount } from '../../../search/coverage';
-import { FAULT_KINDS, type FaultKindName } from '../../../common/fault-kinds';
-import { APP_KINDS } from '../../../search/generate/app-faults';
-import { GENERATED_KINDS } from '../../../search/generate/fault-schedule';
+import type { Coverage, KindCount } from './coverage';
+import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
+import { APP_KINDS } from './generate/app-faults';
+import { GENERATED_KINDS } from './generate/fault-schedule';
 
 /** The kinds that apply to a cluster's nodes. */
 const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset');

@@ -1,0 +1,98 @@
+/**
+ * Runs one seed of a search, with or without generated faults. The run is a generator of steps,
+ * because the library executes them synchronously, and the CLI asynchronously with a time limit.
+ */
+
+import { Application, type ApplicationOptions } from '../experiment/application';
+import { RunEvaluator } from '../experiment/run-evaluator';
+import type { EventSink } from '../node/base/events';
+import type { Scenario } from '../scenario/model/scenario';
+import type { SeededScenario } from '../scenario/model/seeding';
+import { UnsupportedError } from '../simulation/execution-context';
+import { CRASH, describeCrash, findingOf, NONDETERMINISM } from './failure-signature';
+import { GeneratedRun } from './generated-run';
+import { type SeedResult, seedResultOf } from './results';
+import type { FaultMode } from './saved-search';
+
+export interface SeedRun {
+  /** A scenario that reproduces the run with the same seed. */
+  readonly scenario: Scenario;
+  readonly result: SeedResult;
+  /** The tick at which a handler threw or hung, if one did. */
+  readonly crashTick?: number | undefined;
+  /** Computed only for a finished run with apps. */
+  readonly fingerprint?: string;
+}
+
+/** Creates a simulation, or processes its events before a tick. */
+type SeedStep =
+  | { readonly start: readonly [Scenario, string, readonly EventSink[], ApplicationOptions] }
+  | { readonly application: Application; readonly tick: number };
+
+/** The caller passes back the simulation of each step, or throws its error into the generator. */
+type SeedSteps = Generator<SeedStep, SeedRun, Application>;
+type IsHang = (error: unknown) => boolean;
+
+/** Runs a seed without a time limit. */
+export function runSeedSync(seeded: SeededScenario, mode: FaultMode): SeedRun {
+  const steps = seedSteps(seeded, mode, () => false);
+  let next = steps.next();
+  while (next.done !== true) {
+    const step = next.value;
+    try {
+      if ('tick' in step) step.application.advanceTo(step.tick);
+      next = steps.next('tick' in step ? step.application : new Application(...step.start));
+    } catch (error) {
+      next = steps.throw(error);
+    }
+  }
+  return next.value;
+}
+
+/** A failure of apps is run twice, because their code may not be deterministic. */
+export function* seedSteps(seeded: SeededScenario, mode: FaultMode, isHang: IsHang): SeedSteps {
+  const first = yield* runOnce(seeded, mode, isHang);
+  if (first.fingerprint === undefined || first.result.failure === undefined) return first;
+  if ((yield* runOnce(seeded, mode, isHang)).fingerprint === first.fingerprint) return first;
+  const reason =
+    'two runs of this seed differ: a program probably keeps state on a built-in object';
+  return { ...first, result: { ...first.result, failure: findingOf(NONDETERMINISM, reason) } };
+}
+
+/** An exception becomes the run's failure. */
+function* runOnce({ scenario, seed }: SeededScenario, mode: FaultMode, isHang: IsHang): SeedSteps {
+  const options = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
+  const generated = mode === 'none' ? undefined : new GeneratedRun(scenario, seed, options);
+  const run = generated ?? plainRun(scenario);
+  const hasFingerprint = scenario.apps !== undefined;
+  let application: Application | undefined;
+  try {
+    application = yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] };
+    application.trackHandlers();
+    const ticks = run.direct(application);
+    let next = ticks.next();
+    for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
+    return {
+      scenario: run.scenario,
+      result: { ...seedResultOf(next.value), coverage: generated?.coverage(application) },
+      ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
+    };
+  } catch (error) {
+    if (error instanceof UnsupportedError) throw error;
+    const crash = { event: application?.trackHandlers().event ?? 0, isHang: isHang(error) };
+    const failure = { ...findingOf(CRASH, describeCrash(error)), crash };
+    return { scenario: run.scenario, result: { failure, goals: [] }, crashTick: application?.now };
+  }
+}
+
+function plainRun(scenario: Scenario): Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> {
+  const evaluator = new RunEvaluator(scenario);
+  return {
+    scenario,
+    sinks: evaluator.sinks,
+    *direct(application) {
+      yield scenario.durationTicks;
+      return evaluator.finish(application.run());
+    },
+  };
+}

@@ -1,0 +1,62 @@
+/** Decides whether a search passed, failed or is undecided. */
+
+import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evaluator';
+import { describeInjected, injectedKinds } from './coverage-report';
+import { ASSERTION_GOAL, type Goal, type SearchResults } from './results';
+
+export interface SearchVerdict {
+  readonly result: RunEvaluation['result'];
+  readonly passed: number;
+  /** One line for each `sometimes` condition and each assertion that no run reached. */
+  readonly goalLines: readonly string[];
+  /** Sentences that say why the runs do not amount to a pass. */
+  readonly problems: readonly string[];
+  /** A sentence about the faults that took effect, if the search generated any. */
+  readonly faults: readonly string[];
+}
+
+/**
+ * @param ifMissed the result if a `sometimes` condition occurred in no run, which is a failure only
+ * after all seeds have run
+ */
+export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result']): SearchVerdict {
+  const { runs, unknown, failures, goals, coverage } = found;
+  const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
+  const conditions = goals.filter(({ goal }) => !goal.startsWith(ASSERTION_GOAL));
+  const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'good';
+  const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
+  const injected = injectedKinds(coverage);
+  const isVacuous = injected?.length === 0 && failed === 0;
+  const hasFailed = failed > 0 || missed === 'short';
+  const isUndecided = unknown > 0 || isVacuous || unreached.length > 0;
+  const problems = [
+    failed + unknown > 0 && describeFailedRuns(failed, unknown, runs),
+    failures.length > 1 && `There are ${failures.length} distinct failures.`,
+    missed === 'short' &&
+      'A "sometimes" check failed because the expected event did not occur in any run.',
+    missed === 'unknown' && 'A "sometimes" check is undecided, because its event has not occurred.',
+    unreached.length > 0 &&
+      !hasFailed &&
+      'The search is undecided, because some assertions were never reached.',
+  ];
+  return {
+    result: hasFailed ? 'short' : isUndecided ? 'unknown' : missed,
+    passed: runs - failed - unknown,
+    goalLines: [
+      ...conditions.map((goal) => goalLine(goal, runs)),
+      ...unreached.map(({ goal }) => `No run reached ${goal}`),
+    ],
+    problems: problems.filter((problem) => problem !== false),
+    faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
+  };
+}
+
+/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2%)`. */
+function goalLine({ goal, runs }: Goal, all: number): string {
+  return runs === 0 ? `${goal} never happened` : `${goal} happened in ${formatShare(runs, all)}`;
+}
+
+/** Formats a share such as `12 of 1000 runs (1.2%)`. */
+export function formatShare(runs: number, all: number): string {
+  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))}%)`;
+}
