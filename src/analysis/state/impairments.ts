@@ -4,7 +4,7 @@
  */
 
 import { type Address, isClient } from '../../node/base/address';
-import { SMALL_BYTES } from '../../node/cluster/client-service/admission-control';
+import { SMALL_BYTES } from '../../node/data/record-size';
 import { isIncident, type ResolvedFault, type Target } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';

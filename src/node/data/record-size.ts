@@ -2,6 +2,9 @@
 
 import { type StoredRecord, valuesLength } from './record';
 
+/** An operation is large if it moves more bytes than this. A smaller one counts as this much. */
+export const SMALL_BYTES = 16_384;
+
 /**
  * The estimated fixed memory cost of a record, including its version and index entries. It is high
  * enough to cover a tombstone too, so a delete never increases the estimated memory use.

@@ -83,7 +83,7 @@ describe('operations in flight', () => {
   test('are limited by the size of writes', async () => {
     const store = new BlockingStore();
     const { connect } = serve(store);
-    for (const [i, expected] of [2, 4, 6, 8, 8].entries()) {
+    for (const [i, expected] of [1, 2, 3, 4, 5, 6, 7, 8, 8].entries()) {
       connect(...keys(`${i}:`, 5).map((key) => request('SET', key, LARGE)));
       await settle();
       expect(store.begun).toHaveLength(expected);

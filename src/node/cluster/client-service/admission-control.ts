@@ -4,16 +4,16 @@
  */
 
 import { Queue } from '../../base/queue';
+import { SMALL_BYTES } from '../../data/record-size';
 
-/** An operation is large if it moves more bytes than this. A smaller one counts as this much. */
-export const SMALL_BYTES = 16_384;
 const SMALL_OPERATIONS_MAX = 1_024;
 /**
  * Limits on the large operations in flight. Their bytes delay every other message between the same
  * nodes, so they must take only a small part of the time limit to send and to store.
  */
 const LARGE_BYTES_MAX = 8_388_608;
-const LARGE_BYTES_PER_CONNECTION = 2_097_152;
+/** The client library has a connection to every node, so it gets this much on each. */
+const LARGE_BYTES_PER_CONNECTION = 1_048_576;
 /**
  * An operation that had to wait for admission starts only if it has used at most this share of its
  * time. Otherwise an overloaded node would spend its capacity on operations that then time out.

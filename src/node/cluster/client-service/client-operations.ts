@@ -22,11 +22,10 @@ export function commandOperation(
   command: Command,
   submit: (command: Command, done: Done) => Cancel | undefined,
 ): ClientOperation<Result> {
-  const { operation, key, change } = command;
+  const { key, change } = command;
   return {
     key,
     bytes: change.operand.length + change.expected.length,
-    isWrite: operation !== 'read',
     run: (ended, { waitedTicks, storedBytesMax }) =>
       submit({ ...command, waitedTicks, storedBytesMax }, ended),
     deferredFor: (result) => (isDeferred(result) ? result.storedBytes : undefined),
@@ -50,7 +49,6 @@ export function stepOperation(
   const written = (commit?.value.length ?? 0) + operand.length + expected.length;
   return {
     bytes: kind === 'clientScan' ? pageBytes(step.count) : written,
-    isWrite: commit !== undefined,
     hasOwnDeadline: true,
     run: (ended, { storedBytes, storedBytesMax }) =>
       execute({ ...step, storedBytesMax }, (reply) => {

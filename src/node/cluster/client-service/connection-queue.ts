@@ -11,9 +11,10 @@
 
 import { InFlightMap, InFlightSet } from '../../base/in-flight-map';
 import { Queue } from '../../base/queue';
+import { SMALL_BYTES } from '../../data/record-size';
 import type { Reason } from '../../messages/store-messages';
 import type { Cancel } from '../../requests/command';
-import { type AdmissionControl, type Applicant, Share, SMALL_BYTES } from './admission-control';
+import { type AdmissionControl, type Applicant, Share } from './admission-control';
 
 /** Maximum number of unfinished operations per connection. */
 const OPERATIONS_MAX = 128;
@@ -25,8 +26,11 @@ const WAIT_SHARE_MAX = 0.9;
  * right after its last request, whereas one that gives up has first waited at least this long.
  */
 const GIVE_UP_TICKS = 500;
-/** A round of consensus moves the stored value twice: in the promises and in the accepts. */
-const TRANSFERS_PER_WRITE = 2;
+/**
+ * A stored value counts twice. A write moves it in the promises and in the accepts, and a read ends
+ * while the copies of the slower replicas are still on their way.
+ */
+const STORED_VALUE_WEIGHT = 2;
 /** A value may be this many times larger than expected before its operation is deferred. */
 const SIZE_TOLERANCE = 2;
 /** After a maximum-size value, about 80 small ones bring the expected size back to the minimum. */
@@ -48,7 +52,6 @@ export interface ClientOperation<R> {
   readonly key?: string | undefined;
   /** The bytes that it moves apart from the key's stored value. */
   readonly bytes: number;
-  readonly isWrite?: boolean;
   /** Whether the client retries on its own schedule, so that a longer time limit would be wasted. */
   readonly hasOwnDeadline?: boolean;
   /** Starts the operation. Each call must call `ended` exactly once. */
@@ -134,7 +137,7 @@ export class ConnectionQueue {
   }
 
   private track<R>(operation: ClientOperation<R>, done: (result: R) => void): Entry {
-    const { key, bytes, isWrite = false, hasOwnDeadline = false } = operation;
+    const { key, bytes, hasOwnDeadline = false } = operation;
     const { now, timeoutTicks } = this.admission.options;
     const arrivedAt = now();
     const reserved = Math.max(bytes, this.expectedBytes, SMALL_BYTES);
@@ -151,7 +154,7 @@ export class ConnectionQueue {
     };
     const defer = (found: number) => {
       storedBytes = found;
-      entry.cost = bytes + found * (isWrite ? TRANSFERS_PER_WRITE : 1);
+      entry.cost = bytes + found * STORED_VALUE_WEIGHT;
       entry.cancel = undefined;
       if (this.isCanceled) entry.reject('canceled');
       else this.admit(entry);

@@ -6,7 +6,8 @@
 import type { Address } from '../../base/address';
 import type { Quorum } from '../quorum';
 import type { Reason } from '../../messages/store-messages';
-import { NO_VERSION, type Version } from '../../data/record';
+import { NO_VERSION, valuesLength, type Version } from '../../data/record';
+import { SMALL_BYTES } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import type { Accept, AcceptorReply, Prepare, Refusal } from './messages';
 import type { ReceivedPromise } from './key-state';
@@ -84,10 +85,20 @@ export class Round {
       this.listener.ended('wrong epoch', NO_VERSION);
     else if (now - this.sentAt < this.resendTicks) return;
     else if (this.quorum.isMetBy(this.agreed)) this.propose(false);
-    else {
+    else if (now - this.sentAt >= this.transferTicks) {
       this.resendTicks *= 2;
       this.send();
     }
+  }
+
+  /** A large value that is overdue is probably queued, and a second copy would lengthen the queue. */
+  private get transferTicks(): number {
+    const { request, context } = this;
+    const isLarge =
+      request.kind === 'keyAccept'
+        ? valuesLength(request.record) > SMALL_BYTES
+        : context.replica.sizeAbove(request.key, SMALL_BYTES) !== undefined;
+    return isLarge ? context.options.operationTimeoutTicks / 4 : 0;
   }
 
   private get awaited(): Address[] {
