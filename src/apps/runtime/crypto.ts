@@ -3,14 +3,15 @@
 import { Buffer } from 'buffer';
 import type { CHash } from '@noble/hashes/utils';
 import { host } from './current-realm';
-import { callHost } from './execution';
+import { callHost, spend } from './execution';
 import { nextTick } from './jobs';
 import { partialApi, rejectApi } from './unsupported';
 
 type Data = string | Uint8Array;
 
 export function random(): number {
-  return callHost(() => host.random());
+  spend(1);
+  return host.random();
 }
 
 function fill<T extends ArrayBufferView>(view: T, offset = 0, size = view.byteLength - offset): T {

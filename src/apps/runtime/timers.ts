@@ -1,16 +1,22 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
 import { host } from './current-realm';
-import { callHost, execution } from './execution';
+import { callHost, execution, unsupported } from './execution';
 import { requireCallback } from './jobs';
+import { type Scheduled, TimerHeap } from './timer-heap';
 
 type Callback = (...args: unknown[]) => void;
 
 /** Node.js replaces a longer delay with 1 ms. */
 const DELAY_MAX_MS = 0x7fffffff;
 
-/** Active timers by due time, then by order of creation. */
-const timers: Timeout[] = [];
+/** Stops a program whose timers multiply, before they fill the memory. */
+const TIMERS_MAX = 500_000;
+
+const heap = new TimerHeap<Timeout>();
+/** The active timers by ID, and those of them that keep the process alive. */
+const active = new Map<number, Scheduled<Timeout>>();
+const referenced = new Set<Timeout>();
 let lastId = 0;
 /** Counts the immediates of the current turn, to notice a program that polls with them. */
 let immediates = 0;
@@ -39,11 +45,13 @@ class Timeout {
 
   ref(): this {
     this.#hasRef = true;
+    if (active.has(this.#id)) referenced.add(this);
     return this;
   }
 
   unref(): this {
     this.#hasRef = false;
+    referenced.delete(this);
     return this;
   }
 
@@ -76,12 +84,17 @@ class Timeout {
 
   #schedule(): void {
     this.dueMs = monotonicMs() + this.delayMs;
-    timers.splice(timers.findLastIndex(({ dueMs }) => dueMs <= this.dueMs) + 1, 0, this);
+    if (active.size === TIMERS_MAX)
+      unsupported(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
+    active.set(this.#id, heap.add(this, this.dueMs));
+    if (this.#hasRef) referenced.add(this);
   }
 
   #unschedule(): void {
-    const index = timers.indexOf(this);
-    if (index >= 0) timers.splice(index, 1);
+    const entry = active.get(this.#id);
+    if (entry !== undefined) heap.remove(entry);
+    active.delete(this.#id);
+    referenced.delete(this);
   }
 }
 
@@ -94,7 +107,7 @@ function delayOf(delay: unknown): number {
 
 function clear(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
-  else if (timer) timers.find((each) => Number(each) === Number(timer))?.close();
+  else if (timer) active.get(Number(timer))?.timer.close();
 }
 
 export const timerFunctions = {
@@ -111,11 +124,11 @@ export const timerFunctions = {
 };
 
 export function nextTimer(): Timeout | undefined {
-  return timers[0];
+  return heap.entries[0]?.timer;
 }
 
 export function hasReferencedTimer(): boolean {
-  return timers.some((timer) => timer.hasRef());
+  return referenced.size > 0;
 }
 
 export function resetImmediates(): void {
