@@ -14,12 +14,15 @@ import type { Endpoint } from './tcp';
 const LIBRARY_COMMAND = 'RINGSIM';
 /** Commands that clients send on their own to manage a connection. */
 const HOUSEKEEPING = ['AUTH', 'CLIENT', 'HELLO', 'INFO', 'QUIT', 'SELECT', LIBRARY_COMMAND];
+/** Clients try these on their own, and expect that a server may lack them. */
+const OPTIONAL = /^CLIENT (MAINT_NOTIFICATIONS|CAPA)$/i;
 const KEYLESS = ['COMMAND', 'CONFIG', 'ECHO', 'KEYS', 'PING', 'SCAN', 'SCRIPT'];
 const ARGS_MAX = 32;
 
 /** A command that has no reply yet. */
 interface Pending {
   readonly bytes: string;
+  readonly words: readonly string[];
   /** Undefined for housekeeping. */
   readonly call: Call | undefined;
   readonly site: SourceSite | undefined;
@@ -79,7 +82,8 @@ export class AppSocket implements HostSocket {
     const { process, endpoint } = this;
     let batch = '';
     for (const [i, request] of this.requests.read(byteStringOf(bytes)).entries()) {
-      const [name, ...args] = wordsOf(request);
+      const words = wordsOf(request);
+      const [name, ...args] = words;
       // The server does not reply to an empty request.
       if (name === undefined) continue;
       const command = name.toUpperCase();
@@ -92,7 +96,7 @@ export class AppSocket implements HostSocket {
             site,
             request.bytes,
           );
-      const pending = { bytes: request.bytes, call, site };
+      const pending = { bytes: request.bytes, words, call, site };
       this.unserved.push(pending);
       this.unanswered.push(pending);
       const hit = call && process.takeInterrupt(call, 'send');
@@ -125,7 +129,13 @@ export class AppSocket implements HostSocket {
   /** Observes the replies as the node writes them. */
   onServed(bytes: string): void {
     for (const reply of this.served.read(bytes)) {
-      const call = this.unserved.shift()?.call;
+      const { call, site, words = [] } = this.unserved.shift() ?? {};
+      const refusal = refusalIn(reply, words);
+      if (refusal !== undefined && !OPTIONAL.test(words.slice(0, 2).join(' ')))
+        this.process.unsupported(
+          `the simulated server is not Redis, and replied: ${refusal}`,
+          site,
+        );
       if (call === undefined) continue;
       const from = this.endpoint.peer.machine;
       this.process.record({ kind: 'appServed', ...call, ...outcomeOf(reply), from });
@@ -140,10 +150,7 @@ export class AppSocket implements HostSocket {
 
   private onReply(reply: Frame): void {
     const { process } = this;
-    const { call, site } = this.unanswered[0] ?? {};
-    const refusal = call && refusalIn(reply);
-    if (refusal !== undefined)
-      process.unsupported(`the simulated server is not Redis, and replied: ${refusal}`, site);
+    const call = this.unanswered[0]?.call;
     const answered = call ?? this.libraryCallOf(reply);
     const hit = answered && process.takeInterrupt(answered, 'reply');
     if (hit !== undefined) process.interrupt(hit, [this]);

@@ -5,6 +5,7 @@ import type { LuaEngine } from '../../node/host/lua';
 import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
 import { evaluateProgram } from '../../node/redis/commands/program';
 import { UnsupportedError } from '../../simulation/execution-context';
+import { exposingRefusals } from '../apps/refusals';
 
 /** About the time that a real node needs to reach a script's step limit. */
 const STOPPED_MICROS = 100_000;
@@ -12,7 +13,7 @@ const STOPPED_MICROS = 100_000;
 /** An error reply instead would make the run depend on the machine, so the run ends. */
 function requireEngine(): LuaEngine {
   const failure = loadLuaEngine();
-  if (failure === undefined) return luaEngine;
+  if (failure === undefined) return exposingRefusals(luaEngine);
   throw new UnsupportedError('cannot load the Lua engine', failure.message);
 }
 
