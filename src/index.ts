@@ -233,6 +233,7 @@ export type {
   AppRepliedEvent,
   AppConnectedEvent,
   AppDisconnectedEvent,
+  AppDroppedEvent,
   AppInterruptedEvent,
   AppLoggedEvent,
   AppAssertedEvent,

@@ -41,6 +41,8 @@ type Script = (hidden: object, global: object) => (...values: unknown[]) => unkn
 const scripts = new Map<string, Script>();
 const SCRIPTS_MAX = 64;
 
+const sharedObjects = new Set<unknown>();
+
 /** Creates one boot of a program. None of the program's code runs before `start`. */
 export function createProcess(program: CompiledProgram, host: ProcessHost): VirtualProcess {
   const global: Record<string, unknown> = { Math: Object.create(Object.prototype, NATIVE_MATH) };
@@ -49,8 +51,20 @@ export function createProcess(program: CompiledProgram, host: ProcessHost): Virt
   const values = PARAMETERS.map((name) => global[name]);
   const evaluate: Realm['evaluate'] = (code, name, value) =>
     scriptOf(code, name)(HIDDEN, global)(value, ...values);
-  const realm: Realm = { host, program, NativeDate, NativePromise, evaluate };
+  if (sharedObjects.size === 0) findSharedObjects();
+  const realm: Realm = { host, program, NativeDate, NativePromise, sharedObjects, evaluate };
   return (evaluate(program.runtime, '$realm', realm) as Runtime).virtualProcess;
+}
+
+function findSharedObjects(): void {
+  const add = (value: unknown) => Object(value) === value && sharedObjects.add(value);
+  for (const name of SHARED) add(Reflect.get(globalThis, name));
+  for (const iterable of [[], '', new Map(), new Set()]) add(iterable[Symbol.iterator]());
+  add(NativeDate);
+  for (const object of sharedObjects) {
+    add(Object.getPrototypeOf(object));
+    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(object))) add(value);
+  }
 }
 
 function scriptOf(code: string, name: string): Script {

@@ -113,6 +113,10 @@ export interface VirtualProcess {
   signal(name: 'SIGTERM' | 'SIGINT'): void;
   /** Stops the process without running any of its code, and without calling `ended`. */
   kill(): void;
+  /** The last position that the process reached in the user's files. */
+  site(): SourceSite | undefined;
+  /** Restores the simulator's built-in objects after a time limit has aborted a turn. */
+  endTurn(): void;
 }
 
 /**

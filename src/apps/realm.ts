@@ -8,6 +8,8 @@ export interface Realm {
   readonly program: CompiledProgram;
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
+  /** The built-in objects and functions that all processes share with the simulator. */
+  readonly sharedObjects: ReadonlySet<unknown>;
   /** Runs a function body in strict mode, with the process's globals and one more variable. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }
@@ -35,6 +37,10 @@ export interface Probes {
   readonly commandCreated: (command: unknown) => void;
   /** A Redis client is about to write a command to its socket. */
   readonly commandEncoded: (command: unknown) => void;
+  /** ioredis is about to write or queue a command. */
+  readonly commandSent: (client: never, command: never) => void;
+  /** Returns an object whose property is about to be assigned or deleted. */
+  readonly changing: (target: unknown) => unknown;
   /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
   /** Returns a prototype that is about to receive a method with a computed name. */

@@ -68,7 +68,7 @@ export class Application {
    * uses the production preset.
    */
   readonly deployment: Deployment | undefined;
-  private readonly apps: Apps | undefined;
+  readonly apps: Apps | undefined;
   private readonly messages: Catalog;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;

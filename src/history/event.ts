@@ -637,6 +637,9 @@ export interface AppConnectedEvent extends NodeEvent, Omit<App.AppConnected, 'to
 /** A connection ended or could not be opened. */
 export interface AppDisconnectedEvent extends NodeEvent, App.AppDisconnected {}
 
+/** A Redis client reconnected without resending or rejecting a command, which never settles. */
+export interface AppDroppedEvent extends NodeEvent, App.AppDropped {}
+
 /** An `interrupt` step hit a call. */
 export interface AppInterruptedEvent extends NodeEvent, App.AppInterrupted {}
 
@@ -655,6 +658,7 @@ export type AppEvent =
   | AppRepliedEvent
   | AppConnectedEvent
   | AppDisconnectedEvent
+  | AppDroppedEvent
   | AppInterruptedEvent
   | AppLoggedEvent
   | AppAssertedEvent;

@@ -91,8 +91,8 @@ test.each([
 
 test('search reports a failure that does not repeat as nondeterminism', async () => {
   writeProject(`import { always } from 'ringsim/check';
-    const shared = Object.getPrototypeOf(new WeakSet());
-    shared.leaked = !shared.leaked;
+    const shared = WeakSet.prototype;
+    new Function('shared', 'shared.leaked = !shared.leaked')(shared);
     always(!shared.leaked, 'is fresh');`);
   const { code, stdout } = await runCli(temp.here, 'search', SCENARIO, '--seeds', '1');
   Reflect.deleteProperty(WeakSet.prototype, 'leaked');

@@ -40,6 +40,7 @@ export class AppsPass implements EventSink {
     'appReplied',
     'appAsserted',
     'appLogged',
+    'appDropped',
   ];
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
@@ -89,6 +90,10 @@ export class AppsPass implements EventSink {
         what,
         `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`,
       );
+    } else if (event.kind === 'appDropped') {
+      const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
+      const why = `ioredis reconnected at tick ${time} without resending or rejecting it`;
+      this.fail(id, 'dropped', `${nodeName(node)} ${what}: ${why}; set its commandTimeout`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;

@@ -12,8 +12,12 @@ export function commandCreated(command: unknown): void {
   if (isObject(command)) created.set(command, execution.site);
 }
 
+export function siteOfCommand(command: unknown): number {
+  return created.get(command as object) ?? execution.site;
+}
+
 export function commandEncoded(command: unknown): void {
-  encoded.push(created.get(command as object) ?? execution.site);
+  encoded.push(siteOfCommand(command));
 }
 
 /** Returns the sites of the commands that were encoded since the last write. */

@@ -1,6 +1,7 @@
 /** Runs the turns of the process, and decides when it ends. */
 
 import { EventEmitter } from 'events';
+import { applyBuiltInChanges, undoBuiltInChanges } from './built-in-changes';
 import { host, program } from './current-realm';
 import { currentSite, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './function';
@@ -15,7 +16,8 @@ export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmi
 /** Open sockets and other things that keep the process alive. */
 export const handles = new Set<object>();
 
-let isRunning = false;
+/** Restores what the current turn has replaced; undefined between turns. */
+let restore: (() => void) | undefined;
 let isExiting = false;
 let isAwaitingMain = false;
 /** When the host will call `wake`. */
@@ -24,37 +26,49 @@ let wakeMs = Infinity;
 /** Runs a callback and the jobs and immediates that follow from it. */
 export function turn(callback: () => void, site: number): void {
   if (execution.stop !== undefined) return;
-  if (isRunning) {
+  if (restore !== undefined) {
     ticks.add(callback, site);
     return;
   }
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is only saved and restored
   const { stackTraceLimit, prepareStackTrace } = Error;
   const { constructor } = Function.prototype;
-  isRunning = true;
+  restore = () => {
+    undoBuiltInChanges();
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+    Function.prototype.constructor = constructor;
+  };
   Object.assign(Error, { stackTraceLimit: 0, prepareStackTrace: undefined });
   // Any function leads to this constructor, whose code would see the real globals.
   Function.prototype.constructor = VirtualFunction;
+  applyBuiltInChanges();
   try {
     resetImmediates();
     execution.site = site;
     runCallback(callback);
     finishTurn();
   } catch (error) {
-    markStopped({ kind: 'host error', error });
+    markStopped({ kind: 'host error', error, site: execution.site });
   } finally {
-    isRunning = false;
-    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-    Function.prototype.constructor = constructor;
+    endTurn();
   }
   reportStop();
+}
+
+export function endTurn(): void {
+  restore?.();
+  restore = undefined;
 }
 
 function reportStop(): void {
   const reason = execution.stop;
   if (reason === undefined || reason.kind === 'killed') return;
-  if (reason.kind === 'host error') throw reason.error;
-  host.ended(reason);
+  if (reason.kind !== 'host error') host.ended(reason);
+  else if (/call stack size|too much recursion/.test(String(reason.error))) {
+    // The program filled the stack, which happened to overflow during a call to the simulator.
+    const message = 'endless recursion; the call stack overflowed';
+    host.ended({ kind: 'unsupported', message, site: program.sites[reason.site] });
+  } else throw reason.error;
 }
 
 export function wake(): void {

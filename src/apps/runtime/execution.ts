@@ -11,7 +11,7 @@ export const HEAVY_STEPS = 100;
 export type Stop =
   | ProcessEnd
   | { readonly kind: 'killed' }
-  | { readonly kind: 'host error'; readonly error: unknown };
+  | { readonly kind: 'host error'; readonly error: unknown; readonly site: number };
 
 export const execution = {
   /** The last site that the user's code reached. Jobs and timers inherit it from their creator. */
@@ -70,7 +70,7 @@ export function callHost<T>(call: () => T): T {
   try {
     return call();
   } catch (error) {
-    return stop({ kind: 'host error', error });
+    return stop({ kind: 'host error', error, site: execution.site });
   } finally {
     Error.stackTraceLimit = limit;
   }

@@ -2,7 +2,7 @@
 
 import type { VirtualProcess } from '../process-types';
 import { program, realm } from './current-realm';
-import { awaitMain, processEvents, turn, wake } from './event-loop';
+import { awaitMain, endTurn, processEvents, turn, wake } from './event-loop';
 import { currentSite, execution, markStopped, stop } from './execution';
 import { installGlobals } from './globals';
 import { probes } from './probes';
@@ -17,6 +17,8 @@ export const virtualProcess: VirtualProcess = {
     }, -1);
   },
   wake,
+  endTurn,
+  site: currentSite,
   signal(signal) {
     turn(() => {
       if (!processEvents.emit(signal, signal))

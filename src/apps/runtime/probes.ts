@@ -1,7 +1,9 @@
 /** The functions that the compiler's instrumentation calls. */
 
 import type { Probes } from '../realm';
+import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
+import { commandSent } from './dropped-commands';
 import { execution, isObject, originOf, spend, unsupported } from './execution';
 import { externals, importModule, requireModule } from './modules';
 import { virtualPath } from './process';
@@ -26,6 +28,8 @@ export const probes: Probes = {
   },
   commandCreated,
   commandEncoded,
+  commandSent,
+  changing,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     const isBuiltIn =
@@ -40,7 +44,7 @@ export const probes: Probes = {
     // Redis clients add hundreds of methods in a loop, which takes most of a boot. V8 does it 40
     // times faster once the prototype has an instance.
     if (isObject(prototype)) Object.create(prototype);
-    return prototype;
+    return changing(prototype);
   },
   require: requireModule,
   import: importModule,

@@ -36,6 +36,8 @@ export interface ProcessContext {
   readonly interrupts: Interrupts;
   readonly assertions: Assertions;
   calls: number;
+  /** The process whose turn is in progress. */
+  running?: AppProcess | undefined;
 }
 
 export class AppProcess implements Program, AppMachine, SocketOwner {
@@ -44,6 +46,10 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
   readonly libraryCalls = new Map<number, Call>();
   /** The delay before the next boot, if this one crashes or fails. */
   restartAfter: number | undefined;
+  /** Whether the process was sent SIGTERM. */
+  isTerminating = false;
+  /** Whether the supervisor replaces the process, and so starts it again even after a clean exit. */
+  private isReplaced = false;
   private readonly process: VirtualProcess;
   private readonly sockets = new Set<AppSocket>();
   private timer: TimerId | undefined;
@@ -72,6 +78,7 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
 
   /** Sends SIGTERM. The process decides when to exit. */
   leave(): void {
+    this.isTerminating = true;
     this.later(this.process.signal.bind(this.process, 'SIGTERM'));
   }
 
@@ -101,6 +108,12 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     this.process.kill();
   }
 
+  /** Cleans up after a time limit has aborted a handler, and returns the program's position. */
+  abortTurn(): string {
+    this.process.endTurn();
+    return formatSite(this.process.site()) || this.app.run;
+  }
+
   record(event: RecordedAppEvent): void {
     this.context.kernel.record(this.address, event);
   }
@@ -112,7 +125,9 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
 
   turn(action: () => void): void {
     this.whenRunning(() => {
+      this.context.running = this;
       if (!this.isOver) action();
+      this.context.running = undefined;
       this.applyStop();
     });
   }
@@ -157,7 +172,10 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
     if (fault === 'reset') for (const socket of sockets) socket.reset();
     else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
-    else [this.stopping, this.backlog] = [hit, []];
+    else if (fault === 'terminate') {
+      this.isReplaced = true;
+      this.leave();
+    } else [this.stopping, this.backlog] = [hit, []];
   }
 
   private applyStop(): void {
@@ -230,6 +248,9 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
         const hit = this.takeInterrupt(call, 'send');
         if (hit !== undefined) this.interrupt(hit, this.sockets);
       },
+      dropped: (command, site) => {
+        this.record({ kind: 'appDropped', command, source: formatSite(site) });
+      },
       replied: (request, reply, isError) => {
         this.record({ kind: 'appReplied', ...this.libraryCalls.get(request)!, reply, isError });
         this.libraryCalls.delete(request);
@@ -251,10 +272,12 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     const source = formatSite(end.site);
     if (end.kind === 'unsupported') this.unsupported(end.message, end.site);
     const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
-    const isFailure = end.kind !== 'signal' && code !== 0;
+    const isClean = code === 0 || (code === SIGTERM_EXIT_CODE && this.isTerminating);
+    const isAllowed = end.kind === 'exit' && this.app.allowedExitCodes?.includes(code) === true;
+    const isFailure = !isClean && !isAllowed;
     const error = end.kind === 'uncaught' ? end.message : '';
     this.whenRunning(() => {
-      if (!isFailure) this.restartAfter = undefined;
+      if (isClean && !this.isReplaced) this.restartAfter = undefined;
       this.record({ kind: 'appExited', code, isFailure, error, source });
       this.context.kernel.exit(this.address);
     });

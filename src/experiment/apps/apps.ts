@@ -63,6 +63,11 @@ export class Apps {
     this.processes.get(machine)!.leave();
   }
 
+  /** See `AppProcess.abortTurn`. Returns undefined if no program was running. */
+  abortTurn(): string | undefined {
+    return this.context.running?.abortTurn();
+  }
+
   private readonly startIfReady = (): void => {
     const { kernel, deployment } = this;
     const programs = kernel.upNodes().map((node) => deployment.server(node).program!);

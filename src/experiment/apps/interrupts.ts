@@ -44,7 +44,7 @@ export class Interrupts {
 
   /** Counts a call against the waiting steps. Removes and returns the first one that is due. */
   take(
-    { address, app }: AppMachine,
+    { address, app, isTerminating }: AppMachine & { readonly isTerminating: boolean },
     call: Call,
     source: string,
     before: Interrupt['before'],
@@ -55,6 +55,8 @@ export class Interrupts {
       if (this.kernel.now > waiting.lastTick) this.waiting.delete(waiting);
       else if (
         waiting.step.before === before &&
+        // A supervisor signals once. Many programs treat a second signal as an error.
+        !(isTerminating && waiting.step.interrupt === 'terminate') &&
         (apps?.includes(address) ?? app.mustFinish !== true) &&
         command.toUpperCase() === call.command.toUpperCase() &&
         key === call.key &&

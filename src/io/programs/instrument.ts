@@ -41,13 +41,14 @@ const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fro
 const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
   ['initPromise', [/\/(built|lib)\/command\.[jt]s$/i, 'commandCreated(this)']],
   ['toWritable', [/\/(built|lib)\/command\.[jt]s$/i, 'commandEncoded(this)']],
+  ['sendCommand', [/\/io(redis|valkey)[^/]*\/built\/redis\.js$/i, 'commandSent(this, $1)']],
   ['push', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
   ['unshift', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
   ['encodeCommand', [/\/RESP\/encoder\.[jt]s$/, 'commandEncoded($1)']],
 ]);
 
 /** The globals that are used most become local variables, which are faster to read. */
-const PROLOGUE = `const { at: $at, step: $step, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = {};
+const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = {};
 const { Promise, Buffer } = globalThis;`;
 
 /**
@@ -61,7 +62,8 @@ export function instrument(code: string, locate: Locate): { script: string; asse
   rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
   const { imports, hasTopLevelAwait, assertions } = rewriter;
   const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
-  return { script: [PROLOGUE, main, ...imports, rewriter.result(), '}'].join('\n'), assertions };
+  const body = `try {${rewriter.result()}\n} catch ($error) { throw $sim.thrown($error) }`;
+  return { script: [PROLOGUE, main, ...imports, body, '}'].join('\n'), assertions };
 }
 
 class Rewriter {
@@ -161,6 +163,10 @@ class Rewriter {
         if (isAssigned && node.computed && this.code.endsWith('.prototype', object.end)) {
           return this.wrap(object.start, object.end, '$sim.growing((', '))');
         }
+        const isDeleted = parent?.type === 'UnaryExpression' && parent.operator === 'delete';
+        const isChanged = isAssigned || isDeleted || parent?.type === 'UpdateExpression';
+        if (isChanged && object.type !== 'ThisExpression' && object.type !== 'Super')
+          return this.wrap(object.start, object.end, '$changing((', '))');
         if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
         if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;
         // Wrapping part of an optional chain would end the chain early.

@@ -408,13 +408,19 @@ export interface AppWords {
   readonly copies?: Count;
   /**
    * Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load
-   * balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`.
+   * balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`. The
+   * form `${NAME}` also works.
    */
   readonly args?: readonly string[];
   /** Environment variables, with the same substitutions as `args`. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Delay before a process that crashed or failed starts again. Default: never. */
+  /**
+   * Delay before a process that crashed, exited with a nonzero code or was terminated by
+   * `interrupt` starts again. Default: never.
+   */
   readonly restartAfter?: Duration;
+  /** Nonzero exit codes that do not fail `appsPass`. An uncaught error still fails it. */
+  readonly allowedExitCodes?: readonly Count[];
   /** Time at which the processes start. Default: when the cluster is ready. */
   readonly at?: Duration;
   /**
@@ -728,8 +734,11 @@ export interface ActionWords {
    * call.
    */
   readonly interrupt: {
-    /** The fault: crash or pause the process, reset its connection, or step its wall clock. */
-    readonly with: 'crash' | 'pause' | 'reset' | 'clock';
+    /**
+     * The fault: crash or pause the process, reset its connection, step its wall clock, or send it
+     * SIGTERM (`terminate`).
+     */
+    readonly with: 'crash' | 'pause' | 'reset' | 'clock' | 'terminate';
     /**
      * Whether the fault falls before the call is sent, or after it is applied but before its reply
      * is delivered. Default: send.
@@ -940,8 +949,9 @@ export interface CheckWords {
   readonly invariants: NoWords;
   /**
    * No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a
-   * `TypeError`, `ReferenceError` or `AssertionError`, or exits with a nonzero code, and those
-   * with `mustFinish` exit. A scenario with `apps` gets this check automatically.
+   * `TypeError`, `ReferenceError` or `AssertionError`, has a call that never settles, or exits
+   * with a nonzero code that is not allowed, and those with `mustFinish` exit. A scenario with
+   * `apps` gets this check automatically.
    */
   readonly appsPass: NoWords;
   /** An event, matched with the keys of `when`, occurs in at least one run of a `search`. */

@@ -134,6 +134,7 @@ export const app: FieldsOf<Omit<AppOptions, 'digest'>> = {
   args: optional(list(text)),
   env: optional(table(text)),
   restartAfter: optional(whole(1)),
+  allowedExitCodes: optional(list(whole(1, 255))),
   at: optional(natural),
   mustFinish: optional(flag),
 };
@@ -408,8 +409,11 @@ export interface Faults {
    * call.
    */
   readonly interrupt: {
-    /** The fault: crash or pause the process, reset its connection, or step its wall clock. */
-    readonly interrupt: 'crash' | 'pause' | 'reset' | 'clock';
+    /**
+     * The fault: crash or pause the process, reset its connection, step its wall clock, or send it
+     * SIGTERM (`terminate`).
+     */
+    readonly interrupt: 'crash' | 'pause' | 'reset' | 'clock' | 'terminate';
     /**
      * Whether the fault falls before the call is sent, or after it is applied but before its reply
      * is delivered. Default: send.
@@ -545,7 +549,7 @@ export const faults: { readonly [K in keyof Faults]: FieldsOf<Faults[K]> } = {
     scan: optional(flag),
   },
   interrupt: {
-    interrupt: oneOf('crash', 'pause', 'reset', 'clock'),
+    interrupt: oneOf('crash', 'pause', 'reset', 'clock', 'terminate'),
     before: oneOf('send', 'reply'),
     apps: optional(list(address)),
     command: optional(text),
@@ -733,8 +737,9 @@ export interface CheckOptions {
   readonly invariants: object;
   /**
    * No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a
-   * `TypeError`, `ReferenceError` or `AssertionError`, or exits with a nonzero code, and those
-   * with `mustFinish` exit. A scenario with `apps` gets this check automatically.
+   * `TypeError`, `ReferenceError` or `AssertionError`, has a call that never settles, or exits
+   * with a nonzero code that is not allowed, and those with `mustFinish` exit. A scenario with
+   * `apps` gets this check automatically.
    */
   readonly appsPass: object;
   /** An event, matched with the keys of `when`, occurs in at least one run of a `search`. */

@@ -62,6 +62,14 @@ export interface AppReplied extends ReplyFields {
   readonly kind: 'appReplied';
 }
 
+/** A Redis client reconnected without resending or rejecting a command, which never settles. */
+export interface AppDropped {
+  readonly kind: 'appDropped';
+  readonly command: string;
+  /** The line that made the call, as `file:line`; empty if unknown. */
+  readonly source: string;
+}
+
 /** A process opened a connection to the node `to`. */
 export interface AppConnected {
   readonly kind: 'appConnected';
@@ -82,7 +90,7 @@ export interface AppDisconnected {
 export interface AppInterrupted extends CallFields {
   readonly kind: 'appInterrupted';
   readonly step: string;
-  readonly fault: 'crash' | 'pause' | 'reset' | 'clock';
+  readonly fault: 'crash' | 'pause' | 'reset' | 'clock' | 'terminate';
   readonly before: 'send' | 'reply';
   /** The length of a pause or the size of a clock step; otherwise 0. */
   readonly ticks: number;
@@ -124,6 +132,7 @@ export type RecordedAppEvent =
   | AppCalled
   | AppServed
   | AppReplied
+  | AppDropped
   | AppConnected
   | AppDisconnected
   | AppInterrupted
@@ -162,7 +171,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     fields: {
       ...call,
       step: unhashed,
-      fault: oneOf('crash', 'pause', 'reset', 'clock'),
+      fault: oneOf('crash', 'pause', 'reset', 'clock', 'terminate'),
       before: oneOf('send', 'reply'),
       ticks: counter,
     },
@@ -182,4 +191,5 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       source: unhashed,
     },
   },
+  appDropped: { number: 194, fields: { command: string, source: unhashed } },
 });

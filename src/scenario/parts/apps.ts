@@ -12,6 +12,8 @@ export interface AppOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Delay before a process that crashed or failed starts again. Default: it stays down. */
   readonly restartAfter?: number;
+  /** Nonzero exit codes that do not fail `appsPass`. */
+  readonly allowedExitCodes?: readonly number[];
   /** The tick at which the processes start. Default: as soon as the cluster accepts clients. */
   readonly at?: number;
   /** Whether `appsPass` fails unless the program has exited by the end of the run. */
@@ -35,10 +37,13 @@ export function placeApps(apps: readonly AppOptions[], workloadClients: number):
 
 export const APP_VARIABLES = ['NAME', 'REDIS_URL', 'ADDRESSES'] as const;
 
+/** Other names in braces stay as they are, because a program may expand them itself. */
+const VARIABLE = new RegExp(`\\$(\\$|[A-Z][A-Z0-9_]*|\\{(?:${APP_VARIABLES.join('|')})\\})`, 'g');
+
 /** Replaces each `$VARIABLE` in an argument or environment value, and each `$$` with `$`. */
 export function expandVariables(text: string, valueOf: (name: string) => string): string {
-  return text.replace(/\$(\$|[A-Z][A-Z0-9_]*)/g, (_, name: string) =>
-    name === '$' ? name : valueOf(name),
+  return text.replace(VARIABLE, (_, name: string) =>
+    name === '$' ? name : valueOf(name.replace(/[{}]/g, '')),
   );
 }
 

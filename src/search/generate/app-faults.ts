@@ -1,6 +1,7 @@
 /** Generates the faults that are aimed at the calls of users' programs. */
 
 import type { FaultKindName } from '../../common/fault-kinds';
+import { programOf } from '../../scenario/builder/programs';
 import type { FaultStep, Interrupt } from '../../scenario/model/fault-plan';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
 import type { AppOptions } from '../../scenario/parts/apps';
@@ -51,7 +52,22 @@ export const APP_KINDS: Readonly<Record<string, AppFaultKind>> = {
         logUniform(draw, CLOCK_STEP_TICKS.min, CLOCK_STEP_TICKS.max) * oneOf(draw, [-1, 1]),
     }),
   },
+  'app shutdown': {
+    name: 'crash',
+    appliesTo: (app) => app.restartAfter === undefined && mayHandleSigterm(app),
+    action: () => ({ interrupt: 'terminate' }),
+  },
+  'app graceful restart': {
+    name: 'restart',
+    appliesTo: (app) => app.restartAfter !== undefined && mayHandleSigterm(app),
+    action: () => ({ interrupt: 'terminate' }),
+  },
 };
+
+/** Without a handler, SIGTERM is only another crash. */
+function mayHandleSigterm(app: AppOptions): boolean {
+  return programOf(app).code.includes('SIGTERM');
+}
 
 /** Returns the tick at which the first program with `mustFinish` starts, or Infinity. */
 export function auditTickOf({ apps = [] }: Scenario): number {
@@ -97,7 +113,7 @@ export function generateAppFaults(
     for (let n = logUniform(draw, 1, faultsMax), i = 1; i <= n; i++) {
       const { address, firstTick, ticks, restartAfter } = oneOf(draw, victims);
       const action = kind.action(draw, ticks - 1);
-      const openTicks = ticks - (action.interrupt === 'crash' ? restartAfter : (action.for ?? 0));
+      const openTicks = ticks - (kind.name === 'restart' ? restartAfter : (action.for ?? 0));
       const id = `${prefix}${title} ${i}`;
       steps.push({ id, ...action, apps: [address], ...aim(draw, firstTick, openTicks) });
       kinds.get(title)!.push(id);

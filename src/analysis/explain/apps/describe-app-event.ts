@@ -24,7 +24,7 @@ export function isAppEvent(event: SimulationEvent): event is AppEvent {
  * @param call the text of the call that the event concerns; by default, its command and key
  */
 export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: string): string {
-  const name = call ?? ('command' in event ? `${event.command} ${event.key}`.trimEnd() : '');
+  const name = call ?? ('key' in event ? `${event.command} ${event.key}`.trimEnd() : '');
   switch (event.kind) {
     case 'appStarted':
       return `started ${event.run}`;
@@ -36,6 +36,8 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       return `had its ${name} executed by ${event.from}: ${shorten(event.reply)}`;
     case 'appReplied':
       return `received the reply to ${name}: ${shorten(event.reply)}`;
+    case 'appDropped':
+      return `was left waiting forever for ${event.command}, which its client did not resend`;
     case 'appConnected':
       return `connected to ${event.to}`;
     case 'appDisconnected':
@@ -44,6 +46,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       const length = durationOf(Math.abs(event.ticks), ticks);
       const fault = {
         crash: 'crashed',
+        terminate: 'was sent SIGTERM',
         pause: `was paused for ${length}`,
         reset: 'lost its connection',
         clock: `had its clock stepped by ${length}`,

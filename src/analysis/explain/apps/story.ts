@@ -54,6 +54,7 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
 }
 
 export function isFailure(event: SimulationEvent): boolean {
+  if (event.kind === 'appDropped') return true;
   if (event.kind === 'appExited') return event.isFailure;
   if (event.kind === 'appLogged') return loggedBug(event) !== undefined;
   return event.kind === 'appAsserted' && !event.holds && event.assertion !== 'sometimes';

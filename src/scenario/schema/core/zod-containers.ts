@@ -136,7 +136,9 @@ function exclusive(groups: readonly ExclusiveKeys[]): Record<string, unknown> {
 export function list<S extends z.ZodType>(item: S) {
   return z.array(item, {
     error: ({ input }) =>
-      isLeaf(input) ? `expected a list, such as [${truncateInput(input())}]` : 'expected a list',
+      isLeaf(input)
+        ? `expected a list, such as [${truncateInput(input()).replace(/,? +/g, ', ')}]`
+        : 'expected a list',
   });
 }
 

@@ -14,13 +14,20 @@ export const app = map(
       default: 1,
     }),
     args: list(
-      "Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`.",
+      "Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`. The form `${NAME}` also works.",
       text('An argument.'),
     ),
     env: dictionary('Environment variables, with the same substitutions as `args`.'),
-    restartAfter: duration('Delay before a process that crashed or failed starts again.', {
-      implicitDefault: 'never',
-    }),
+    restartAfter: duration(
+      'Delay before a process that crashed, exited with a nonzero code or was terminated by `interrupt` starts again.',
+      {
+        implicitDefault: 'never',
+      },
+    ),
+    allowedExitCodes: list(
+      'Nonzero exit codes that do not fail `appsPass`. An uncaught error still fails it.',
+      count('An exit code.', { min: 1, max: 255 }),
+    ),
     at: moment('Time at which the processes start.', {
       implicitDefault: 'when the cluster is ready',
     }),

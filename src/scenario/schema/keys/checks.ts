@@ -282,7 +282,7 @@ export const CHECKS = {
   invariants: check('sums', 'The invariants of a custom store always hold.'),
   appsPass: check(
     'sums',
-    'No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a `TypeError`, `ReferenceError` or `AssertionError`, or exits with a nonzero code, and those with `mustFinish` exit. A scenario with `apps` gets this check automatically.',
+    'No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a `TypeError`, `ReferenceError` or `AssertionError`, has a call that never settles, or exits with a nonzero code that is not allowed, and those with `mustFinish` exit. A scenario with `apps` gets this check automatically.',
   ),
   sometimes: check(
     'sums',

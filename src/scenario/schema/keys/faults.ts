@@ -253,12 +253,10 @@ export const FAULTS = {
   interrupt: keyedFault(
     'Waits for the next matching call of an app, and injects a fault into its process at that call.',
     'with',
-    word('The fault: crash or pause the process, reset its connection, or step its wall clock.', [
-      'crash',
-      'pause',
-      'reset',
-      'clock',
-    ]),
+    word(
+      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`).',
+      ['crash', 'pause', 'reset', 'clock', 'terminate'],
+    ),
     {
       before: word(
         'Whether the fault falls before the call is sent, or after it is applied but before its reply is delivered.',

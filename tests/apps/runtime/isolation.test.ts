@@ -1,0 +1,33 @@
+import { compile, EXITED, run, TestMachine } from './test-machine';
+
+const builtIns = () =>
+  [Error.prototype, Array.prototype, Object, Reflect, JSON].map(
+    (object) => new Map(Object.entries(Object.getOwnPropertyDescriptors(object))),
+  );
+
+test('a change to a built-in object lasts for one boot, and no other code sees it', () => {
+  const program = compile(`const { defineProperty } = Object, arrays = Array.prototype;
+    const show = () => console.log([Error().a, [].b, JSON.c, Object.d, Reflect.e, !![].flat].join());
+    show();
+    defineProperty(Error.prototype, 'a', { value: 1 });
+    arrays.b ??= 2;
+    setTimeout(() => {
+      Object.assign(JSON, { c: 3 });
+      Object.defineProperties(Object, { d: { get: () => 4 } });
+      Reflect.set(Reflect, 'e', 5);
+      delete arrays.flat;
+    }, 1);
+    setTimeout(show, 10);`);
+  const before = builtIns();
+  const machines = [1, 2].map(() => new TestMachine(program).run(5));
+  expect(builtIns()).toEqual(before);
+  for (const machine of machines)
+    expect(machine.run()).toMatchObject({ end: EXITED, output: [',,,,,true', '1,2,3,4,5,false'] });
+  expect(builtIns()).toEqual(before);
+});
+
+test('a change that cannot be undone stops the run', () => {
+  const { end } = run(`Object.freeze({});\ntry { Object.freeze(WeakSet.prototype) } catch {}`);
+  expect(end).toMatchObject({ kind: 'unsupported', site: { line: 2 } });
+  expect(Object.isFrozen(WeakSet.prototype)).toBe(false);
+});
