@@ -1,7 +1,7 @@
 /** Field types for messages and events. Each type defines its size, digest and wire encoding. */
 
 import { nodeName } from './address';
-import { compileCodec } from './struct-codec';
+import { withCodec } from './struct-codec';
 import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
 /** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
@@ -454,23 +454,9 @@ export function struct<T extends object>(fields: {
   readonly [K in keyof T]: Field<T[K]>;
 }): Field<T> {
   const names = Object.keys(fields) as (keyof T)[];
-  // A run uses few of the declared types, so each compiles its codec on first use.
-  let compiled: Field<T> | undefined;
-  const compile = (): Field<T> =>
-    (compiled ??= Object.assign(field, compileCodec<T, Digest, ByteWriter, ByteReader>(fields)));
-  const field: Field<T> = {
-    size: (value) => compile().size(value),
-    digest: (value, digest) => {
-      compile().digest(value, digest);
-    },
-    write: (value, writer) => {
-      compile().write(value, writer);
-    },
-    read: (reader) => compile().read(reader),
-    plain: (value) =>
-      Object.fromEntries(names.map((name) => [name, plainValue(fields[name], value[name])])),
-  };
-  return field;
+  const plain = (value: T) =>
+    Object.fromEntries(names.map((name) => [name, plainValue(fields[name], value[name])]));
+  return withCodec({ plain }, fields);
 }
 
 /** Plain data in its JSON encoding, which real nodes use for handshakes. */

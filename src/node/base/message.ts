@@ -11,7 +11,7 @@ import {
   type Field,
   plainValue,
 } from './fields';
-import { type StructCodec, compileCodec } from './struct-codec';
+import { type StructCodec, withCodec } from './struct-codec';
 
 /** A message or event: an immutable plain object with a `kind` discriminator. */
 export interface Kinded {
@@ -60,31 +60,11 @@ export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWr
 /** The size of a message's header, which holds the number that identifies the message kind. */
 const KIND_BYTES = 1;
 
-/** A run uses few of the declared kinds, so each compiles its codec on first use. */
 function declareKind(name: string, declaration: AnyDeclaration): DeclaredKind {
   const { number, fields, isDivisible = false } = declaration;
-  let compiled: DeclaredKind | undefined;
-  const compile = (): DeclaredKind =>
-    (compiled ??= Object.assign(
-      kind,
-      compileCodec<Kinded, Digest, ByteWriter, ByteReader>(fields, name),
-    ));
-  const kind: DeclaredKind = {
-    name,
-    number,
-    isDivisible,
-    fieldNames: Object.keys(fields),
-    fieldTypes: Object.values(fields),
-    size: (value) => compile().size(value),
-    digest: (value, digest) => {
-      compile().digest(value, digest);
-    },
-    write: (value, writer) => {
-      compile().write(value, writer);
-    },
-    read: (reader) => compile().read(reader),
-  };
-  return kind;
+  const fieldNames = Object.keys(fields);
+  const fieldTypes = Object.values(fields);
+  return withCodec({ name, number, isDivisible, fieldNames, fieldTypes }, fields, name);
 }
 
 export class Catalog {

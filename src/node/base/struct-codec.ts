@@ -19,10 +19,32 @@ export interface StructCodec<T, D, W, R> {
 }
 
 /**
- * Compiles a codec that processes the fields in declaration order.
+ * Adds a codec's methods to `target`. They process the fields in declaration order. A run uses few
+ * of the declared types, so the first call compiles the codec and replaces the methods.
  * @param kind if given, `read` sets it as the `kind` property of each decoded object
  */
-export function compileCodec<T, D, W, R>(
+export function withCodec<T, D, W, R, Target extends object>(
+  target: Target,
+  fields: Readonly<Record<string, Field<D, W, R>>>,
+  kind?: string,
+): Target & StructCodec<T, D, W, R> {
+  // Copies of `target` keep the lazy methods, which must not compile again.
+  let compiled: StructCodec<T, D, W, R> | undefined;
+  const compile = (): StructCodec<T, D, W, R> =>
+    (compiled ??= Object.assign(target, compileCodec<T, D, W, R>(fields, kind)));
+  return Object.assign<Target, StructCodec<T, D, W, R>>(target, {
+    size: (value) => compile().size(value),
+    digest: (value, digest) => {
+      compile().digest(value, digest);
+    },
+    write: (value, writer) => {
+      compile().write(value, writer);
+    },
+    read: (reader) => compile().read(reader),
+  });
+}
+
+function compileCodec<T, D, W, R>(
   fields: Readonly<Record<string, Field<D, W, R>>>,
   kind?: string,
 ): StructCodec<T, D, W, R> {

@@ -1,4 +1,4 @@
-import { compileCodec } from '../../../src/node/base/struct-codec';
+import { withCodec } from '../../../src/node/base/struct-codec';
 
 /** A fake field that logs what it digests and writes, and reads the next list element. */
 const field = (bytes: number) => ({
@@ -13,7 +13,7 @@ const field = (bytes: number) => ({
 });
 
 const of = (fields: Readonly<Record<string, ReturnType<typeof field>>>, kind?: string) =>
-  compileCodec<Record<string, string>, string[], string[], string[]>(fields, kind);
+  withCodec<Record<string, string>, string[], string[], string[], object>({}, fields, kind);
 
 test('fields with arbitrary names are processed in declaration order', () => {
   const all = of({
