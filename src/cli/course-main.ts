@@ -1,10 +1,15 @@
 /**
  * A fast entry point for `./Application FILE.conf...`, which the course's grading scripts run many
- * times. Its bundle omits the argument parser and all commands except `run`.
+ * times. Its bundle omits the argument parser and all commands except `run`, as well as the checks,
+ * the production preset and apps.
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';
-import { runCommand, SAVE_NOTHING } from './commands/run/run';
+import { BaseApplication } from '../experiment/base-application';
+import { CourseEvaluator } from '../experiment/run-evaluator';
+import type { CourseScenario } from '../scenario/model/scenario';
+import { runAndReport, type Runner } from './commands/run/run-and-report';
+import { readScenarios } from './files/scenario-file';
 import { runForExitCode } from './exit-code';
 import { parseSeed } from './flags/seeds';
 import { handleWriteErrors } from './terminal/terminal';
@@ -19,21 +24,17 @@ interface CourseFlags {
   readonly json?: boolean;
 }
 
+const COURSE_RUNNER: Runner = {
+  createEvaluator: (scenario, onEntry) => new CourseEvaluator(scenario as CourseScenario, onEntry),
+  start: (scenario, seed, sinks) => new BaseApplication(scenario, seed, sinks),
+  advance: (application, maxEvents) => application.advance(maxEvents),
+};
+
 export async function main(flags: CourseFlags): Promise<void> {
   const { files, seed = DEFAULT_SEED, out = '.', quiet = false, json = false } = flags;
   handleWriteErrors();
-  process.exitCode = await runForExitCode(process.argv.slice(2), () =>
-    runCommand({
-      files,
-      seed: parseSeed(seed),
-      seeds: undefined,
-      part: undefined,
-      out,
-      quiet,
-      json,
-      paths: {},
-      plugins: NO_PLUGINS,
-      saveOptions: SAVE_NOTHING,
-    }),
-  );
+  process.exitCode = await runForExitCode(process.argv.slice(2), () => {
+    const parsed = { files, seed: parseSeed(seed), part: undefined, out, quiet, json, paths: {} };
+    return runAndReport(readScenarios(files, undefined, NO_PLUGINS), parsed, COURSE_RUNNER);
+  });
 }

@@ -43,10 +43,30 @@ export interface RunEvaluation {
   readonly unmet: readonly UnmetExpectation[];
 }
 
+/** Grades a course scenario. A bundle that uses only this evaluator omits the checks. */
+export class CourseEvaluator {
+  readonly sinks: readonly EventSink[];
+  private readonly grader: Grader;
+
+  /** @param onEntry receives each dbg.log entry */
+  constructor(scenario: CourseScenario, onEntry?: (entry: LogEntry) => void) {
+    this.grader = new Grader(scenario);
+    const dbgLog = new DbgLog(scenario, (entry) => {
+      this.grader.add(entry);
+      onEntry?.(entry);
+    });
+    this.sinks = [dbgLog];
+  }
+
+  finish(): RunEvaluation {
+    return evaluateGrade(this.grader.grade());
+  }
+}
+
 export class RunEvaluator {
   /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly grader: Grader | undefined;
+  private readonly course: CourseEvaluator | undefined;
   private readonly expectations: Expectations;
 
   /**
@@ -54,20 +74,15 @@ export class RunEvaluator {
    * grading
    */
   constructor(scenario: Scenario, onEntry?: (entry: LogEntry) => void) {
-    const grader = isCourseScenario(scenario) ? new Grader(scenario) : undefined;
-    const dbgLog = new DbgLog(scenario, (entry) => {
-      grader?.add(entry);
-      onEntry?.(entry);
-    });
-    const isRead = grader !== undefined || onEntry !== undefined;
-    this.grader = grader;
+    this.course = isCourseScenario(scenario) ? new CourseEvaluator(scenario, onEntry) : undefined;
+    const log = this.course?.sinks ?? (onEntry ? [new DbgLog(scenario, onEntry)] : []);
     this.expectations = new Expectations(scenario);
-    this.sinks = [...(isRead ? [dbgLog] : []), ...this.expectations.sinks];
+    this.sinks = [...log, ...this.expectations.sinks];
   }
 
   /** True if no check has failed by tick `now` and none needs a longer run to be decided. */
   isSettled(run: RunRecord, now: number): boolean {
-    return this.grader === undefined && this.expectations.areSettled(run, now);
+    return this.course === undefined && this.expectations.areSettled(run, now);
   }
 
   /**
@@ -76,9 +91,9 @@ export class RunEvaluator {
    * @param now the first tick that was not run; the scenario's duration by default
    */
   finish(run: RunRecord, now?: number): RunEvaluation {
-    return this.grader === undefined
+    return this.course === undefined
       ? evaluateExpectations(this.expectations.finish(run, now))
-      : evaluateGrade(this.grader.grade());
+      : this.course.finish();
   }
 }
 

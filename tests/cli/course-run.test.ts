@@ -144,3 +144,15 @@ test('runs never write to the installation, so it can be read-only or shared', (
   expect([modified(), here.read('copy/dist/course.js.cache')]).toEqual([before, 'damaged']);
   expect(readdirSync(here.at('user/ringsim'))).toEqual([expect.stringMatching(/\.cache$/)]);
 });
+
+test('the course bundle omits the code that a .conf file cannot use', () => {
+  const { outputs } = JSON.parse(readFileSync(join(ROOT, 'dist/meta/course.js.json'), 'utf8')) as {
+    outputs: Record<string, { inputs: Record<string, { bytesInOutput: number }> }>;
+  };
+  const files = Object.entries(outputs['dist/course.js']!.inputs)
+    .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+    .map(([file]) => file);
+  const unused = /\/(apps|lua|production|redis|search|server)\/|checks\/expectations/;
+  expect(files).toContain('src/simulation/kernel.ts');
+  expect(files.filter((file) => unused.test(file))).toEqual([]);
+});

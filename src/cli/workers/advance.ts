@@ -4,7 +4,7 @@
  */
 
 import { promiseHooks } from 'node:v8';
-import type { Application } from '../../experiment/application';
+import type { BaseApplication } from '../../experiment/base-application';
 import type { LastHandled } from '../../experiment/last-handled';
 import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
@@ -45,7 +45,7 @@ export function isHang(error: unknown): boolean {
  * The message names the event that the plug-in was handling.
  */
 export function advance(
-  application: Application,
+  application: BaseApplication,
   maxEvents = Infinity,
   limitMs = LIMIT_MS,
 ): Promise<boolean> {
@@ -53,7 +53,7 @@ export function advance(
 }
 
 /** Like `advance`, but processes all events before `endTick`. */
-export async function advanceTo(application: Application, endTick: number): Promise<void> {
+export async function advanceTo(application: BaseApplication, endTick: number): Promise<void> {
   await advanceWithin(application, { maxEvents: Infinity, limitMs: LIMIT_MS, endTick });
 }
 
@@ -64,7 +64,7 @@ interface Limits {
 }
 
 async function advanceWithin(
-  application: Application,
+  application: BaseApplication,
   { maxEvents, limitMs, endTick }: Limits,
 ): Promise<boolean> {
   const { userCode } = application;
@@ -107,7 +107,7 @@ async function advanceWithin(
  * Whether built-in code runs with a time limit. The limit needs a thread, so it is skipped for the
  * course's short scenarios and when a test runs the CLI from source.
  */
-function watchesBuiltInCode({ scenario }: Application): boolean {
+function watchesBuiltInCode({ scenario }: BaseApplication): boolean {
   return IS_BUNDLE && scenario.rubric === undefined && scenario.cluster.nodes <= WATCHED_NODES_MAX;
 }
 

@@ -12,37 +12,11 @@ import type { EventSink } from '../../node/base/events';
 import { ProgramError } from '../../simulation/execution-context';
 import { advance, isHang } from './advance';
 import { UserCodeError } from './user-code-error';
+import { RunProgress, SLICE_EVENTS } from './run-progress';
 import { startRun } from './start-run';
-import { yieldToEventLoop, Progress } from '../terminal/terminal';
-
-/**
- * Number of events processed between yields to the event loop: a few tens of milliseconds of work.
- */
-export const SLICE_EVENTS = 100_000;
+import { yieldToEventLoop } from '../terminal/terminal';
 
 export type { SeededScenario };
-
-/**
- * A progress bar for one run. Shows simulated milliseconds, or ticks if the scenario defines no
- * tick length.
- */
-export class RunProgress extends Progress {
-  private readonly unitsPerTick: number;
-
-  constructor({ durationTicks, tickMicros }: Scenario, isEnabled: boolean) {
-    const unitsPerTick = tickMicros === undefined ? 1 : tickMicros / 1000;
-    super(
-      Math.ceil(durationTicks * unitsPerTick),
-      tickMicros === undefined ? 'ticks' : 'ms',
-      isEnabled,
-    );
-    this.unitsPerTick = unitsPerTick;
-  }
-
-  override update(tick: number): Promise<void> {
-    return super.update(Math.floor(tick * this.unitsPerTick));
-  }
-}
 
 /**
  * Runs a scenario to its end, or until `shouldStop` returns true after a batch of events.

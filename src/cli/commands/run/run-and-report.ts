@@ -1,0 +1,271 @@
+/** Runs scenarios with one seed, writes their logs and prints their summaries. */
+
+import { join } from 'node:path';
+import { OperationCounter } from '../../../analysis/measures/operation-counts';
+import { MeasureCollector } from '../../../analysis/measures/measures';
+import { CourseOutput } from '../../../course/course-output';
+import { DBG_LOG_HEAD, dbgLogLine, isStatistic, type LogEntry } from '../../../course/dbg-log';
+import { MessageCounts } from '../../../course/message-counts';
+import {
+  randomValueLines,
+  ineffectiveStepLines,
+  summaryLines,
+  formatTitle,
+} from '../../../analysis/summary/run-summary';
+import type { Part } from '../../../scenario/formats/conf/read';
+import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { BaseApplication } from '../../../experiment/base-application';
+import type { EventSink } from '../../../node/base/events';
+import type { SeededScenario } from '../../workers/drive-run';
+import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
+import { formatJson } from '../../terminal/json';
+import {
+  exitCodeOf,
+  type RunEvaluator,
+  type RunEvaluation,
+  pickCheckToExplain,
+} from '../../../experiment/run-evaluator';
+import type { OutputFiles } from '../../files/output-files';
+import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
+import type { RunDocument } from './run-document';
+import { findViewerLimit } from '../../../page/viewer-limits';
+import type { SaveOptions, RunSaver } from './run-saver';
+import {
+  explainCommand,
+  replayCommand,
+  type ScenarioFile,
+  viewCommand,
+  formatPluginFlags,
+} from '../../files/scenario-file';
+import {
+  yieldToEventLoop,
+  loadColors,
+  wrapToTerminal,
+  print,
+  printLine,
+} from '../../terminal/terminal';
+import type { PluginPaths } from '../../../scenario/builder/plugins';
+import { formatFaultFlag } from '../../flags/fault-flags';
+import type { FaultMode } from '../../../search/saved-search';
+
+export interface ReportFlags {
+  readonly files: readonly string[];
+  readonly seed: string;
+  readonly part: Part | undefined;
+  /** The directory for the logs and the saved run; undefined with `--no-logs`. */
+  readonly out: string | undefined;
+  readonly quiet: boolean;
+  readonly json: boolean;
+  /** Which generated faults to add; none by default. */
+  readonly faults?: FaultMode;
+  readonly paths: PluginPaths;
+  readonly saveOptions?: SaveOptions;
+}
+
+/** The steps of a run. The caller provides them, so that course runs load only the code they use. */
+export interface Runner {
+  /** Modifies the scenario before it runs. */
+  prepare?(seeded: SeededScenario): Promise<SeededScenario>;
+  createSaver?(seeded: SeededScenario, files: OutputFiles): RunSaver;
+  createEvaluator(
+    scenario: Scenario,
+    onEntry: (entry: LogEntry) => void,
+  ): Pick<RunEvaluator, 'sinks' | 'finish'>;
+  start(
+    scenario: Scenario,
+    seed: string,
+    sinks: readonly EventSink[],
+  ): BaseApplication | Promise<BaseApplication>;
+  /** Processes about `maxEvents` events, and returns whether the run is complete. */
+  advance(application: BaseApplication, maxEvents: number): boolean | Promise<boolean>;
+}
+
+/**
+ * Runs the scenarios. Returns exit code 0 if each one earned full points or had the expected check
+ * results.
+ */
+export async function runAndReport(
+  scenarios: readonly ScenarioFile[],
+  flags: ReportFlags,
+  runner: Runner,
+): Promise<number> {
+  const { out, saveOptions } = flags;
+  const directories = out === undefined ? [] : outputDirectories(scenarios, out);
+  const reports = [];
+  for (const [index, named] of scenarios.entries()) {
+    const path = directories[index];
+    const directory =
+      path === undefined ? undefined : { path, isSaved: saveOptions?.save !== undefined };
+    reports.push(await runOne(named, directory, flags, runner));
+  }
+  if (flags.json)
+    printLine(
+      formatJson(scenarios.length === 1 ? reports[0]!.json : reports.map(({ json }) => json)),
+    );
+  return exitCodeOf(reports.map(({ result }) => result));
+}
+
+/**
+ * Chooses each scenario's output directory. If there are several scenarios, each gets its own
+ * subdirectory, named after the scenario.
+ */
+function outputDirectories(scenarios: readonly ScenarioFile[], out: string): string[] {
+  if (scenarios.length === 1) return [out];
+  const taken = new Set<string>();
+  for (const file of scenarios) {
+    // A file named `...conf` has the base name `..`, which would escape the output directory.
+    const name = /^\.*$/.test(file.name) ? 'scenario' : file.name;
+    let directory = name;
+    for (let copy = 2; taken.has(directory); copy++) directory = `${name}-${copy}`;
+    taken.add(directory);
+  }
+  return [...taken].map((directory) => join(out, directory));
+}
+
+interface RunResults extends Pick<
+  RunDocument,
+  'run' | 'operations' | 'measures' | 'idleSteps' | 'wallSeconds'
+> {
+  readonly evaluation: RunEvaluation;
+}
+
+type Report = RunResults & Pick<RunDocument, 'file' | 'drawn' | 'replay' | 'explain'>;
+
+interface RunOutput {
+  readonly json: RunDocument;
+  readonly result: RunEvaluation['result'];
+}
+
+async function runOne(
+  named: ScenarioFile,
+  directory: RunDirectory | undefined,
+  flags: ReportFlags,
+  runner: Runner,
+): Promise<RunOutput> {
+  const isShown = !flags.quiet && !flags.json;
+  const { saveOptions, part, paths, seed, faults = 'none' } = flags;
+  const seeded = { scenario: named.scenarioFor(seed), seed };
+  const { scenario } = (await runner.prepare?.(seeded)) ?? seeded;
+  const whyNoPage = findViewerLimit(scenario);
+  if (saveOptions?.page !== undefined && whyNoPage !== undefined) {
+    throw new InputError(named.file, whyNoPage);
+  }
+  const files = openRunDirectory(directory, scenario, flags.files);
+  let saver: RunSaver | undefined;
+  try {
+    saver = runner.createSaver?.({ scenario, seed }, files);
+    if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
+    const recorded = await record(runner, scenario, seed, files, saver, isShown);
+    const { file } = named;
+    const own = formatFaultFlag(faults) + formatPluginFlags(paths);
+    // `explain` has no `--part` flag.
+    const check = part === undefined ? pickCheckToExplain(recorded.evaluation) : undefined;
+    const report = {
+      file,
+      drawn: named.drawnFor(seed),
+      ...recorded,
+      replay: replayCommand(file, seed, part) + own + formatOutputFlag(directory),
+      explain: check && explainCommand(file, seed, check.name, own),
+    };
+    files.commit();
+    saver?.commit();
+    if (!flags.json) await printReport(report, scenario, flags, saver?.summaryLines() ?? []);
+    const { evaluation, ...told } = report;
+    const { grade, expected, result } = evaluation;
+    const came = grade === undefined ? { expected } : { grade };
+    return { json: { ...told, ...came, logs: directory?.path }, result };
+  } finally {
+    files.discard();
+    saver?.discard();
+  }
+}
+
+/** Runs a scenario in batches of events, writing its logs after each batch. */
+async function record(
+  runner: Runner,
+  scenario: Scenario,
+  seed: string,
+  files: OutputFiles,
+  saver: RunSaver | undefined,
+  isShown: boolean,
+): Promise<RunResults> {
+  const startedAt = performance.now();
+  const operations = new OperationCounter();
+  const measuring = new MeasureCollector(scenario);
+  const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
+  let written = DBG_LOG_HEAD;
+  let statistics = '';
+  let printed = '';
+  const evaluator = runner.createEvaluator(scenario, (entry) => {
+    if (isStatistic(entry)) statistics += dbgLogLine(entry);
+    else written += dbgLogLine(entry);
+  });
+  const output = new CourseOutput(
+    scenario,
+    (line) =>
+      (printed += `${wrapToTerminal(escapeControlCharacters(line))}
+`),
+  );
+  const counted = counts === undefined ? [] : [counts];
+  const folds = [operations, ...measuring.sinks, ...counted];
+  const sinks = [...evaluator.sinks, ...folds, output, ...(saver?.sinks ?? [])];
+  const application = await runner.start(scenario, seed, sinks);
+  const progress = new RunProgress(scenario, isShown);
+  try {
+    for (let isDone = false; !isDone;) {
+      isDone = await runner.advance(application, SLICE_EVENTS);
+      files.write('dbg.log', written);
+      files.write('stats.log', statistics);
+      saver?.flush();
+      if (isShown) print(printed);
+      written = statistics = printed = '';
+      await progress.update(application.now);
+      if (!isDone) await yieldToEventLoop();
+    }
+  } finally {
+    progress.stop();
+  }
+  for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
+  const run = application.run();
+  await saver?.finish(run);
+  return {
+    run,
+    operations: operations.finish(),
+    measures: measuring.finish(application.sentByKind()),
+    idleSteps: application.idleSteps(),
+    evaluation: evaluator.finish(run),
+    wallSeconds: (performance.now() - startedAt) / 1000,
+  };
+}
+
+async function printReport(
+  report: Report,
+  scenario: Scenario,
+  flags: ReportFlags,
+  written: readonly string[],
+): Promise<void> {
+  const color = await loadColors();
+  const { result, summary, unmet } = report.evaluation;
+  if (!flags.quiet) {
+    printLine('');
+    const { run, operations, wallSeconds, measures } = report;
+    const figures = summaryLines(run, operations, wallSeconds, measures);
+    for (const line of [...figures, ...randomValueLines(report.drawn), ...written]) printLine(line);
+  }
+  for (const line of ineffectiveStepLines(report.idleSteps))
+    printLine(escapeControlCharacters(line));
+  // With --quiet, list only undecided checks, because the final result line already reports
+  // failures.
+  const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
+  for (const { line } of told) printLine(line);
+  const { saveOptions, part, seed, faults = 'none' } = flags;
+  const view = viewCommand(report.file, scenario, seed, part);
+  if (result === 'short' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {
+    printLine(`View: ${view}${formatFaultFlag(faults)}`);
+  }
+  if (report.explain !== undefined && !flags.quiet) printLine(`Explain: ${report.explain}`);
+  const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;
+  const verdict = result === 'good' ? color.green(words) : color.red(words);
+  printLine(`${verdict} Replay: ${report.replay}`);
+}
