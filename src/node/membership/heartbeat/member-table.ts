@@ -3,7 +3,7 @@
  */
 
 import type { Address } from '../../base/address';
-import { packedAddress, packedHeartbeat, packRow, ROW_WORDS } from './rows';
+import { packedAddress, packedHeartbeat, ROW_WORDS } from './rows';
 
 export const ALIVE = 1;
 export const SUSPECTED = 2;
@@ -87,7 +87,7 @@ export class MemberTable {
   /**
    * Refreshes the rows from `first` on, and packs them into `packed` from offset `at`. Stops at the
    * first row that is not a tracked peer, does not fit in a word or has been silent for `timeout`
-   * periods. Returns that row, or `size` if there is none.
+   * periods. Returns that row, or `size` if there is none. For speed, `packRow` is inlined.
    */
   packLivePeers(first: number, timeout: number, packed: Int32Array, at: number): number {
     const { address, heartbeat, heardAt, received } = this;
@@ -100,13 +100,12 @@ export class MemberTable {
       const member = address[row]!;
       if (member >= length) return row;
       const newest = received[member]!;
-      const word = packRow(member, 0, newest);
       // The mask is zero if the heartbeat has advanced. A branch would often be mispredicted.
       const silence = (now - heardAt[row]!) & ~((heartbeat[row]! - newest) >> 31);
-      if (word < 0 || silence >= limit) return row;
+      if (((member >>> 15) | (newest >>> 16)) !== 0 || silence >= limit) return row;
       heartbeat[row] = newest;
       heardAt[row] = (now - silence) | 0;
-      packed[(row + offset) | 0] = word;
+      packed[(row + offset) | 0] = (member << 16) | newest;
     }
     return size;
   }
@@ -158,6 +157,8 @@ export class MemberTable {
   /**
    * Merges packed rows in groups of four, and stops at the first group that is incomplete or has an
    * untracked member. The loop is unrolled because V8 checks both arrays again in each iteration.
+   * It calls no helpers: while tables are small the loop rarely runs, so V8 would not inline them,
+   * and a large run would take twice as long.
    */
   private mergeTrackedFours(packed: Int32Array, start: number, end: number): number {
     const { received } = this;
@@ -170,16 +171,20 @@ export class MemberTable {
       const c = packed[(i + 2) | 0]!;
       const d = packed[(i + 3) | 0]!;
       // The length is a power of two, so this tests all four addresses.
-      if (packedAddress(a | b | c | d) >= length) break;
-      const knownA = received[packedAddress(a)]!;
-      const knownB = received[packedAddress(b)]!;
-      const knownC = received[packedAddress(c)]!;
-      const knownD = received[packedAddress(d)]!;
+      if ((a | b | c | d) >>> 16 >= length) break;
+      const knownA = received[a >>> 16]!;
+      const knownB = received[b >>> 16]!;
+      const knownC = received[c >>> 16]!;
+      const knownD = received[d >>> 16]!;
       if ((knownA | knownB | knownC | knownD) < 0) break;
-      received[packedAddress(a)] = branchlessMax(knownA, packedHeartbeat(a));
-      received[packedAddress(b)] = branchlessMax(knownB, packedHeartbeat(b));
-      received[packedAddress(c)] = branchlessMax(knownC, packedHeartbeat(c));
-      received[packedAddress(d)] = branchlessMax(knownD, packedHeartbeat(d));
+      const leadA = (knownA - (a & 0xffff)) | 0;
+      const leadB = (knownB - (b & 0xffff)) | 0;
+      const leadC = (knownC - (c & 0xffff)) | 0;
+      const leadD = (knownD - (d & 0xffff)) | 0;
+      received[a >>> 16] = knownA - (leadA & (leadA >> 31));
+      received[b >>> 16] = knownB - (leadB & (leadB >> 31));
+      received[c >>> 16] = knownC - (leadC & (leadC >> 31));
+      received[d >>> 16] = knownD - (leadD & (leadD >> 31));
     }
     return i;
   }

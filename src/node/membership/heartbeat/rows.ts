@@ -25,7 +25,8 @@ export type Rows = WideRows | PackedRows;
 
 /**
  * Returns a row as one non-negative word. Returns -1 unless the address has at most 15 bits, the
- * incarnation is 0 and the heartbeat has at most 16 bits.
+ * incarnation is 0 and the heartbeat has at most 16 bits. The hot loops of `MemberTable` and `Digest`
+ * repeat this layout.
  */
 export function packRow(address: number, incarnation: number, heartbeat: number): number {
   const fits = ((address >>> 15) | incarnation | (heartbeat >>> 16)) === 0;
