@@ -503,7 +503,7 @@ export class Kernel {
     const { program } = host;
     if (program === undefined || host.boot !== boot) return;
     this.log.cause = cause;
-    const id = this.log.emit(KERNEL_EVENTS.stored, node, token, 0, 0, undefined, 0, 0);
+    const id = this.log.emit(KERNEL_EVENTS.stored, node, token, 0, 0, operation.kind, 0, 0);
     const result = host.completeDisk(operation);
     this.context.enter(node, id);
     program.onDisk(token, result);

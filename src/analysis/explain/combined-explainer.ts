@@ -19,6 +19,7 @@ export class CombinedExplainer implements Explainer {
       marks: all.flatMap(({ marks }) => marks),
       nodes: all.flatMap(({ nodes }) => nodes),
       events: all.flatMap(({ events = [] }) => events),
+      slice: all.flatMap(({ slice = [] }) => slice),
       start: all[0]!.start,
     };
   }

@@ -13,6 +13,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/base/events';
+import { customProtocolOf } from '../../node/membership/protocols';
 import type { RequestId } from '../../node/messages/store-messages';
 import type { Version } from '../../node/data/record';
 import { isAppEvent } from './apps/describe-app-event';
@@ -28,7 +29,8 @@ import { CombinedExplainer } from './combined-explainer';
 import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
-import { explainerFor, outcomeExplainer, roundsToKeep } from './select-explainer';
+import { CausalSlice } from './slice/causal-slice';
+import { explainerFor, NO_EXPLAINER, outcomeExplainer, roundsToKeep } from './select-explainer';
 import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
 import { AtomicOutcomeExplainer } from './operations/atomic-outcome';
@@ -46,8 +48,9 @@ export interface Evidence {
 export function* explainEvent(
   scenario: Scenario,
   id: number,
-  { cited, last }: Evidence = { cited: [] },
+  evidence?: Evidence,
 ): Passes<RenderedExplanation | { readonly events: number }> {
+  const { cited = [], last } = evidence ?? {};
   const reads = new ReadFindings(scenario, id);
   const found: SimulationEvent[] = [];
   const on = (view: EventView) => {
@@ -63,13 +66,21 @@ export function* explainEvent(
   const key = keyOf(event) ?? keyOf(found.find((each) => each.id === cited[0]));
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
   const specific = yield* explainWrongRead(scenario, event, reads);
-  const explainers = [specific ?? (yield* explainOutcome(scenario, ancestry))];
+  const main = specific ?? (yield* explainOutcome(scenario, ancestry));
+  const explainers = [main];
   if (isOperationEnd(event) && scenario.cluster.store?.clock === 'vector')
     explainers.push(new SiblingsExplainer(event));
   if (specific === undefined && (earlier.length > 0 || last !== undefined))
     explainers.push(new KeyStory(key, earlier, earlier[0]?.id ?? id));
   const explainer = new CombinedExplainer(explainers);
-  return yield* explainWith(scenario, event, ancestry, explainer, { last, key, earlier });
+  const write = main instanceof CustomStoreExplainer ? main.write : undefined;
+  // An explainer of one event says nothing about its conflict with others.
+  const isUnexplained =
+    evidence !== undefined &&
+    specific === undefined &&
+    (main === NO_EXPLAINER || earlier.length > 0);
+  const scope = { last, key, earlier, write, isUnexplained };
+  return yield* explainWith(scenario, event, ancestry, explainer, scope);
 }
 
 /** What the consistency checks find about an event, if it is the end of a read. */
@@ -214,10 +225,23 @@ export function* explainWith(
   explainer: Explainer,
   scope: Scope,
 ): Passes<RenderedExplanation> {
-  const explanation = new Explanation(scenario, event, ancestry.chain(), explainer, scope);
+  const { earlier = [], write, isUnexplained = false } = scope;
+  const others = [...(write ? [write] : []), ...earlier.toReversed()];
+  const hasSlice = event.node !== undefined && (isUnexplained || isInPlugin(event, scenario));
+  const all = new CombinedExplainer([
+    explainer,
+    ...(hasSlice ? [new CausalSlice(event, others)] : []),
+  ]);
+  const explanation = new Explanation(scenario, event, ancestry.chain(), all, scope);
   const { trace } = explanation;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
   return yield* explanation.render(plan);
+}
+
+function isInPlugin(event: SimulationEvent, { cluster }: Scenario): boolean {
+  if (event.kind === 'lost' || event.kind === 'dropped') return false;
+  if (cluster.customStore !== undefined && !('member' in event)) return true;
+  return customProtocolOf(cluster.membership) !== undefined && keyOf(event) === undefined;
 }
 
 /** Replays the run up to event `id` to find that event and the IDs of its causes. */

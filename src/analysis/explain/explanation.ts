@@ -51,6 +51,10 @@ export interface Scope {
   readonly key?: string | undefined;
   /** Earlier events that belong to the same failure, oldest first. */
   readonly earlier?: readonly SimulationEvent[];
+  /** The write that the event is compared with. */
+  readonly write?: SimulationEvent | undefined;
+  /** Whether no explainer knows the failure, so that even built-in code needs a causal slice. */
+  readonly isUnexplained?: boolean;
 }
 
 /** Traces an event during the final replay of the run, and renders the explanation. */
@@ -111,7 +115,12 @@ export class Explanation {
       { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
     ];
     const parts = [...circumstances, { title: 'Causal chain, latest first:', lines }];
-    const prose = [title, ...[...analysis.parts, ...parts].flatMap(formatSection)];
+    const { slice = [] } = analysis;
+    const isCustom = scenario.cluster.customStore !== undefined;
+    const evidence = isCustom ? [...slice, ...analysis.parts] : [...analysis.parts, ...slice];
+    // A slice replaces the causal chain.
+    const sections = [...evidence, ...(slice.length > 0 ? circumstances : parts)];
+    const prose = [title, ...sections.flatMap(formatSection)];
     const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
     if (nodes.length === 0) return { lines: text };
     const drawing = this.drawingOf(analysis, nodes, causes, context);
@@ -125,6 +134,7 @@ export class Explanation {
         since,
         key,
         sections: [...analysis.parts, ...circumstances],
+        slice,
         keyEvents: [...earlier, ...(analysis.events ?? [])],
         chain: causes.map(({ id }) => id),
         disruptions,

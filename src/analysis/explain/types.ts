@@ -87,8 +87,10 @@ export interface Findings {
   /** The tick at which the interval that the explanation covers begins. */
   readonly since: number;
   readonly key: string | undefined;
-  /** Every section except the causal chain. */
+  /** Every section except the causal chain and the causal slice. */
   readonly sections: readonly Section[];
+  /** The causal slice, with one section per operation or event; empty if there is none. */
+  readonly slice: readonly Section[];
   /** IDs of the other events that the explanation depends on. */
   readonly keyEvents: readonly number[];
   /** IDs of the event and its nearest causes, latest first. */
@@ -114,6 +116,7 @@ export interface EventAnalysis {
   readonly nodes: readonly string[];
   /** IDs of other events that the explanation depends on. */
   readonly events?: readonly number[];
+  readonly slice?: readonly Section[];
   /** The start of the explained operation. If set, the causal chain omits other requests. */
   readonly start?: SimulationEvent | undefined;
 }

@@ -35,7 +35,7 @@ export const KERNEL_EVENTS = {
   dropped: 6,
   /** A timer fired. Field `data` is the timer's name, and `a` the number passed to `setTimer`. */
   timer: 7,
-  /** A disk operation completed. Field `a` is the token that identifies the operation. */
+  /** A disk operation completed. Field `a` is its token, and in a simulation, `data` its kind. */
   stored: 8,
   /** A client's request reached a node. Field `data` is the request. */
   command: 9,

@@ -1,5 +1,6 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
+import type { Section } from '../../analysis/explain/types';
 import { formatSourceExcerpt } from '../../common/source-excerpt';
 import { element, findPart, link } from '../ui/dom';
 import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
@@ -21,7 +22,7 @@ export function showFailure(
   { explain, showTimeline }: FailureActions,
 ): void {
   const { name, text, isExpectedToFail } = checks[index]!;
-  const { reason, sections, report, sequence, key } = explanation;
+  const { reason, sections, report, sequence, key, slice = [] } = explanation;
   const source = run.exception?.source ?? sourceAt(explanation.site, run);
   const others = checks.flatMap((other, i) => {
     const choose = () => {
@@ -61,6 +62,7 @@ export function showFailure(
       ? [complete]
       : [
           ...drawSequence(sequence, showTimeline),
+          ...slice.flatMap(drawSteps),
           ...drawStoreStates('Store state at the failure', states, key),
         ];
   const subject = sequence?.titles === undefined ? 'Messages involved' : 'Calls and faults';
@@ -78,6 +80,11 @@ function sourceAt(site = '', { programs = [] }: ViewerRun): string | undefined {
   const [, file = '', line] = /^(.*):(\d+)$/.exec(site) ?? [];
   const text = programs.find(({ sources }) => file in sources)?.sources[file];
   return text && formatSourceExcerpt(file.replace(/.*\//, ''), text, Number(line));
+}
+
+function drawSteps({ title, lines }: Section): HTMLElement[] {
+  const steps = lines.map((line) => element('span', '', `${keepUnits(line)}\n`));
+  return [element('h2', '', title.slice(0, -1)), element('pre', 'slice', ...steps)];
 }
 
 function drawSource(excerpt: string): HTMLElement {

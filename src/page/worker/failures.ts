@@ -15,8 +15,8 @@ import { buildStorySequence } from './story-sequence';
 
 /** Number of events replayed before checking whether a pass has seen enough. */
 const SLICE_EVENTS = 20_000;
-/** The rows of a sequence diagram that fit on the first screen, with and without a state table. */
-const ROWS_MAX = { builtIn: 22, customStore: 16 };
+/** The rows of a sequence diagram. Only that of a causal slice can exceed the first screen. */
+const ROWS_MAX = { specific: 22, slice: 40 };
 const ORDER = ['short', 'unknown', 'good'];
 /** Sections that the first screen shows. The others are in the complete report. */
 const LEADING_SECTIONS = /^(Why |Disruptions |Active faults|Source of |Latest events of the store)/;
@@ -111,9 +111,9 @@ export function explainFailure(
   }
   if (picture === undefined || findings === undefined)
     return { reason: '', sections: [], report: lines };
-  const { tickMicros, cluster } = run.scenario;
+  const { tickMicros } = run.scenario;
   const plan = { faults: run.plan.faults, tickMicros };
-  const rowsMax = cluster.customStore === undefined ? ROWS_MAX.builtIn : ROWS_MAX.customStore;
+  const rowsMax = findings.slice.length === 0 ? ROWS_MAX.specific : ROWS_MAX.slice;
   const sections = findings.sections
     .filter(({ title, lines: all }) => LEADING_SECTIONS.test(title) && all.length > 0)
     .map(({ title, lines: all }) => ({ title: title.slice(0, -1), lines: all.map(withoutIds) }));
@@ -130,6 +130,7 @@ export function explainFailure(
     report: lines,
     cause,
     key: findings.key,
+    slice: findings.slice,
     sequence: buildSequence({ history, plan, picture, findings, check }, rowsMax),
   };
 }

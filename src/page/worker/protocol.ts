@@ -69,6 +69,8 @@ export interface ViewerExplanation {
   readonly cause?: FailureCause;
   readonly key?: string | undefined;
   readonly sequence?: Sequence;
+  /** The handler calls behind each operation or event of the failure. */
+  readonly slice?: readonly Section[];
   /** The line of an app at which it failed, as `file:line`. */
   readonly site?: string | undefined;
 }

@@ -1,6 +1,7 @@
 /** Short labels for the messages and events of a sequence diagram. */
 
 import { quoteValue } from '../../analysis/explain/format/describe-event';
+import { formatMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import type { SequenceNote } from './protocol';
@@ -26,14 +27,13 @@ const EVENT_NAMES: Readonly<Record<string, string>> = {
   hinted: 'stores a hint',
 };
 
-export function labelOfMessage({ type, message = {} }: SentEvent): string {
-  const { operation, value, term } = message;
+export function labelOfMessage({ type, message = {} }: SentEvent, hasFields: boolean): string {
+  const { operation, value } = message;
   if (REQUESTS.includes(type) && typeof operation === 'string')
     return describeRequest(operation, typeof value === 'string' ? value : '');
-  // A custom store's message holds the operation as an object.
-  const { type: name } = (operation ?? {}) as { readonly type?: string };
-  const detail = name ?? (typeof term === 'number' ? `term ${term}` : undefined);
-  return `${MESSAGE_NAMES[type] ?? type}${detail === undefined ? '' : `: ${detail}`}`;
+  return hasFields && type !== 'answer'
+    ? formatMessage(type, message)
+    : (MESSAGE_NAMES[type] ?? type);
 }
 
 /** @param text the event's full description, which begins with its node */

@@ -111,8 +111,7 @@ class StepFinder {
     private readonly nodes: readonly string[],
   ) {
     const { event, last, since, keyEvents } = source.findings;
-    const triggers = keyEvents.flatMap((id) => this.triggerOf(id));
-    const marks = [...triggers, ...source.picture.marks].filter(({ message }) => {
+    const marks = source.picture.marks.filter(({ message }) => {
       // The causes of an old event, such as a removal, say nothing about a state at the end.
       if (message === undefined || (last !== event && message.fateAt < since)) return false;
       return nodes.includes(message.from) && nodes.includes(message.to);
@@ -133,16 +132,6 @@ class StepFinder {
     if (this.failure === undefined) this.addVerdict();
     else this.addNote(this.eventOf(this.failure), PRIORITY.failure);
     return [...this.found.values()].sort((a, b) => a.id - b.id);
-  }
-
-  /** Returns the message, if any, in response to which a custom store recorded an event. */
-  private triggerOf(id: number): DiagramMark[] {
-    const { kind, cause } = this.eventOf(id);
-    const arrival = kind === 'storeEvent' && cause > 0 ? this.eventOf(cause) : undefined;
-    if (arrival?.kind !== 'delivered') return [];
-    const { node: to, from, time, cause: sent } = arrival;
-    const message = { id: sent, from, to, sentAt: this.eventOf(sent).time, fateAt: time };
-    return [{ time, node: to, text: '', weight: 2, message: { ...message, fate: 'arrived' } }];
   }
 
   /** Adds the messages, the operations that sent them, and what their receivers did with them. */
@@ -226,8 +215,8 @@ class StepFinder {
     const isOnChain = isFirst || findings.chain.includes(sent.id);
     const priority = weight + Number(weight > 1 && fate === 'lost') + 2 * Number(isOnChain);
     const remark = this.remarkOn(sent, message!.fate, arrival);
-    const label = `${labelOfMessage(sent)}${remark === '' ? '' : ` (${remark})`}`;
-    const text = `${describeEvent(sent, plan)} at ${timeOf(sent.time, plan)}`;
+    const label = `${labelOfMessage(sent, findings.slice.length > 0)}${remark === '' ? '' : ` (${remark})`}`;
+    const text = `${describeEvent(sent, plan)} at ${timeOf(sent.time, plan)}: ${label}`;
     const arrow = { from, to, label, fate } as const;
     this.found.set(id, { id, time, priority: Math.min(priority, 5), arrow, notes: [], text });
   }

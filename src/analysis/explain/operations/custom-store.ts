@@ -13,10 +13,8 @@ import type { StaleRead } from '../../checks/trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
 import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../format/times';
-import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
-import type { TrackedMessage } from '../trace/message-tracker';
+import { isSameOperation } from '../slice/threads';
 import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
-import { OperationMessages } from './operation-messages';
 import { StoreEventLog } from './store-events';
 
 /** Maximum number of earlier events to list. */
@@ -29,8 +27,9 @@ export class CustomStoreExplainer implements Explainer {
   /** The replicas' results for the explained operation, and for the write. */
   private readonly served: OutcomeEvent[] = [];
   private readonly applied: OutcomeEvent[] = [];
-  private readonly operations: OperationMessages;
   private readonly storeEvents: StoreEventLog;
+  /** The tick at which the first of the two operations began. */
+  private since: number | undefined;
 
   /**
    * @param write the acknowledged write that a stale read missed, or else the key's latest one
@@ -38,16 +37,17 @@ export class CustomStoreExplainer implements Explainer {
    */
   constructor(
     private readonly event: ResultEvent,
-    private readonly write: ResultEvent | undefined,
+    readonly write: ResultEvent | undefined,
     private readonly stale: StaleRead | undefined,
   ) {
-    this.operations = new OperationMessages(write === undefined ? [event] : [write, event]);
     this.storeEvents = new StoreEventLog(event.key);
   }
 
-  on(view: EventView, sendOrder: () => number): void {
+  on(view: EventView): void {
     if (view.id >= this.event.id) return;
-    this.operations.on(view, sendOrder);
+    const isOwn = () =>
+      [this.event, this.write].some((end) => isSameOperation(view.data as object, end));
+    if ((view.kind === 'asked' || view.kind === 'invoked') && isOwn()) this.since ??= view.time;
     this.storeEvents.on(view);
     if (!['served', 'completed', 'answered'].includes(view.kind)) return;
     const payload = view.data as StoreCompletedEvent;
@@ -62,15 +62,13 @@ export class CustomStoreExplainer implements Explainer {
 
   analyze(context: ExplainContext): EventAnalysis {
     const { event, write, served, applied } = this;
-    const messages = [...this.operations.messages.all.values()];
     const ends = write === undefined ? [event] : [write, event];
     const lines = this.recent.map((each) => describeEventWithTime(each, context));
-    const recorded = this.storeEvents.report(messages[0]?.sentAt ?? ends[0]!.time, context);
+    const recorded = this.storeEvents.report(this.since ?? ends[0]!.time, context);
     const why = [
       ...this.describeWrite(context),
       ...this.describeOutages(context),
       ...this.describeReplicas(),
-      ...this.describeUndelivered(messages, context),
     ];
     return {
       why: why.join(' '),
@@ -80,14 +78,8 @@ export class CustomStoreExplainer implements Explainer {
         ...ends.map(({ time, node, outcome }): DiagramMark => {
           return { time, node, text: `=${outcome}`, weight: 4 };
         }),
-        ...marksOf(messages, { arrived: 2, failed: 3 }),
-        ...faultMarksOf(messages, context),
       ],
-      nodes: [
-        ...[...ends, ...served, ...applied].map(({ node }) => node),
-        ...messages.flatMap(({ from, to }) => [from, to]),
-        ...recorded.nodes,
-      ],
+      nodes: [...[...ends, ...served, ...applied].map(({ node }) => node), ...recorded.nodes],
       events: [...[...ends, ...served, ...applied].map(({ id }) => id), ...recorded.events],
     };
   }
@@ -133,14 +125,6 @@ export class CustomStoreExplainer implements Explainer {
         : [`${namesOf(others)} had not reported applying the write.`]),
     ];
   }
-
-  private describeUndelivered(all: readonly TrackedMessage[], context: ExplainContext): string[] {
-    const failed = all.filter(({ fate }) => fate !== 'arrived' && fate !== 'under way');
-    if (failed.length === 0 && this.event.outcome !== 'unknown') return [];
-    const whose = this.write === undefined ? 'the operation' : 'both operations';
-    if (all.length === 0) return [];
-    return [`Messages of ${whose}: ${summarizeFates(all, context)}.`];
-  }
 }
 
 /** Finds the latest acknowledged write of a key before an event. */
@@ -158,10 +142,6 @@ export class LatestWriteFinder implements EventSink {
     if (result.operation !== 'read' && result.outcome === 'ok' && !isSameOperation(result, before))
       this.write = toSimulationEvent(view) as ResultEvent;
   }
-}
-
-function isSameOperation(a: Pick<ResultEvent, 'client' | 'request'>, b?: ResultEvent): boolean {
-  return a.client === b?.client && a.request === b.request;
 }
 
 function namesOf(events: readonly { readonly node: string | undefined }[]): string {

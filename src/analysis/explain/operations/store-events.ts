@@ -23,7 +23,10 @@ export class StoreEventLog {
   }
 
   /** Reports the latest events from a tick on. */
-  report(since: number, context: ExplainContext): Required<Omit<EventAnalysis, 'why' | 'start'>> {
+  report(
+    since: number,
+    context: ExplainContext,
+  ): Required<Omit<EventAnalysis, 'why' | 'start' | 'slice'>> {
     const all = [...this.byName].flatMap(([name, kept]) => kept.map((event) => ({ name, event })));
     const latest = all.filter(({ event }) => event.time >= since);
     const events = latest.map(({ event }) => event).sort((a, b) => a.id - b.id);
@@ -51,7 +54,10 @@ export class StoreEventExplainer implements Explainer {
 
   analyze(context: ExplainContext): EventAnalysis {
     const cause = context.trace.causes.get(this.event.cause);
-    const why = cause === undefined ? '' : `This happened when ${describeEvent(cause, context)}.`;
-    return { why, ...this.log.report(0, context) };
+    const why =
+      cause === undefined || cause.kind === 'stored'
+        ? ''
+        : `This happened when ${describeEvent(cause, context)}.`;
+    return { why, parts: this.log.report(0, context).parts, marks: [], nodes: [] };
   }
 }

@@ -27,10 +27,12 @@ export class MessageTracker {
   readonly all = new Map<number, TrackedMessage>();
   leftOut = 0;
 
+  constructor(private readonly trackedMax = TRACKED_MAX) {}
+
   /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
   track(event: EventView, order: number): TrackedMessage | undefined {
     const { id, node, a, time } = event;
-    if (this.all.size >= TRACKED_MAX) {
+    if (this.all.size >= this.trackedMax) {
       this.leftOut++;
       return undefined;
     }

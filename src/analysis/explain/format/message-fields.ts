@@ -1,0 +1,31 @@
+/** Formats a message of any protocol on one line: `vote {term: 2}`. */
+
+import type { StoreOperation } from '../../../node/custom-store/store-api';
+import { quoteValue } from './describe-event';
+
+const FIELDS_WIDTH_MAX = 200;
+const ITEMS_MAX = 3;
+
+export function formatMessage(type: string, fields: Readonly<Record<string, unknown>>): string {
+  // The events of an operation already give the contents of its request and its response.
+  if (type === 'operation') return 'the request';
+  if (type === 'answer') return 'the response';
+  const text = formatValue(fields);
+  if (text === '{}') return type;
+  return `${type} ${text.length > FIELDS_WIDTH_MAX ? `${text.slice(0, FIELDS_WIDTH_MAX)}...}` : text}`;
+}
+
+function formatValue(value: unknown): string {
+  if (typeof value === 'string') return quoteValue(value);
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (Array.isArray(value)) {
+    const rest = value.length > ITEMS_MAX ? [`${value.length - ITEMS_MAX} more`] : [];
+    return `[${[...value.slice(0, ITEMS_MAX).map(formatValue), ...rest].join(', ')}]`;
+  }
+  if ('ttlTicks' in value && 'request' in value && 'type' in value) {
+    const { type, key, value: written } = value as StoreOperation;
+    return `${type} ${quoteValue(key)}${written === '' ? '' : ` ${quoteValue(written)}`}`;
+  }
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  return `{${fields.map(([name, each]) => `${name}: ${formatValue(each)}`).join(', ')}}`;
+}

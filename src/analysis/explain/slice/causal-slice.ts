@@ -1,0 +1,112 @@
+/**
+ * Explains events in code of unknown meaning, by listing the handler calls behind each of them:
+ * their messages, retries and disk operations, and the faults that touched those.
+ */
+
+import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
+import type { EventView } from '../../../node/base/events';
+import type { Operation } from '../../../node/messages/store-messages';
+import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { type Call, CallGraph } from './call-graph';
+import { ThreadDescriber } from './describe-thread';
+import { type Hazard, repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
+import { isSameOperation, relatedTo, type Thread, threadOf } from './threads';
+
+const THREADS_MAX = 4;
+const ANCHORS_MAX = 8;
+
+export class CausalSlice implements Explainer {
+  private readonly graph: CallGraph;
+  /** If the event is a read, the start of the latest write of the value that it returned. */
+  private origin: SimulationEvent | undefined;
+
+  /** @param others the other events of the violation, most relevant first */
+  constructor(
+    private readonly event: SimulationEvent,
+    private readonly others: readonly SimulationEvent[],
+  ) {
+    this.graph = new CallGraph([event, ...others].slice(0, THREADS_MAX).map(({ id }) => id));
+  }
+
+  on(view: EventView, sendOrder: () => number): void {
+    const { event, graph } = this;
+    if (view.kind === 'command' && view.id < event.id && 'outcome' in event && 'value' in event) {
+      const { operation, key, value } = view.data as Operation;
+      const isOrigin = event.operation === 'read' && operation !== 'read' && event.outcome === 'ok';
+      if (isOrigin && key === event.key && value === event.value) {
+        this.origin = toSimulationEvent(view);
+        if (graph.anchors.length < ANCHORS_MAX) graph.anchors.push(view.id);
+      }
+    }
+    graph.on(view, sendOrder);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const { graph } = this;
+    const unsynced = unsyncedReplies(graph, context);
+    const threads = this.selectThreads(unsynced);
+    const calls = [...new Set(threads.flatMap((thread) => [...thread.calls.keys()]))];
+    const hazards = [
+      unsynced.filter((hazard) => calls.includes(hazard.calls[0]!)),
+      threads.flatMap((thread) => repeatedWrite(thread, context)),
+      this.event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context) : [],
+    ].flatMap((found) => found.slice(0, 1));
+    const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
+    const messages = calls.flatMap(({ outputs }) => outputs);
+    const isOnPath = (call: Call) => threads.some((thread) => thread.calls.get(call) === 0);
+    const suspects = hazards.flatMap((hazard) => hazard.calls);
+    const marks = messages.flatMap((message) => {
+      const { sender, receivers } = message;
+      const isSuspect = [sender, ...receivers].some((call) => suspects.includes(call));
+      const arrived = isSuspect ? 3 : isOnPath(sender) || receivers.some(isOnPath) ? 2 : 1;
+      return marksOf([message], { arrived, failed: message.fate === 'under way' ? 1 : 2 });
+    });
+    const effects = calls.flatMap((call) => call.effects);
+    const isTelling = (event: SimulationEvent) =>
+      event.kind === 'storeEvent' ||
+      (event.kind === 'completed' &&
+        threads.some(({ subject }) => isSameOperation(event, subject)));
+    const isTimeout = 'outcome' in this.event && this.event.outcome === 'unknown';
+    const fates =
+      isTimeout && messages.length > 0
+        ? [`Messages involved: ${summarizeFates(messages, context)}.`]
+        : [];
+    return {
+      why: [...hazards.map(({ text }) => text), ...fates].join(' '),
+      parts: [],
+      marks: [...marks, ...faultMarksOf(messages, context)],
+      nodes: [...suspects, ...calls].flatMap(({ trigger }) => trigger.node ?? []),
+      events: effects.filter(isTelling).map(({ id }) => id),
+      slice: parts,
+    };
+  }
+
+  /** Returns the threads in the order of their subjects. */
+  private selectThreads(unsynced: readonly Hazard[]): Thread[] {
+    const { event, origin, graph } = this;
+    const threads = [threadOf(event, graph)];
+    const lastUnsynced = unsynced
+      .map(({ calls }) => calls[0]!.trigger)
+      .filter(({ node }) => node === event.node)
+      .slice(0, 1);
+    const isRestart = graph.callOf.get(event.id)?.trigger.kind === 'started';
+    const related =
+      'request' in event
+        ? []
+        : isRestart && lastUnsynced.length > 0
+          ? lastUnsynced
+          : relatedTo(threads[0]!, graph);
+    for (const subject of [...(origin ? [origin] : []), ...this.others, ...related]) {
+      const call = graph.callOf.get(subject.id);
+      if (call === undefined || threads.length === THREADS_MAX) continue;
+      const isShown = threads.some((thread) => {
+        return 'request' in subject
+          ? isSameOperation(subject, thread.subject)
+          : thread.calls.has(call);
+      });
+      if (!isShown) threads.push(threadOf(subject, graph));
+    }
+    return threads.sort((a, b) => a.subject.id - b.subject.id);
+  }
+}

@@ -1,0 +1,184 @@
+/** Describes a thread with one line per handler call: its input, then its effects in order. */
+
+import type { SimulationEvent } from '../../../history/event';
+import { parseAddress } from '../../../node/base/address';
+import { abridge } from '../format/abridge';
+import {
+  describeEvent,
+  describeOperation,
+  describeResult,
+  quoteValue,
+} from '../format/describe-event';
+import { formatMessage } from '../format/message-fields';
+import { timeOf } from '../format/times';
+import { describeDelay, describeFateCause } from '../network/message-fates';
+import { formatStepName, nodesIn } from '../trace/fault-steps';
+import type { ExplainContext, Section } from '../types';
+import type { Call, CallGraph, Message } from './call-graph';
+import { isSameOperation, type Thread } from './threads';
+
+const LINES_MAX = 18;
+/** Maximum number of effects, receivers or nodes in one line. */
+const ITEMS_MAX = 7;
+
+export class ThreadDescriber {
+  /** The faults that slowed a message or a sync. Each is named once, after the calls. */
+  private readonly slowdowns = new Set<string>();
+
+  constructor(
+    private readonly thread: Thread,
+    private readonly graph: CallGraph,
+    private readonly context: ExplainContext,
+  ) {}
+
+  section(): Section {
+    const { thread, context } = this;
+    const rows: { call: Call; text: string; nodes: string[] }[] = [];
+    for (const call of [...thread.calls.keys()].sort((a, b) => a.trigger.id - b.trigger.id)) {
+      // The replay ends before the effects of its last event.
+      const effects =
+        call.trigger.id === context.trace.last ? '' : `: ${this.describeEffects(call)}`;
+      const text = this.describeTrigger(call) + effects;
+      const node = call.trigger.node ?? '';
+      // Nodes that handle one broadcast alike share the line of the first.
+      const alike = rows.find((row) => {
+        return row.text === text && call.input && row.call.input?.sender === call.input.sender;
+      });
+      if (alike === undefined) rows.push({ call, text, nodes: [node] });
+      else alike.nodes.push(node);
+    }
+    const lines = rows.map(({ call, text, nodes }) => {
+      return `${timeOf(call.trigger.time, context).padEnd(8)} ${list(nodes)} ${text}`;
+    });
+    const { subject } = thread;
+    const title =
+      'operation' in subject && 'request' in subject
+        ? `Steps of ${subject.client > 0 ? `client ${subject.client}'s` : 'the'} ${describeOperation(subject)}:`
+        : `Steps around event ${subject.id} (${describeEvent(subject, context)}):`;
+    return {
+      title,
+      lines: [...abridge(lines, LINES_MAX), ...abridge([...this.slowdowns], ITEMS_MAX)],
+    };
+  }
+
+  private describeTrigger({ trigger, input }: Call): string {
+    if (trigger.kind === 'timer' && trigger.timer === 'askAgain') return 'on its retry timer';
+    if (trigger.kind === 'timer') return `on timer ${quoteValue(trigger.timer)}`;
+    if (trigger.kind === 'command' && 'operation' in trigger) return 'on a new operation';
+    if (input === undefined) return this.withoutNode(trigger);
+    const { calls } = this.thread;
+    // The earlier replies to the same broadcast show which quorum the handler has seen.
+    const request = input.sender.input;
+    const before = (request?.from === input.to ? request.sender.outputs : [])
+      .flatMap((each) => [each, ...each.receivers.flatMap(({ outputs }) => outputs)])
+      .filter(({ type, to }) => type === input.type && to === input.to)
+      .flatMap(({ from, receivers }) =>
+        receivers.flatMap((each) => (each.trigger.id < trigger.id ? from : [])),
+      );
+    const remarks = [
+      ...(before.length === 0 ? [] : [`after that of ${list(before)}`]),
+      ...this.describeTransit(input, trigger),
+    ];
+    const name = formatMessage(input.type, calls.has(input.sender) ? {} : input.fields());
+    return `on ${name} from ${input.from}${remarks.length === 0 ? '' : ` (${remarks.join('; ')})`}`;
+  }
+
+  /** Names the faults that touched a message that arrived. */
+  private describeTransit(message: Message, arrival: SimulationEvent): string[] {
+    const { context } = this;
+    const outages = context.trace.disruptions
+      .outagesSince(message.sentAt)
+      .flatMap(({ start, end }) => {
+        if (start.node !== message.to || !end || end.id < message.id || end.id > arrival.id)
+          return [];
+        return `${message.to} was ${start.kind === 'paused' ? 'paused' : 'down'} until ${timeOf(end.time, context)}`;
+      });
+    const faults = [
+      message.fateId === arrival.id ? '' : 'a duplicate',
+      ...outages.slice(-1),
+    ].filter((text) => text !== '');
+    const delay = describeDelay(message, context);
+    if (delay !== '') this.slowdowns.add(`Some messages were ${delay}.`);
+    return faults.length === 0 && delay === ''
+      ? []
+      : [`sent at ${timeOf(message.sentAt, context)}`, ...faults];
+  }
+
+  private describeEffects({ trigger, effects, outputs }: Call): string {
+    const parts: { text: string; to: string[] }[] = [];
+    for (const effect of effects) {
+      const message = outputs.find(({ id }) => id === effect.id);
+      const fields = message?.fields();
+      if (this.isForeign(message?.type === 'answer' ? fields! : effect)) continue;
+      const isRecovery = trigger.kind === 'started' && effect.kind === 'stored';
+      const text = message
+        ? `sent ${formatMessage(message.type, fields!)} to `
+        : isRecovery
+          ? 'read its disk'
+          : this.describeEffect(effect);
+      if (parts.at(-1)?.text !== text) parts.push({ text, to: [] });
+      if (message === undefined) continue;
+      parts.at(-1)!.to.push(message.to + this.describeFate(message));
+    }
+    return (
+      list(
+        parts.map(({ text, to }) => text + list(to)),
+        '; ',
+      ) || (effects.length === 0 ? 'sent nothing' : 'served other operations')
+    );
+  }
+
+  private describeFate(message: Message): string {
+    if (message.fate === 'arrived') return '';
+    const cause = describeFateCause(message, this.context);
+    const fate = message.fate === 'under way' ? 'not yet received' : 'never received';
+    return ` (${fate}${cause === '' ? '' : `: ${cause}`})`;
+  }
+
+  /** One call can serve several operations. The thread of one omits the others. */
+  private isForeign(effect: object): boolean {
+    const { subject } = this.thread;
+    return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
+  }
+
+  private describeEffect(event: SimulationEvent): string {
+    if (event.kind === 'stored') return this.describeDiskOperation(event);
+    if (!isSameOperation(event, this.thread.subject)) return this.withoutNode(event);
+    switch (event.kind) {
+      case 'asked':
+      case 'invoked': {
+        const { operation, value } = event;
+        const hasValue = value !== '' && operation !== 'read' && operation !== 'delete';
+        return `started the ${operation}${hasValue ? ` with ${quoteValue(value)}` : ''}`;
+      }
+      case 'retried':
+        return 'retried';
+      case 'served':
+        return `its local ${event.operation} ${describeResult(event)}`;
+      case 'completed':
+      case 'answered':
+        return `the ${event.operation} ${describeResult(event)}`;
+      default:
+        return this.withoutNode(event);
+    }
+  }
+
+  private describeDiskOperation({ id, time, node, cause }: SimulationEvent): string {
+    const kind = this.graph.diskOperations.get(id);
+    if (kind !== 'fsync') return kind === 'append' ? 'appended to disk' : 'used its disk';
+    const fault = this.context.changes.before(cause).findLast((step) => {
+      return 'disk' in step && nodesIn(step.disk).includes(parseAddress(node!)!);
+    });
+    if (fault === undefined) return 'synced';
+    this.slowdowns.add(`${node!}'s disk was under ${formatStepName(fault)}.`);
+    return `synced at ${timeOf(time, this.context)}`;
+  }
+
+  private withoutNode(event: SimulationEvent): string {
+    return describeEvent(event, this.context).replace(/^[nc]\d+ /, '');
+  }
+}
+
+function list(items: readonly string[], separator = ', '): string {
+  return abridge(items, ITEMS_MAX).join(separator);
+}

@@ -1,0 +1,102 @@
+/** Selects the handler calls behind an operation or an event, without knowing the protocol. */
+
+import type { SimulationEvent } from '../../../history/event';
+import type { RequestId } from '../../../node/messages/store-messages';
+import type { Call, CallGraph } from './call-graph';
+
+export interface Thread {
+  readonly subject: SimulationEvent;
+  /** Each call, with the number of messages between it and the path that led to the subject. */
+  readonly calls: ReadonlyMap<Call, number>;
+}
+
+/** Maximum length of a chain of messages. */
+const HOPS_MAX = 8;
+/** Calls off the path are added only until a thread has this many. */
+const CALLS_MAX = 60;
+
+export function isSameOperation(a: object, b: object | undefined): boolean {
+  const [first, second] = [a, b] as [Partial<RequestId>, Partial<RequestId>?];
+  const { client, request } = first;
+  return request !== undefined && request === second?.request && client === second.client;
+}
+
+/** For an event of an operation, the thread covers all attempts of that operation. */
+export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
+  const own = graph.calls.flatMap(({ effects }) =>
+    effects.filter((each) => isSameOperation(each, subject)),
+  );
+  const ends = [...own, subject].flatMap(({ id }) => graph.callOf.get(id) ?? []);
+  const hasStart = own[0]?.kind === 'asked' || own[0]?.kind === 'invoked';
+  const start = hasStart ? ends[0]!.trigger.id : 0;
+  const path = ends.flatMap(pathTo).filter(({ trigger }) => trigger.id >= start);
+  const calls = new Map(path.map((call) => [call, 0]));
+  const attempts = own.filter(({ kind }) => kind === 'invoked');
+  const results = own.filter((each) => each.kind === 'completed' && each.outcome !== 'unknown');
+  // An attempt without a result has no path to follow backward.
+  const isUnfinished = results.length < attempts.length;
+  const isRead = 'operation' in subject && subject.operation === 'read';
+  const isRelevant = ({ trigger, effects }: Call) =>
+    isUnfinished || (effects.length > 0 && !(isRead && trigger.id > subject.id));
+  for (const [call, distance] of calls) {
+    if (distance === (isUnfinished ? HOPS_MAX : 1)) break;
+    if (subject.kind === 'storeEvent' && call === ends[0]) continue;
+    for (const next of call.outputs.flatMap(({ receivers }) => receivers.filter(isRelevant)))
+      if (!calls.has(next) && calls.size < CALLS_MAX) calls.set(next, distance + 1);
+  }
+  return { subject, calls };
+}
+
+/** Returns a call and the calls whose messages led to it, latest first. */
+function pathTo(call: Call): Call[] {
+  const path = [call];
+  for (let { input } = call; input && path.length < HOPS_MAX; { input } = input.sender)
+    path.push(input.sender);
+  return path;
+}
+
+/**
+ * Returns earlier events that may have produced the state that an event depends on, most relevant
+ * first. The history does not record that dependency, so they are only ever presented as context.
+ */
+export function relatedTo({ subject, calls }: Thread, graph: CallGraph): SimulationEvent[] {
+  const earlier = graph.calls.filter((call) => call.trigger.id < subject.id && !calls.has(call));
+  if ('member' in subject) return lastContacts(subject.node, subject.member, earlier);
+  const path = [...calls.keys()].filter((call) => calls.get(call) === 0);
+  const facts = [
+    ...path.map(({ input }) => input?.fields() ?? {}),
+    ...storeEventsOf(path).map(({ fields }) => fields),
+  ];
+  const recorded = storeEventsOf(earlier).reverse();
+  // An event with the same term, ballot or key, for example.
+  const alike = recorded.find(({ fields }) => {
+    return Object.entries(fields).every(([name, value]) =>
+      facts.some((all) => all[name] === value),
+    );
+  });
+  if (alike !== undefined) return [alike];
+  const names = storeEventsOf([...calls.keys()]).map(({ name }) => name);
+  // The previous call of each handler on the path, for a message from another node.
+  const rivals = path.flatMap(({ input: own }) => {
+    const rival = earlier.findLast(({ input }) => {
+      return own && input?.type === own.type && input.to === own.to && input.from !== own.from;
+    });
+    return rival?.trigger ?? [];
+  });
+  const latest = recorded.filter(({ name }) => !names.includes(name));
+  return [...latest.slice(0, 1), ...rivals];
+}
+
+/** Returns the last message that a node got from a member, and the last one sent each way. */
+function lastContacts(node: string, member: string, calls: readonly Call[]): SimulationEvent[] {
+  const sent = calls.flatMap(({ effects }) => effects.filter((each) => each.kind === 'sent'));
+  return [
+    calls.findLast(({ input }) => input?.from === member && input.to === node)?.trigger,
+    sent.findLast((each) => each.node === member && each.to === node),
+    sent.findLast((each) => each.node === node && each.to === member),
+  ].filter((event) => event !== undefined);
+}
+
+function storeEventsOf(calls: readonly Call[]) {
+  return calls.flatMap(({ effects }) => effects.filter((each) => each.kind === 'storeEvent'));
+}
