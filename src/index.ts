@@ -11,7 +11,9 @@ export { loadScenario, type LoadOptions } from './io/load-scenario';
 export { loadRecording, type RecordingOptions } from './io/load-recording';
 export type { RecordedRun } from './experiment/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
-export { runScenario, simulation } from './experiment/run-scenario';
+export { simulation } from './experiment/run-scenario';
+export { type RunOptions, runScenario } from './search/run-scenario';
+export type { FaultOptions } from './search/options';
 export { fields } from './node/custom-store/field-types';
 export {
   type ValidatedProtocol,

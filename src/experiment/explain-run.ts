@@ -64,7 +64,7 @@ function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplai
  * Replays the scenario each time that the `passes` generator yields a set of event listeners, and
  * returns the generator's final result.
  */
-function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
+export function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;

@@ -202,6 +202,36 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     for (let i = 0; i < this.length; i++) yield toSimulationEvent(this.view(i));
   }
 
+  /** Like an array's `filter`. `where` is faster, and rejects misspelled kinds and fields. */
+  filter(callback: (event: SimulationEvent, index: number) => unknown): SimulationEvent[] {
+    return [...this].filter(callback);
+  }
+
+  /** Like an array's `find`. */
+  find(callback: (event: SimulationEvent, index: number) => unknown): SimulationEvent | undefined {
+    return [...this].find(callback);
+  }
+
+  /** Like an array's `some`. */
+  some(callback: (event: SimulationEvent, index: number) => unknown): boolean {
+    return [...this].some(callback);
+  }
+
+  /** Like an array's `every`. */
+  every(callback: (event: SimulationEvent, index: number) => unknown): boolean {
+    return [...this].every(callback);
+  }
+
+  /** Like an array's `forEach`. */
+  forEach(callback: (event: SimulationEvent, index: number) => void): void {
+    [...this].forEach(callback);
+  }
+
+  /** Like an array's `map`. For the other methods of arrays, use `[...events]`. */
+  map<T>(callback: (event: SimulationEvent, index: number) => T): T[] {
+    return [...this].map(callback);
+  }
+
   /**
    * Returns the events that match a filter, in order. `{}` matches all events.
    * @throws InputError if the filter names a kind that this history does not keep, a field that no

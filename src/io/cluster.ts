@@ -122,7 +122,7 @@ export function cluster(
     every: (...step) => inTime().every(...step),
     when: (...step) => inTime().when(...step),
   };
-  return withHiddenMethods(withSeeding(scenario, seed), steps);
+  return withHiddenMethods(withSeeding(scenario, { seed }), steps);
 }
 
 /** Builds a scenario from options in ticks, and rejects those that the builder would not use. */

@@ -47,7 +47,7 @@ export interface LoadOptions extends PluginOptions {
   readonly part?: Part;
   /**
    * The seed that samples the ranges of a YAML file, and the default seed of its runs. Without it,
-   * the seed of each run samples the ranges.
+   * the seed of each run samples the ranges, and the file's `seed` is the default.
    */
   readonly seed?: string;
 }
@@ -61,16 +61,22 @@ export function loadScenario(file: `${string}.conf`, options?: LoadOptions): Cou
 export function loadScenario(file: string, options?: LoadOptions): Scenario;
 export function loadScenario(file: string, options: LoadOptions = {}): Scenario {
   requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
-  const { part, seed = DEFAULT_SEED, protocols = [] } = options;
-  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
-  const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, createPlugins(options));
+  const { part, seed: given, protocols = [] } = options;
+  if (given !== undefined && typeof given !== 'string')
+    throw new InputError('seed', "must be a string, such as '7'");
+  const parsed = readScenarioFile(file, part, createPlugins(options));
+  const { scenarioFor, drawnFor, warnings } = parsed;
   if (protocols.length > 0 && !isYaml(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';
     process.emitWarning(`${file}: ${problem}`, 'RingsimWarning');
   }
   for (const line of warnings) process.emitWarning(line, 'RingsimWarning');
-  const hasRanges = Object.keys(drawnFor(seed)).length > 0;
-  return withSeeding(scenarioFor(seed), options.seed ?? (hasRanges ? scenarioFor : undefined));
+  const seed = given ?? parsed.seed;
+  const isSampled = given === undefined && Object.keys(drawnFor(seed ?? DEFAULT_SEED)).length > 0;
+  return withSeeding(scenarioFor(seed ?? DEFAULT_SEED), {
+    seed,
+    ...(isSampled && { sample: scenarioFor }),
+  });
 }
 
 /**
@@ -106,7 +112,7 @@ export function readYamlBytes(file: string): Uint8Array {
 }
 
 /**
- * Parses the contents of a YAML scenario file, and compiles the programs that it names.
+ * Parses the contents of a YAML scenario file, and compiles the programs and plug-ins that it names.
  * @throws InputError if the file is not a valid scenario
  */
 export function parseYamlFile(
@@ -115,8 +121,12 @@ export function parseYamlFile(
   settings: readonly Override[] | undefined,
   plugins: Plugins,
 ): ParsedScenarioFile {
-  const loadProgram = programLoader(dirname(resolveScenarioPath(file)));
-  return loadYamlReader().readYaml(file, bytes, settings, { ...plugins, loadProgram });
+  const directory = dirname(resolveScenarioPath(file));
+  const loadProgram = programLoader(directory);
+  const loadModule = (path: string) =>
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+    (require('./load-plugin') as typeof import('./load-plugin')).loadPlugin(directory, path);
+  return loadYamlReader().readYaml(file, bytes, settings, { ...plugins, loadProgram, loadModule });
 }
 
 /** Loads the YAML reader lazily, so that `.conf` runs do not pay for loading its libraries. */

@@ -1,28 +1,39 @@
 /** `test.search`: runs a scenario with many seeds and shrinks the first failure. */
 
-import type { RunEvaluation } from '../experiment/run-evaluator';
-import { escapeControlCharacters } from '../common/input-error';
+import { wrapLine } from '../analysis/explain/format/wrap-line';
+import { escapeControlCharacters, InputError } from '../common/input-error';
+import type { Expectation } from '../scenario/model/expectation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
-import type { FailureSignature } from '../search/failure-signature';
-import { ResultAccumulator, seedResultOf } from '../search/results';
-import { runAndCheck } from '../search/shrink/trials';
+import type { Duration } from '../scenario/parts/value-input-types';
+import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
+import { ResultAccumulator, type SearchResults } from '../search/results';
+import { runSeedSync, type SeedRun } from '../search/seed-run';
+import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
-import { type AddTest, type SeedContext, seedsOf, withReplay } from './seeds';
+import { type AddTest, replayCommand, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
 
+/** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
+const NO_TIMEOUT_MS = 0x7fff_ffff;
+
 /** Options for `test.search`. */
-export interface SearchOptions {
+export interface SearchOptions extends FaultOptions {
   /** A list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'. */
   readonly seeds: number | readonly string[];
+  /** Whether to shrink and explain a failure, and save it in `shrunk/`. Default: true. */
+  readonly shrink?: boolean;
+  /** The real time after which no more seeds start, such as `'30s'`. Default: no limit. */
+  readonly maxTime?: Duration;
 }
 
 /** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
 export interface SearchingTest {
   /**
    * Defines a test that runs a scenario with each seed and fails at the first run whose checks do
-   * not give the expected results. The error message includes a minimized version of the failing
-   * scenario as YAML. If `RINGSIM_SEED` is set, only that seed runs.
+   * not give the expected results. The error message has a minimal scenario, the cause and a
+   * command that opens the viewer. An undecided search fails too. If `RINGSIM_SEED` is set, only
+   * that seed runs.
    * @param scenario the scenario, or a function that builds one for each seed
    */
   search: (
@@ -38,71 +49,74 @@ export interface SearchingTest {
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
   return (given, options) => {
-    requireOptions(options, ['seeds']);
+    requireOptions(options, ['seeds', 'faults', 'beyond', 'shrink', 'maxTime']);
+    const { shrink = true } = options;
+    if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
+    const maxMs = parseMaxTime('maxTime', options.maxTime);
     const list = seedsOf(options.seeds);
     const scenarioFor = (context: SeedContext) =>
       resolveSeed(typeof given === 'function' ? given(context) : given, context.seed).scenario;
-    const { name, expect, expectFailure } = scenarioFor({ seed: list[0]! });
-    if (expect.length + expectFailure.length === 0) {
+    const first = scenarioFor({ seed: list[0]! });
+    const { name, expect, expectFailure } = first;
+    const mode = faultModeOf(options, first);
+    if (mode === 'none' && expect.length + expectFailure.length === 0) {
       throw new RangeError(
         `test.search requires a scenario with checks, but ${name} has no expect or expectFailure`,
       );
     }
-    add(`${name}: meets its expectations with every seed`, () => {
-      const finding = new ResultAccumulator();
-      for (const seed of list) {
-        withReplay(
-          () => {
-            finding.add(1, seedResultOf(runExpectingSuccess(scenarioFor({ seed }), seed)));
-          },
-          seed,
-          running,
-        );
+    const search = () => {
+      const results = new ResultAccumulator();
+      // Unlike the other clocks, `uptime` keeps running under fake timers.
+      const deadline = process.uptime() + maxMs / 1000;
+      for (const [index, seed] of list.entries()) {
+        const runSeed = () => {
+          const run = runSeedSync({ scenario: scenarioFor({ seed }), seed }, mode);
+          requireNoFailure(run, seed, shrink, running());
+          results.add(index, run.result);
+        };
+        withReplay(runSeed, seed, running);
+        if (process.uptime() >= deadline) break;
       }
-      // Fail if a `sometimes` condition occurred in none of the runs, unless only one seed was run.
-      const missed = finding.results().goals.find(({ runs }) => runs === 0);
-      if (missed === undefined || list.length === 1) return;
-      throw new Error(
-        escapeControlCharacters(
-          `${name}: ${missed.goal} never happened in any of ${list.length} seeds`,
-        ),
-      );
-    });
+      requirePass(name, results.results(), list, running());
+    };
+    add(`${name}: meets its expectations with every seed`, search, NO_TIMEOUT_MS);
   };
 }
 
-/** Runs a scenario with one seed. Throws if a check is undecided or has an unexpected result. */
-function runExpectingSuccess(scenario: Scenario, seed: string): RunEvaluation {
-  const { failure, evaluation } = runAndCheck(scenario, seed);
-  if (evaluation?.result === 'good') return evaluation;
-  const which = `${scenario.name}, seed ${seed}`;
-  const why = describeFailure(evaluation) ?? failure!.reason;
-  const smallest = failure === undefined ? [] : formatShrunkScenario(scenario, seed, failure);
-  throw new Error([escapeControlCharacters(`${which}: ${why}`), ...smallest].join('\n\n'));
-}
-
-function describeFailure(evaluation: RunEvaluation | undefined): string | undefined {
-  const shortfalls = evaluation?.unmet ?? [];
-  return (shortfalls.find(({ isUndecided }) => !isUndecided) ?? shortfalls[0])?.line;
-}
-
-/**
- * Minimizes a failing scenario and formats it as paragraphs for the error message. Returns an empty
- * list if no minimized scenario was found.
- */
-function formatShrunkScenario(
-  scenario: Scenario,
+function requireNoFailure(
+  { scenario, result }: SeedRun,
   seed: string,
-  failure: FailureSignature,
-): readonly string[] {
-  // Load lazily: a static import would load the YAML parser in every test file.
-  /* eslint-disable @typescript-eslint/no-require-imports */
-  const { shrink } = require('../search/shrink/shrink') as typeof import('../search/shrink/shrink');
-  const { minimalYaml } =
-    require('../search/shrink/default-settings') as typeof import('../search/shrink/default-settings');
-  /* eslint-enable @typescript-eslint/no-require-imports */
-  let smallest: Scenario | undefined;
-  for (const smaller of shrink(scenario, seed, failure)) smallest = smaller;
-  if (smallest === undefined) return [];
-  return [`Minimal scenario that fails the same way with seed ${seed}:`, minimalYaml(smallest)];
+  shrinks: boolean,
+  { testPath }: RunningTest,
+): void {
+  const { failure } = result;
+  if (failure === undefined) return;
+  const { check, example } = failure;
+  const isNamed = (each: Expectation) => each.check === check;
+  const hasPassed = scenario.expectFailure.some(isNamed) && !scenario.expect.some(isNamed);
+  const verdict = hasPassed ? 'passed (expected to fail)' : 'failed';
+  const title = `${scenario.name}, seed ${seed}: ${check}: ${verdict}: ${example}`;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
+  const load = () => require('./shrink-failure') as typeof import('./shrink-failure');
+  const report = shrinks ? load().shrinkFailure({ scenario, seed }, failure, testPath) : [];
+  throw new Error([escapeControlCharacters(title), ...report].join('\n'));
+}
+
+/** @param found the results of runs of which none failed, with indexes in place of the seeds */
+function requirePass(
+  name: string,
+  found: SearchResults,
+  seeds: readonly string[],
+  running: RunningTest,
+): void {
+  // One seed, as in a replay, need not reach a `sometimes` condition.
+  const ifMissed = seeds.length === 1 ? 'good' : found.runs < seeds.length ? 'unknown' : 'short';
+  const { result, goalLines, problems, faults } = verdictOf(found, ifMissed);
+  if (result === 'good') return;
+  const undecided = found.undecided.flatMap(({ check, example = '', seed }) => [
+    `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${example}`,
+    `Replay: ${replayCommand(seeds[seed]!, running)}`,
+  ]);
+  const lines = [...undecided, ...goalLines, ...wrapLine([...problems, ...faults].join(' '))];
+  throw new Error(lines.map(escapeControlCharacters).join('\n'));
 }

@@ -15,7 +15,6 @@ import { command, requirePositionals, collectPositionals } from './command';
 import { formatJson } from '../terminal/json';
 import { PROGRAM } from '../process/program-name';
 import { readScenarios } from '../files/scenario-file';
-import { DEFAULT_SEED } from '../../io/default-seed';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';
 import { pluralize } from '../../common/pluralize';
@@ -72,7 +71,7 @@ function loadCluster(file: string | undefined): Cluster {
     return { ring, replicas: defaultReplicas(undefined), description: "the course's placement" };
   }
   const [named] = readScenarios([file], undefined);
-  const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
+  const { cluster, name } = named!.scenarioFor(named!.seed);
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   return {
     ring: ringOf(space, owners),

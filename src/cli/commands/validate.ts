@@ -5,7 +5,6 @@ import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, requireScenarioFiles } from './command';
 import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
-import { DEFAULT_SEED } from '../../io/default-seed';
 import { loadColors, printLine, warn } from '../terminal/terminal';
 import { durabilityWarning, summarizeSettings } from '../../server/config/describe-settings';
 import { loadSettingsIfConfig } from '../flags/config-file';
@@ -83,7 +82,7 @@ async function validateFiles(
 
 function summarizeScenario(file: string, plugins: Plugins): string {
   const [read] = readScenarios([file], undefined, plugins);
-  const scenario = read!.scenarioFor(DEFAULT_SEED);
+  const scenario = read!.scenarioFor(read!.seed);
   const { faults, expect, expectFailure } = scenario;
   const checks = expect.length + expectFailure.length;
   return `${formatTitle(scenario)}; ${pluralize(faults.length, 'fault')}, ${pluralize(checks, 'check')}`;

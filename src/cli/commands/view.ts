@@ -78,7 +78,7 @@ function viewFlags(flags: Argv) {
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
+      describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
     } as const)
     .option('from', {
       type: 'string',
@@ -191,8 +191,8 @@ async function loadScenarioRun(
   file: string,
   { seed: given, faults, plugins }: RunOptions,
 ): Promise<GivenRun> {
-  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   const [named] = readScenarios([file], undefined, plugins);
+  const seed = given === undefined ? named!.seed : parseSeed(given);
   const { scenario, crashTick } = await withGeneratedFaults(
     { scenario: named!.scenarioFor(seed), seed },
     faults,

@@ -12,6 +12,7 @@ import { findViewerLimit } from '../../page/viewer-limits';
 import { PROGRAM } from '../process/program-name';
 import { RUN_FILE } from './saved-run-file';
 import { warn } from '../terminal/terminal';
+import { DEFAULT_SEED } from '../../io/default-seed';
 import { detectShell } from '../../io/detect-shell';
 import {
   NO_PLUGINS,
@@ -32,6 +33,8 @@ export interface ScenarioFile extends Omit<ParsedScenarioFile, 'warnings'> {
   readonly file: string;
   /** The file name without its extension. */
   readonly name: string;
+  /** The seed to use without `--seed`. */
+  readonly seed: string;
 }
 
 /** Reads all scenario files before anything runs. Warnings go to stderr. */
@@ -42,7 +45,12 @@ export function readScenarios(
 ): ScenarioFile[] {
   return files.map((file) => {
     rejectSavedRun(file);
-    const { scenarioFor, drawnFor, warnings } = readScenarioFile(file, part, plugins);
+    const {
+      scenarioFor,
+      drawnFor,
+      warnings,
+      seed = DEFAULT_SEED,
+    } = readScenarioFile(file, part, plugins);
     printWarnings(warnings);
     const name = escapeControlCharacters(
       file.replace(/^.*[\\/]/, '').replace(/\.(conf|ya?ml)$/i, ''),
@@ -52,7 +60,7 @@ export function readScenarios(
       requireMemory(scenario);
       return scenario;
     };
-    return { file, name, scenarioFor: checkedFor, drawnFor };
+    return { file, name, seed, scenarioFor: checkedFor, drawnFor };
   });
 }
 

@@ -3,15 +3,14 @@
  */
 
 import { InputError } from '../../common/input-error';
+import { findSeedProblem } from '../../scenario/model/seeding';
 
 const SEEDS_MAX = 1_000_000;
-const SEED_LENGTH_MAX = 200;
 
 export function parseSeed(text: string): string {
-  // eslint-disable-next-line no-control-regex -- a seed must be printable on one line
-  const printable = text.length > 0 && !/[\u0000-\u001f\u007f]/.test(text);
-  if (printable && text.length <= SEED_LENGTH_MAX) return text;
-  throw new InputError('--seed', `the seed must be 1 to ${SEED_LENGTH_MAX} printable characters`);
+  const problem = findSeedProblem(text);
+  if (problem === undefined) return text;
+  throw new InputError('--seed', problem);
 }
 
 /** Parses an inclusive range such as `1..200`. A count such as `200` means `1..200`. */

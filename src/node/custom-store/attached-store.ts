@@ -10,6 +10,8 @@ export interface AdaptedStore {
   readonly name: string;
   /** The path of the module that the store was loaded from, if any. */
   readonly path: string | undefined;
+  /** Has the stack trace of the call that defined the plug-in, if that is known. */
+  readonly definedAt?: Error | undefined;
   readonly messages: PluginMessages;
   readonly events: Declarations;
   /** Undefined if the store does not use the disk. */

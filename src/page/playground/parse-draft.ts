@@ -10,6 +10,8 @@ import { type Draft, isConfFile, type EditorDiagnostic } from './draft';
 export interface ParsedDraft {
   /** The parsed scenario, or undefined if the text has errors. */
   readonly scenario?: Scenario;
+  /** The seed that the text names, which replaces that of the draft. */
+  readonly seed?: string | undefined;
   readonly remarks: readonly EditorDiagnostic[];
 }
 
@@ -20,18 +22,18 @@ export function readDraft({ file, text, seed }: Draft): ParsedDraft {
   };
   const bytes = new TextEncoder().encode(text);
   try {
-    const { scenario, warnings } = readFile(file, bytes, seed);
-    const why = findViewerLimit(scenario);
+    const { warnings, ...parsed } = readFile(file, bytes, seed);
+    const why = findViewerLimit(parsed.scenario);
     if (why !== undefined) throw new InputError(`${file}:1:1`, why);
-    return { scenario, remarks: warnings.map((line) => remark(line, false)) };
+    return { ...parsed, remarks: warnings.map((line) => remark(line, false)) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { remarks: error.message.split('\n').map((line) => remark(line, true)) };
   }
 }
 
-function readFile(file: string, bytes: Uint8Array, seed: string) {
+function readFile(file: string, bytes: Uint8Array, given: string) {
   if (isConfFile(file)) return readConf(file, bytes);
-  const { scenarioFor, warnings } = readYaml(file, bytes);
-  return { scenario: scenarioFor(seed), warnings };
+  const { scenarioFor, seed, warnings } = readYaml(file, bytes);
+  return { scenario: scenarioFor(seed ?? given), seed, warnings };
 }

@@ -73,7 +73,7 @@ async function read(): Promise<void> {
   const written = draft();
   const isLatest = () => JSON.stringify(written) === JSON.stringify(draft());
   examples.choose(written);
-  const { scenario, remarks } = await callParser('readDraft', written);
+  const { scenario, seed: named, remarks } = await callParser('readDraft', written);
   const link = await encodeLink(written, examples);
   // Discard the result if the user has edited the text in the meantime.
   if (!isLatest()) return;
@@ -83,8 +83,10 @@ async function read(): Promise<void> {
     showStatus(`Fix the error on line ${remarks[0]!.line} to run the scenario.`, true);
     return;
   }
-  document.title = `${scenario.name}, seed ${written.seed}`;
-  latestRun.show({ scenario, seed: written.seed });
+  seed.disabled = named !== undefined;
+  if (named !== undefined) seed.value = named;
+  document.title = `${scenario.name}, seed ${draft().seed}`;
+  latestRun.show({ scenario, seed: draft().seed });
 }
 
 async function copyLink(): Promise<void> {

@@ -22,6 +22,8 @@ import {
   type CustomMessages,
   type MessageOf,
   type Reject,
+  callSiteOf,
+  noteCallSite,
   rejecter,
   requireDeclarations,
   requireDefinition,
@@ -118,6 +120,7 @@ export function membershipProtocol<
 >(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages> {
   requireProtocol(protocol, PLACE);
   toleratedBy(protocol, PLACE);
+  noteCallSite(protocol);
   return protocol as ValidatedProtocol<Options, Messages>;
 }
 
@@ -164,6 +167,7 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     warnings: messages.warnings,
     parameters,
     path,
+    definedAt: callSiteOf(given),
     problem: (options: unknown, nodes: number) =>
       callUserCode('problem', () => protocol.problem?.(options, nodes)),
     noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),

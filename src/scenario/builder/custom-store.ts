@@ -18,6 +18,8 @@ import {
   type MessageDeclarations,
   type MessageOf,
   type Reject,
+  callSiteOf,
+  noteCallSite,
   rejecter,
   requireDeclarations,
   requireDefinition,
@@ -91,6 +93,7 @@ export function keyValueStore<
   store: CustomStore<Messages, Events, Records, State>,
 ): CustomStore<Messages, Events, Records, State> {
   adaptStore(store);
+  noteCallSite(store);
   return store;
 }
 
@@ -121,6 +124,7 @@ export function adaptStore(
   const store: AdaptedStore = {
     name,
     path,
+    definedAt: callSiteOf(given),
     messages: new PluginMessages('store', numbered('messages', messages, reject), others),
     events: new Declarations('event', numbered('events', events, reject)),
     records:

@@ -123,3 +123,17 @@ export function requireDeclarations(
   }
   return table as DeclarationTable;
 }
+
+const DEFINED_AT = Symbol.for('ringsim.definedAt');
+
+/**
+ * Notes where a plug-in was defined. A test passes it as an object, but a reproducer must name its
+ * module. The property is not enumerable, so a modified copy does not inherit it.
+ */
+export function noteCallSite(definition: object): void {
+  Reflect.defineProperty(definition, DEFINED_AT, { value: new Error() });
+}
+
+export function callSiteOf(definition: unknown): Error | undefined {
+  return (definition as { readonly [DEFINED_AT]?: Error })[DEFINED_AT];
+}

@@ -43,6 +43,18 @@ export interface Plugins {
   readonly store?: AdaptedStore | undefined;
   /** Compiles the programs of `apps`. Without it, a scenario that has any cannot run. */
   readonly loadProgram?: ProgramLoader;
+  /** Loads a module that a scenario file names. Without it, such a file cannot run. */
+  readonly loadModule?: (path: string) => PluginModule;
+  /** The arguments that `createPlugins` received. */
+  readonly inputs?: readonly [PluginDefinitions, PluginPaths];
+}
+
+type PluginDefinitions = ByPlugin<unknown> & { readonly protocols?: readonly unknown[] };
+
+export interface PluginModule {
+  /** The path from the working directory. */
+  readonly path: string;
+  readonly definition: unknown;
 }
 
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
@@ -76,10 +88,7 @@ export function definitionIn(exports: unknown): unknown {
  * @param paths the modules that the plug-ins were loaded from, if any
  * @throws InputError if a plug-in is invalid or its name is taken
  */
-export function createPlugins(
-  given: ByPlugin<unknown> & { readonly protocols?: readonly unknown[] },
-  paths: PluginPaths = {},
-): Plugins {
+export function createPlugins(given: PluginDefinitions, paths: PluginPaths = {}): Plugins {
   const custom = new Map<string, AnyProtocol>();
   const add = (exports: unknown, path?: string): string => {
     const [name, protocol] = adaptProtocol(definitionIn(exports), path);
@@ -101,7 +110,15 @@ export function createPlugins(
           ),
     // Sharing `PROTOCOLS` lets the YAML reader reuse its schema.
     protocols: custom.size === 0 ? PROTOCOLS : new Map([...PROTOCOLS, ...custom]),
+    inputs: [given, paths],
   };
+}
+
+/** Adds a plug-in. All are validated again, because a store's messages depend on the protocol's. */
+export function withPlugin(plugins: Plugins, kind: PluginKind, module: PluginModule): Plugins {
+  const [given, paths] = plugins.inputs ?? [];
+  const definitions = { ...given, [kind]: module.definition ?? null };
+  return { ...plugins, ...createPlugins(definitions, { ...paths, [kind]: module.path }) };
 }
 
 /** Returns the plug-ins that are needed to read a scenario again after it was serialized. */
@@ -123,6 +140,8 @@ export interface PluginSource {
   readonly kind: PluginKind;
   /** The path of its module; undefined if it was passed to the library as an object. */
   readonly path: string | undefined;
+  /** Has the stack trace of the call that defined it, if that is known. */
+  readonly definedAt: Error | undefined;
 }
 
 /** Lists the plug-ins that a scenario runs. */
@@ -133,7 +152,7 @@ export function pluginSourcesOf({ cluster }: Scenario): PluginSource[] {
   };
   return PLUGIN_KINDS.flatMap((kind) => {
     const plugin = used[kind];
-    return plugin === undefined ? [] : [{ kind, path: plugin.path }];
+    return plugin === undefined ? [] : [{ kind, path: plugin.path, definedAt: plugin.definedAt }];
   });
 }
 

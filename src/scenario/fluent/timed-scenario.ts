@@ -20,7 +20,7 @@ import { problemsOf } from '../schema/core/zod-problems';
 import { readTree, toInputErrors } from '../formats/yaml/read-tree';
 import { scenarioSchema } from '../schema/schema';
 import { seededSampler, formatKeyPath, ValueResolver } from '../schema/core/value-resolver';
-import { NO_PLUGINS, type Plugins } from '../builder/plugins';
+import { NO_PLUGINS, PLUGIN_KINDS, type Plugins } from '../builder/plugins';
 
 /** Default run length for scenarios built in code. Scenario files must specify `duration`. */
 const DURATION = '60s';
@@ -42,8 +42,12 @@ interface BuilderState {
   readonly redo?: (seed: string) => BuilderState;
 }
 
+/** `cluster()` takes the seed and the plug-ins in its second argument. */
+const FILE_ONLY_KEYS = ['cluster', 'seed', ...PLUGIN_KINDS];
 /** Options that a scenario file has at the top level instead of in its `cluster` section. */
-const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter((key) => key !== 'cluster');
+const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter(
+  (key) => !FILE_ONLY_KEYS.includes(key),
+);
 
 /**
  * Builds a scenario from options in scenario file syntax, and adds the fluent methods to it.
@@ -82,7 +86,7 @@ function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentS
   const { scenarioFor, drawnFor } = read(state, problems);
   const sample = redo ? (other: string) => read(redo(other)).scenarioFor(other) : scenarioFor;
   const mayVary = redo !== undefined || drawnFor(seed).length > 0;
-  const seeding = isSeedGiven ? seed : mayVary ? sample : undefined;
+  const seeding = isSeedGiven ? { seed } : mayVary ? { sample } : {};
   const steps: Steps = {
     at: (time, naming) => healableStep(state, { ...naming, at: time }),
     every: (time, more) => plainStep(state, { ...more, every: time }),

@@ -11,8 +11,12 @@ export interface SeededScenario {
 /** Registered, because the library and the matchers are separate bundles. */
 const SEEDING = Symbol.for('ringsim.seeding');
 
-/** The seed that a scenario was built with or, if none was given, a way to sample its ranges again. */
-type Seeding = string | ((seed: string) => Scenario) | undefined;
+interface Seeding {
+  /** The seed of a run that is given no other. */
+  readonly seed?: string | undefined;
+  /** Samples the ranges again. Undefined if there are none, or the caller's seed has fixed them. */
+  readonly sample?: ((seed: string) => Scenario) | undefined;
+}
 
 /** The property is not enumerable, so the scenario still compares and copies as plain data. */
 export function withSeeding<T extends Scenario>(scenario: T, seeding: Seeding): T {
@@ -21,8 +25,20 @@ export function withSeeding<T extends Scenario>(scenario: T, seeding: Seeding): 
 
 /** Returns the scenario and the seed to run. A scenario that was built with a seed keeps its values. */
 export function resolveSeed(scenario: Scenario, given: string | undefined) {
-  const seeding = (scenario as { readonly [SEEDING]?: Seeding })[SEEDING];
-  if (typeof seeding === 'string') return { scenario, seed: given ?? seeding };
-  const isSampled = seeding !== undefined && typeof given === 'string';
-  return { scenario: isSampled ? seeding(given) : scenario, seed: given };
+  const { seed, sample } = (scenario as { readonly [SEEDING]?: Seeding })[SEEDING] ?? {};
+  const isSampled = sample !== undefined && typeof given === 'string';
+  // A null seed must reach the caller's validation.
+  return {
+    scenario: isSampled ? sample(given) : scenario,
+    seed: seed === undefined ? given : (given ?? seed),
+  };
+}
+
+const SEED_LENGTH_MAX = 200;
+
+/** Returns the reason why a flag or a file cannot have this seed, which must print on one line. */
+export function findSeedProblem(seed: string): string | undefined {
+  // eslint-disable-next-line no-control-regex -- control characters are what it rejects
+  const isValid = /^[^\u0000-\u001f\u007f]+$/.test(seed) && seed.length <= SEED_LENGTH_MAX;
+  return isValid ? undefined : `the seed must be 1 to ${SEED_LENGTH_MAX} printable characters`;
 }

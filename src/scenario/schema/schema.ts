@@ -21,6 +21,12 @@ const schemaOf = (protocols: Protocols) =>
     },
     {
       name: text('Scenario name.', { default: 'the file name' }).schema,
+      seed: text('Seed of a run that is given no other.', { default: '1' }).schema,
+      store: text('Module of a custom store, relative to this file. `--store` overrides it.')
+        .schema,
+      protocol: text(
+        'Module of a custom membership protocol, relative to this file. `--protocol` overrides it.',
+      ).schema,
       tick: tickLength('Resolution of the simulated clock.', { default: '1ms' }).schema,
       network: network.schema,
       disk: disk.schema,

@@ -19,9 +19,12 @@ const OPTIONAL_STEP_KEYS = ['id', 'announce', 'quorum', 'ttl'];
  */
 const DEFAULTED_STEP_KEYS = ['id', 'value', 'from', 'to', 'after', 'times'];
 
-/** The scenario as YAML, without settings that equal their defaults. */
-export function minimalYaml(scenario: Scenario): string {
-  return stringifyFileObject(minimalInput(scenario));
+/**
+ * The scenario as YAML, without settings that equal their defaults.
+ * @param runKeys the seed and the plug-ins, which follow the name
+ */
+export function minimalYaml(scenario: Scenario, runKeys: object = {}): string {
+  return stringifyFileObject({ name: scenario.name, ...runKeys, ...minimalInput(scenario) });
 }
 
 /**

@@ -16,23 +16,30 @@ import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import { withNodes } from './remove-nodes';
 
+/** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
+export const SEARCH_EFFORT = 4_000_000;
+
 /**
  * Shrinks a scenario that fails with the given seed. After each trial run, yields the smallest
  * failing scenario found so far. In the final one, no single step, operation or node can be
  * removed. Each yielded scenario lists only the failing check, under `expectFailure`. Yields
  * nothing if the original scenario does not reproduce the failure.
+ * @param effortMax the number of simulated events after which to stop
+ * @returns false if a limit stopped it early
  */
 export function* shrink(
   scenario: Scenario,
   seed: string,
   failure: FailureSignature,
-): Generator<Scenario, void> {
+  effortMax = Infinity,
+): Generator<Scenario, boolean> {
   const alone = isolateFailingCheck(scenario, seed, failure);
-  if (alone === undefined) return;
-  const trials = new Trials(alone, seed, failure);
+  if (alone === undefined) return true;
+  const trials = new Trials(alone, seed, failure, effortMax);
   for (const smaller of runPasses(trials)) {
     yield { ...smaller, expect: [], expectFailure: smaller.expect };
   }
+  return !trials.isExhausted;
 }
 
 /**
@@ -73,6 +80,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   const left = new Map<(typeof PASSES)[number], Scenario>();
   while (PASSES.some((pass) => left.get(pass) !== trials.smallest)) {
     for (const pass of PASSES) {
+      if (trials.isExhausted) return;
       if (left.get(pass) !== trials.smallest) yield* pass(trials);
       left.set(pass, trials.smallest);
     }

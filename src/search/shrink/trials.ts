@@ -1,7 +1,7 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
-import { RunEvaluator, type RunEvaluation } from '../../experiment/run-evaluator';
-import { runScenario } from '../../experiment/application';
+import { RunEvaluator } from '../../experiment/run-evaluator';
+import { Application } from '../../experiment/application';
 import { digestOf } from '../../history/canonical-json';
 import type { EventSink } from '../../node/base/events';
 import type { RunRecord } from '../../history/run';
@@ -15,6 +15,8 @@ import { guaranteesLess, trivialCauses } from './trivial-causes';
 
 /** Maximum number of trial runs. Shrinking most failures takes only a few hundred. */
 const RUNS_MAX = 3000;
+/** Building and starting a candidate costs about as much as this many events. */
+const SETUP_EVENTS = 2000;
 
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
@@ -27,6 +29,8 @@ export class Trials {
    */
   run: RunRecord | undefined;
   private runs = 0;
+  /** The work of the runs so far, in events. */
+  private effort = 0;
   /** Digests of candidates that did not reproduce the failure. */
   private readonly rejected = new Set<string>();
 
@@ -35,9 +39,15 @@ export class Trials {
     scenario: Scenario,
     readonly seed: string,
     private readonly failure: FailureSignature,
+    private readonly effortMax = Infinity,
   ) {
     this.smallest = scenario;
     this.run = runAndCheck(scenario, seed).run;
+  }
+
+  /** Whether a limit has been reached, so that no more candidates run. */
+  get isExhausted(): boolean {
+    return this.runs === RUNS_MAX || this.effort >= this.effortMax;
   }
 
   /**
@@ -45,14 +55,15 @@ export class Trials {
    * becomes the new smallest scenario and the result is true.
    */
   *attempt(make: () => Scenario): ShrinkStep<boolean> {
-    if (this.runs === RUNS_MAX) return false;
+    if (this.isExhausted) return false;
     const scenario = validated(make);
     if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
     const digest = digestOf(scenario);
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const { run, failure } = runCandidate(scenario, this.seed);
+    const { run, failure, events } = runCandidate(scenario, this.seed);
+    this.effort += events + SETUP_EVENTS;
     const reproduces =
       isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
     if (reproduces) [this.smallest, this.run] = [scenario, run];
@@ -67,7 +78,7 @@ export class Trials {
    */
   *search<T>(search: Generator<T, T, boolean>, make: (found: T) => Scenario): ShrinkStep<void> {
     let asked = search.next();
-    while (asked.done !== true) {
+    while (asked.done !== true && !this.isExhausted) {
       const { value } = asked;
       asked = search.next(yield* this.attempt(() => make(value)));
     }
@@ -85,17 +96,20 @@ export function runAndCheck(
   sinks: readonly EventSink[] = [],
 ): {
   readonly run?: RunRecord;
-  readonly evaluation?: RunEvaluation;
+  readonly events: number;
   readonly failure: FailureSignature | undefined;
 } {
   const evaluator = new RunEvaluator(scenario);
+  let application: Application | undefined;
   try {
-    const run = runScenario(scenario, seed, [...evaluator.sinks, ...sinks]);
-    const evaluation = evaluator.finish(run);
-    return { run, evaluation, failure: failureSignature(evaluation) };
+    const options = { hasFingerprint: false };
+    application = new Application(scenario, seed, [...evaluator.sinks, ...sinks], options);
+    application.advance();
+    const run = application.run();
+    return { run, events: run.counts.events, failure: failureSignature(evaluator.finish(run)) };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
-    return { failure: crashSignature(error) };
+    return { events: application?.simulation.log.count ?? 0, failure: crashSignature(error) };
   }
 }
 
@@ -115,7 +129,7 @@ function runCandidate(scenario: Scenario, seed: string): ReturnType<typeof runAn
   try {
     return runAndCheck(scenario, seed);
   } catch (error) {
-    if (error instanceof UnsupportedError) return { failure: undefined };
+    if (error instanceof UnsupportedError) return { events: 0, failure: undefined };
     throw error;
   }
 }

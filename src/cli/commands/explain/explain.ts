@@ -82,7 +82,7 @@ export const explain = command({
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
+        describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
       } as const)
       .option('svg', {
         type: 'string',
@@ -164,7 +164,7 @@ function loadScenarioFile(
   plugins: Plugins,
 ): SeededScenario {
   const [named] = readScenarios([file], undefined, plugins);
-  const given = seed === undefined ? DEFAULT_SEED : parseSeed(seed);
+  const given = seed === undefined ? named!.seed : parseSeed(seed);
   return { scenario: named!.scenarioFor(given), seed: given };
 }
 

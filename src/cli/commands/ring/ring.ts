@@ -26,7 +26,6 @@ import {
   ringLines,
 } from './ring-output';
 import { readScenarios } from '../../files/scenario-file';
-import { DEFAULT_SEED } from '../../../io/default-seed';
 import { printLine } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 
@@ -111,7 +110,7 @@ function ringFlags(flags: Argv) {
 
 function loadRing(file: string): ScenarioRing {
   const [named] = readScenarios([file], undefined);
-  const { cluster, name } = named!.scenarioFor(DEFAULT_SEED);
+  const { cluster, name } = named!.scenarioFor(named!.seed);
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   const { hash, tokens } = cluster.ring;
   const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);

@@ -51,7 +51,7 @@ import type { FaultMode } from '../../../search/saved-search';
 
 export interface ReportFlags {
   readonly files: readonly string[];
-  readonly seed: string;
+  readonly seed: string | undefined;
   readonly part: Part | undefined;
   /** The directory for the logs and the saved run; undefined with `--no-logs`. */
   readonly out: string | undefined;
@@ -144,7 +144,7 @@ async function runOne(
   runner: Runner,
 ): Promise<RunOutput> {
   const isShown = !flags.quiet && !flags.json;
-  const { saveOptions, part, paths, seed, faults = 'none' } = flags;
+  const { saveOptions, part, paths, seed = named.seed, faults = 'none' } = flags;
   const seeded = { scenario: named.scenarioFor(seed), seed };
   const { scenario } = (await runner.prepare?.(seeded)) ?? seeded;
   const whyNoPage = findViewerLimit(scenario);
@@ -255,12 +255,12 @@ async function printReport(
   }
   for (const line of ineffectiveStepLines(report.idleSteps))
     printLine(escapeControlCharacters(line));
-  // With --quiet, list only undecided checks, because the final result line already reports
-  // failures.
-  const told = flags.quiet ? unmet.filter(({ isUndecided }) => isUndecided) : unmet;
-  for (const { line } of told) printLine(line);
-  const { saveOptions, part, seed, faults = 'none' } = flags;
-  const view = viewCommand(report.file, scenario, seed, part);
+  const failuresFirst = unmet.toSorted((a, b) => Number(a.isUndecided) - Number(b.isUndecided));
+  // With --quiet, the points in the last line stand for the course's tests.
+  if (!flags.quiet || scenario.rubric === undefined)
+    for (const { line } of failuresFirst) printLine(line);
+  const { saveOptions, part, faults = 'none' } = flags;
+  const view = viewCommand(report.file, scenario, report.run.seed, part);
   if (result === 'short' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {
     printLine(`View: ${view}${formatFaultFlag(faults)}`);
   }

@@ -28,7 +28,7 @@ export const run = command({
   run: async (flags) =>
     runCommand({
       files: requireScenarioFiles(flags, 'run'),
-      seed: flags.seed === undefined ? DEFAULT_SEED : parseSeed(flags.seed),
+      seed: flags.seed === undefined ? undefined : parseSeed(flags.seed),
       seeds: flags.seeds === undefined ? undefined : parseSeeds(flags.seeds),
       part: flags.part,
       out: flags.noLogs === true ? undefined : (flags.save ?? flags.out ?? '.'),
@@ -47,7 +47,7 @@ function runFlags(flags: Argv) {
       type: 'string',
       requiresArg: true,
       conflicts: 'seeds',
-      describe: `Random seed (any string); the same seed reproduces the same run (default: ${DEFAULT_SEED})`,
+      describe: `Random seed (any string); the same seed reproduces the same run (default: the scenario's seed, or ${DEFAULT_SEED})`,
     } as const)
     .option('seeds', {
       type: 'string',

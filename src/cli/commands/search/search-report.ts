@@ -27,22 +27,20 @@ import {
   viewCommand,
   formatPluginFlags,
 } from '../../files/scenario-file';
-import { shrinkAndWrite, findFailure } from '../shrink/shrink';
-import { ShrinkDirectory } from '../shrink/shrink-directory';
+import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
-import { loadColors, printLine, printProse } from '../../terminal/terminal';
-import { pluginSourcesOf } from '../../../scenario/builder/plugins';
+import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
 
 export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
-  /**
-   * The output directory for minimized failing scenarios, and a signal that cancels the
-   * minimization.
-   */
-  readonly shrunk?: { readonly directory: string; readonly signal: AbortSignal } | undefined;
+  /** Whether `--max-time` ended the search. */
+  readonly isOutOfTime?: boolean;
+  /** Undefined with `--no-shrink`. With a directory, every failure is shrunk, not only the first. */
+  readonly shrinking:
+    { readonly directory?: string | undefined; readonly signal: AbortSignal } | undefined;
 }
 
 /** Shell commands for investigating the first seed that triggered a failure. */
@@ -70,13 +68,15 @@ export async function printSearch(
   const { runs, unknown, failures, undecided, goals, coverage } = found;
   const skipped =
     search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
-  const ifMissed = runs === countOf(search.seeds) ? 'short' : 'good';
+  const ifMissed =
+    runs === countOf(search.seeds) ? 'short' : report.isOutOfTime ? 'unknown' : 'good';
   const { result, passed, goalLines, problems, faults } = verdictOf(found, ifMissed);
   const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'good']);
   if (isJson) {
     const withCommands = [];
     for (const failure of failures) {
-      withCommands.push({ ...failure, ...(await buildCommands(failure, report)) });
+      const reproducer = await reproduce(failure, report);
+      withCommands.push({ ...failure, ...buildCommands(failure, report, reproducer), reproducer });
     }
     const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
@@ -86,10 +86,20 @@ export async function printSearch(
     );
     return code;
   }
-  for (const failure of failures.slice(0, PRINTED_MAX))
-    printGroup(failure.check, failure, await buildCommands(failure, report), runs);
-  for (const group of undecided.slice(0, PRINTED_MAX))
-    printGroup(`${group.check} undecided`, group, replayOnly(group, search), runs);
+  let answer: Reproducer | undefined;
+  for (const failure of failures.slice(0, PRINTED_MAX)) {
+    // Shrinking takes a while, so the failure is printed first.
+    printGroup(failure.check, failure, runs);
+    printCommands(replayOnly(failure, search));
+    const reproducer = await reproduce(failure, report);
+    const { replay: _, ...commands } = buildCommands(failure, report, reproducer);
+    if (reproducer?.view === undefined || answer !== undefined) printCommands(commands);
+    answer ??= reproducer;
+  }
+  for (const group of undecided.slice(0, PRINTED_MAX)) {
+    printGroup(`${group.check} undecided`, group, runs);
+    printCommands(replayOnly(group, search));
+  }
   const more = [failures, undecided].reduce((sum, all) => sum + all.slice(PRINTED_MAX).length, 0);
   if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
   if (hasOtherGenerator(search))
@@ -98,6 +108,10 @@ export async function printSearch(
   for (const line of coverageLines(coverage)) printProse(escapeControlCharacters(line));
   for (const line of goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
+  if (answer !== undefined) {
+    const { reproducerLines } = await import('../../../io/reproducer.js');
+    print(`\n${reproducerLines(answer).join('\n')}\n`);
+  }
   const color = await loadColors();
   const paint = code !== 0 ? color.red : color.green;
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} met the expectations.`;
@@ -125,11 +139,13 @@ export function formatSeedRange(range: SeedRange): string {
   return `${count} seed${count === 1 ? '' : 's'}, ${range.first} to ${range.last}`;
 }
 
-function printGroup(title: string, group: FailureGroup, commands: Commands, all: number): void {
+function printGroup(title: string, group: FailureGroup, all: number): void {
   const { reason, example = reason, runs, seed } = group;
   const where = `in ${formatShare(runs, all)} (first seed: ${seed})`;
   printLine(escapeControlCharacters(`${title}, ${where}: ${example}`));
-  const { replay, explain, view, shrink } = commands;
+}
+
+function printCommands({ replay, explain, view, shrink }: Commands): void {
   const labeled = { Replay: replay, Explain: explain, View: view, Shrink: shrink };
   for (const [label, command] of Object.entries(labeled))
     if (command !== undefined) printLine(`  ${label}: ${command}`);
@@ -147,7 +163,11 @@ function replayOnly({ seed }: FailureGroup, search: Search): Commands {
   };
 }
 
-async function buildCommands(failure: FailureGroup, report: PrintableSearch): Promise<Commands> {
+function buildCommands(
+  failure: FailureGroup,
+  report: PrintableSearch,
+  reproducer: Reproducer | undefined,
+): Commands {
   const { search, scenarioFor } = report;
   if (hasOtherGenerator(search) || failure.check === NONDETERMINISM)
     return replayOnly(failure, search);
@@ -158,6 +178,8 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
     `${formatCommand(name, file)} ${formatFlag('seed', seed)}${formatRunFlags(search)}`;
   const subject = formatExplainFlag(failure, scenario, search);
   const isHang = failure.crash?.isHang === true;
+  const saved = report.shrinking?.directory === undefined ? undefined : reproducer?.file;
+  const shrink = saved === undefined ? commandFor('shrink') : formatCommand('run', saved) + NO_LOGS;
   // The viewer would hang too. With generated faults, `view` ends the run before the handler.
   const view =
     isHang && faults === 'none' ? undefined : viewCommand(file, scenario, seed, undefined);
@@ -165,7 +187,7 @@ async function buildCommands(failure: FailureGroup, report: PrintableSearch): Pr
     ...replayOnly(failure, search),
     explain: subject && `${commandFor('explain')} ${subject}`,
     view: view && view + formatFaultFlag(faults),
-    shrink: isHang ? undefined : ((await shrinkFailure(failure, report)) ?? commandFor('shrink')),
+    shrink: isHang ? undefined : shrink,
   };
 }
 
@@ -181,23 +203,19 @@ function formatExplainFlag(
   return mustPass ? formatFlag('check', check) : undefined;
 }
 
-/**
- * Minimizes a failing scenario and returns the command that runs the minimized version. Returns
- * undefined if the user did not request shrinking or has interrupted it.
- */
-async function shrinkFailure(
-  { check, reason, seed: number }: FailureGroup,
-  { search, scenarioFor, found, shrunk }: PrintableSearch,
-): Promise<string | undefined> {
-  if (shrunk === undefined || shrunk.signal.aborted) return undefined;
-  const written = { scenario: scenarioFor(String(number)), seed: String(number) };
-  const seeded = await withGeneratedFaults(written, search.faults);
-  // Rerun the seed if it runs plug-ins. The search added the current event to the
-  // failure message, but the shrinker needs the original message to recognize the same failure.
-  const failure =
-    pluginSourcesOf(seeded.scenario).length === 0 ? { check, reason } : await findFailure(seeded);
-  if (failure === undefined) return undefined;
-  const place = found.failures.findIndex(({ seed }) => seed === number) + 1;
-  const directory = new ShrinkDirectory(join(shrunk.directory, `${place}-${check}`), []);
-  return (await shrinkAndWrite(seeded, failure, directory, shrunk.signal)).again;
+/** Shrinks a failure, if that is wanted and possible. */
+async function reproduce(
+  failure: FailureGroup,
+  { search, scenarioFor, found, shrinking }: PrintableSearch,
+): Promise<Reproducer | undefined> {
+  if (shrinking === undefined || hasOtherGenerator(search)) return undefined;
+  const { directory, signal } = shrinking;
+  const number = found.failures.indexOf(failure) + 1;
+  if (signal.aborted || (directory === undefined && number > 1)) return undefined;
+  if (failure.check === NONDETERMINISM || failure.crash?.isHang === true) return undefined;
+  const seed = String(failure.seed);
+  const seeded = await withGeneratedFaults({ scenario: scenarioFor(seed), seed }, search.faults);
+  const { shrinkFailure } = await import('./shrink-failure.js');
+  const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
+  return shrinkFailure(seeded, failure, signal, out);
 }

@@ -8,7 +8,12 @@ import {
   escapeControlCharacters,
   quoteInput,
 } from '../../../common/input-error';
-import { ResultAccumulator, type SearchResults, NO_RESULTS } from '../../../search/results';
+import {
+  ResultAccumulator,
+  type SearchResults,
+  type SeedResult,
+  NO_RESULTS,
+} from '../../../search/results';
 import {
   countOf,
   hasOtherGenerator,
@@ -17,6 +22,7 @@ import {
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
+import { parseMaxTime } from '../../../search/options';
 import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../command';
@@ -54,6 +60,7 @@ export const search = command({
 const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 const JOBS_MAX = 256;
+const OUT_OF_TIME = 'Stopped at the time limit,';
 
 function searchFlags(flags: Argv) {
   return withPluginFlags(flags)
@@ -81,6 +88,19 @@ function searchFlags(flags: Argv) {
       type: 'boolean',
       describe: "Like --faults, but also inject faults that exceed the cluster's fault tolerance",
     } as const)
+    .option('fail-fast', {
+      type: 'boolean',
+      describe: 'Stop at the first seed that fails',
+    } as const)
+    .option('max-time', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Stop running seeds after this much real time, such as 30s or 5min',
+    } as const)
+    .option('no-shrink', {
+      type: 'boolean',
+      describe: 'Do not shrink and explain the first failure',
+    } as const)
     .option('shard', {
       type: 'string',
       requiresArg: true,
@@ -101,7 +121,7 @@ function searchFlags(flags: Argv) {
     } as const)
     .option('merge', {
       type: 'boolean',
-      conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs'],
+      conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs', 'fail-fast', 'max-time'],
       describe: 'Combine the result files of several shards into one report',
     } as const)
     .option('json', {
@@ -117,13 +137,15 @@ function searchFlags(flags: Argv) {
 type Flags = ReturnType<typeof searchFlags> extends Argv<infer F> ? F : never;
 
 async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
-  const { resume, out, json } = flags;
+  const { resume, out, json, failFast = false } = flags;
+  const shrinks = flags.noShrink !== true;
+  const maxMs = parseMaxTime('--max-time', flags.maxTime);
   const words = collectPositionals(flags.files, flags._, 'search');
-  if (flags.merge === true) return mergeCommand(words, json);
+  if (flags.merge === true) return mergeCommand(words, json, shrinks);
   const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
   const { file } = begun.search;
   const path = resume ?? out;
-  // Shrunk scenarios are written only if the output is a directory.
+  // Every failure is shrunk if the output is a directory.
   const directory = path?.endsWith('.json') === false ? path : undefined;
   const kept =
     path === undefined
@@ -132,7 +154,15 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
           file,
         ]);
   try {
-    return await searchSeeds(begun, { jobs: parseJobs(flags.jobs), isJson: json, kept, directory });
+    return await searchSeeds(begun, {
+      jobs: parseJobs(flags.jobs),
+      isJson: json,
+      kept,
+      directory,
+      shrinks,
+      failFast,
+      maxMs,
+    });
   } finally {
     kept?.discard();
   }
@@ -219,7 +249,11 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
   );
 }
 
-async function mergeCommand(files: readonly string[], isJson: boolean): Promise<number> {
+async function mergeCommand(
+  files: readonly string[],
+  isJson: boolean,
+  shrinks: boolean,
+): Promise<number> {
   const example = `${PROGRAM} search --merge 1.json 2.json`;
   const given = requirePositionals(files, 'search result file', example);
   const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
@@ -232,12 +266,18 @@ async function mergeCommand(files: readonly string[], isJson: boolean): Promise<
         `${scenarioFor(String(seeds.first)).name}: ${formatSeedRange(seeds)}`,
       ),
     );
-  return printSearch({ ...whole, scenarioFor }, isJson);
+  const signal = interceptNextSignal();
+  const shrinking = shrinks ? { signal } : undefined;
+  const code = await printSearch({ ...whole, scenarioFor, shrinking }, isJson);
+  return signal.aborted ? (signal.reason as number) : code;
 }
 
 interface SearchRunOptions {
   readonly jobs: number;
   readonly isJson: boolean;
+  readonly shrinks: boolean;
+  readonly failFast: boolean;
+  readonly maxMs: number;
   /** The result file. */
   readonly kept: SingleOutputFile | undefined;
   /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
@@ -246,7 +286,7 @@ interface SearchRunOptions {
 
 async function searchSeeds(
   begun: SavedSearch,
-  { jobs, isJson, kept, directory }: SearchRunOptions,
+  { jobs, isJson, kept, directory, shrinks, failFast, maxMs }: SearchRunOptions,
 ): Promise<number> {
   const { search, part } = begun;
   const firstSeed = part.first + begun.found.runs;
@@ -259,24 +299,42 @@ async function searchSeeds(
   const left = countOf(part) - begun.found.runs;
   const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
   const signal = interceptNextSignal();
-  const found = await collectFindings(searched, begun.found, left, threads, signal);
+  const deadline = performance.now() + maxMs;
+  const stopAfter = ({ failure }: SeedResult) => {
+    // Every further seed that hangs would take the full time limit.
+    if (failure?.crash?.isHang === true) return 'Stopped after an infinite loop,';
+    if (failFast && failure !== undefined) return 'Stopped at the first failure,';
+    return performance.now() < deadline ? undefined : OUT_OF_TIME;
+  };
+  const { found, cause = 'Interrupted' } = await collectFindings(searched, begun.found, {
+    left,
+    threads,
+    signal,
+    stopAfter,
+  });
   kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
-  const cause = signal.aborted ? 'Interrupted' : 'Stopped after an infinite loop,';
   const next =
     found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
-  const shrunk = directory === undefined ? undefined : { directory, signal };
-  const report = { search, found, missing: [], scenarioFor, shrunk };
+  const shrinking = shrinks ? { directory, signal } : undefined;
+  const isOutOfTime = next !== undefined && cause === OUT_OF_TIME;
+  const report = { search, found, missing: [], scenarioFor, shrinking, isOutOfTime };
   const code = await printSearch(report, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
+}
+
+interface Batch {
+  readonly left: number;
+  readonly threads: number;
+  readonly signal: AbortSignal;
+  /** Returns the reason to stop after a seed, if there is one. */
+  readonly stopAfter: (result: SeedResult) => string | undefined;
 }
 
 async function collectFindings(
   searched: SearchJobData,
   before: SearchResults,
-  left: number,
-  threads: number,
-  signal: AbortSignal,
-): Promise<SearchResults> {
+  { left, threads, signal, stopAfter }: Batch,
+): Promise<{ readonly found: SearchResults; readonly cause?: string }> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
@@ -284,14 +342,14 @@ async function collectFindings(
     for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       finding.add(searched.firstSeed + done++, answer);
-      // Every further seed that hangs would take the full time limit.
-      if (answer.failure?.crash?.isHang === true) break;
+      const cause = stopAfter(answer);
+      if (cause !== undefined) return { found: finding.results(), cause };
       await progress.update(done);
     }
   } finally {
     progress.stop();
   }
-  return finding.results();
+  return { found: finding.results() };
 }
 
 function formatResumeHint(

@@ -2,7 +2,7 @@
  * Writes the output of `shrink`: the scenario, an explanation, a viewer page and a regression test.
  */
 
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { explainCheck } from '../../../analysis/explain/explain-check';
 import { wrapLine } from '../../../analysis/explain/format/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
@@ -13,9 +13,8 @@ import { OutputFiles } from '../../files/output-files';
 import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { NO_LOGS } from '../../files/run-directory';
-import { replayCommand, formatPluginFlags } from '../../files/scenario-file';
+import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
-import { pluginPathsOf, pluginSourcesOf } from '../../../scenario/builder/plugins';
 import { warn } from '../../terminal/terminal';
 
 const SCENARIO = 'shrunk.yaml';
@@ -43,22 +42,20 @@ export class ShrinkDirectory {
    * Writes all output files for a shrunk scenario.
    * @param seeded the shrunk scenario, which expects the failure, and the seed that triggers it
    * @param text the scenario as YAML
-   * @returns the command that runs the scenario
+   * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: SeededScenario, failure: FailureSignature, text: string): Promise<string> {
-    const replay = replayCommand(join(this.path, SCENARIO), seeded.seed, undefined);
-    const again = replay + formatPluginFlags(pluginPathsOf(seeded.scenario)) + NO_LOGS;
-    const about = escapeControlCharacters(`${failure.check} fails with --seed ${seeded.seed}`);
+  async write(seeded: SeededScenario, failure: FailureSignature, text: string) {
     const texts = new Map([
-      [SCENARIO, `# ${about}\n${text}`],
-      [TEST, generateTest(seeded, this.path)],
+      [SCENARIO, text],
+      [TEST, generateTest(seeded)],
       ...(await explainFailure(seeded, failure)),
       ...renderPage(seeded),
     ]);
     const files = this.open([...texts.keys()]);
     for (const [name, content] of texts) files.write(name, content);
     files.commit();
-    return again;
+    const file = join(this.path, SCENARIO);
+    return { file, again: formatCommand('run', file) + NO_LOGS };
   }
 
   private open(names: readonly string[], inputs: readonly string[] = []): OutputFiles {
@@ -110,13 +107,8 @@ function wrapText(lines: readonly string[]): string {
  * Generates a Jest regression test. It is marked `test.failing`, so it passes until the bug is
  * fixed.
  */
-function generateTest({ scenario, seed }: SeededScenario, directory: string): string {
-  const plugins = pluginSourcesOf(scenario).map(({ kind, path }) => {
-    const module = `./${relative(directory, path!).replaceAll(sep, '/')}`;
-    return `${kind}: require(${JSON.stringify(module)})`;
-  });
-  const loadOptions = plugins.length === 0 ? '' : `, { ${plugins.join(', ')} }`;
-  const run = `runScenario(scenario, { seed: ${JSON.stringify(seed)} })`;
+function generateTest({ scenario }: SeededScenario): string {
+  const run = 'runScenario(scenario)';
   const [expected] = scenario.expectFailure;
   // If the scenario lists no failing check, the failure is a crash, so the test only runs the
   // scenario.
@@ -126,7 +118,7 @@ function generateTest({ scenario, seed }: SeededScenario, directory: string): st
 const { test } = require('ringsim/jest');
 const { loadScenario, runScenario } = require('ringsim');
 
-const scenario = loadScenario(join(__dirname, '${SCENARIO}')${loadOptions});
+const scenario = loadScenario(join(__dirname, '${SCENARIO}'));
 
 // This test passes as long as the run fails. Remove \`.failing\` once the bug is fixed.
 test.failing('${check ?? 'runs without crashing'}', () => {

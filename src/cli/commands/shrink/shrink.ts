@@ -12,7 +12,7 @@ import type { FailureSignature } from '../../../search/failure-signature';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
-import { withPathsFrom } from '../../../io/app-programs';
+import type { ShrunkFailure } from '../../../io/reproducer';
 import { isYaml } from '../../../io/load-scenario';
 import { PROGRAM } from '../../process/program-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
@@ -30,8 +30,6 @@ import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { pluralize } from '../../../common/pluralize';
 
 const DEFAULT_OUT = 'shrunk';
-/** A shrunk scenario with more lines than this is not printed. */
-const SHOWN_MAX = 60;
 /**
  * Time limit for one run with a plug-in. A longer run is assumed to be in an infinite loop.
  */
@@ -50,7 +48,7 @@ export const shrink = command({
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: `Random seed to use when running a scenario file (default: ${DEFAULT_SEED})`,
+        describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
       } as const)
       .option('out', {
         type: 'string',
@@ -83,9 +81,9 @@ interface ShrinkInput {
 }
 
 function loadScenarioInput(file: string, given: string | undefined, plugins: Plugins): ShrinkInput {
-  const seed = given === undefined ? DEFAULT_SEED : parseSeed(given);
   // Read the file first, so that a missing file is not reported as having the wrong extension.
   const [named] = readScenarios([file], undefined, plugins);
+  const seed = given === undefined ? named!.seed : parseSeed(given);
   if (!isYaml(file)) {
     throw new InputError(file, 'the shrink command requires a .yaml scenario, not a .conf file');
   }
@@ -118,10 +116,13 @@ async function shrinkAndReport(
     );
   }
   const signal = interceptNextSignal();
-  const { smallest, text, again } = await shrinkAndWrite(seeded, failure, directory, signal);
+  const { reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
+  const shrunk = (await findSmallest(seeded, failure, signal)) ?? seeded;
+  const text = reproducerYaml(shrunk, directory.path);
+  const { again } = await directory.write(shrunk, failure, text);
   if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
-  const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(smallest)}.`;
+  const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(shrunk.scenario)}.`;
   printProse(escapeControlCharacters(became), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }
@@ -154,55 +155,34 @@ async function withPluginTimeLimit<T>(scenario: Scenario, work: () => T): Promis
   }
 }
 
-interface ShrinkOutput {
-  readonly smallest: Scenario;
-  /** The shrunk scenario as YAML. */
-  readonly text: string;
-  /** The command that runs the shrunk scenario. */
-  readonly again: string;
-}
-
 /**
- * Minimizes a failing scenario and writes the result. If `signal` is aborted, writes the smallest
- * failing scenario found so far.
+ * Returns the smallest failing scenario found before shrinking ends or `signal` aborts, or undefined
+ * if the failure cannot be reproduced.
  */
-export async function shrinkAndWrite(
-  seeded: SeededScenario,
-  failure: FailureSignature,
-  directory: ShrinkDirectory,
-  signal: AbortSignal,
-): Promise<ShrinkOutput> {
-  const { minimalYaml } = await import('../../../search/shrink/default-settings.js');
-  const smallest = await findSmallest(seeded, failure, signal);
-  const text = minimalYaml(withPathsFrom(directory.path, smallest));
-  const again = await directory.write({ scenario: smallest, seed: seeded.seed }, failure, text);
-  return { smallest, text, again };
-}
-
-/** Returns the smallest failing scenario found before shrinking finishes or `signal` aborts. */
-async function findSmallest(
+export async function findSmallest(
   { scenario, seed }: SeededScenario,
   failure: FailureSignature,
   signal: AbortSignal,
-): Promise<Scenario> {
+  effortMax = Infinity,
+): Promise<ShrunkFailure | undefined> {
   const search = await import('../../../search/shrink/shrink.js');
   const size = sizeOf(scenario);
   const progress = new Progress(size, 'steps, operations and nodes removed', true);
-  let smallest = scenario;
+  let smallest: Scenario | undefined;
   try {
-    const smaller = search.shrink(scenario, seed, failure);
+    const smaller = search.shrink(scenario, seed, failure, effortMax);
     for (;;) {
       const next = await withPluginTimeLimit(scenario, () => smaller.next());
-      if (next.done === true) break;
+      if (next.done === true)
+        return smallest && { scenario: smallest, seed, isMinimal: next.value };
       smallest = next.value;
       await progress.update(Math.max(0, size - sizeOf(smallest)));
       await yieldToEventLoop();
-      if (signal.aborted) break;
+      if (signal.aborted) return { scenario: smallest, seed, isMinimal: false };
     }
   } finally {
     progress.stop();
   }
-  return smallest;
 }
 
 interface Counts {

@@ -65,6 +65,8 @@ export interface MembershipProtocol<
   bytesOf?(options: Options): ((message: Message) => number | undefined) | undefined;
   /** For a user-defined protocol that was loaded from a module, the path of that module. */
   readonly path?: string | undefined;
+  /** Has the stack trace of the call that defined the plug-in, if that is known. */
+  readonly definedAt?: Error | undefined;
   /** For a user-defined protocol, the warnings about its code that have not been reported yet. */
   readonly warnings?: Error[];
   /**

@@ -5,6 +5,7 @@ import type { Scenario } from '../../model/scenario';
 import { decodeText } from '../../../common/text-encoding';
 import { YamlDocument } from './document';
 import { readTree, toInputErrors, type TreeSource } from './read-tree';
+import { readPlugins, readSeed } from './run-keys';
 import type { Problem } from '../../schema/core/tree';
 import { formatKeyPath } from '../../schema/core/value-resolver';
 import { type Override, overrideAt, withOverrides } from './overrides';
@@ -13,6 +14,8 @@ import { NO_PLUGINS, type Plugins } from '../../builder/plugins';
 export const YAML_BYTES_MAX = 1_048_576;
 
 export interface ParsedScenarioFile {
+  /** The seed that the file names, if any. */
+  readonly seed?: string | undefined;
   /**
    * Builds the scenario, using the seed to sample a value from each `low..high` range.
    * @throws InputErrors if the sampled values conflict
@@ -64,8 +67,9 @@ export function readYaml(
     };
     throw toInputErrors(source, problems.length > 0 ? problems : [empty]);
   }
-  const { scenarioFor, drawnFor, warnings } = readTree(source);
+  const { scenarioFor, drawnFor, warnings } = readTree({ ...source, plugins: readPlugins(source) });
   return {
+    seed: readSeed(source),
     scenarioFor,
     drawnFor: (seed) =>
       Object.fromEntries(drawnFor(seed).map(({ path, value }) => [formatKeyPath(path), value])),

@@ -1,0 +1,43 @@
+/** Shrinks a failure that `search` found. */
+
+import { InputError } from '../../../common/input-error';
+import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
+import { causeOf } from '../../../search/cause';
+import { CRASH, type FailureSignature } from '../../../search/failure-signature';
+import { SEARCH_EFFORT } from '../../../search/shrink/shrink';
+import { formatCommand } from '../../files/scenario-file';
+import { warn } from '../../terminal/terminal';
+import type { SeededScenario } from '../../workers/drive-run';
+import { findFailure, findSmallest } from '../shrink/shrink';
+import { ShrinkDirectory } from '../shrink/shrink-directory';
+
+/**
+ * Returns undefined if the failure cannot be shrunk.
+ * @param out a directory for all the files of `shrink`, which also lifts the limit on the effort
+ */
+export async function shrinkFailure(
+  seeded: SeededScenario,
+  found: FailureSignature,
+  signal: AbortSignal,
+  out: string | undefined,
+): Promise<Reproducer | undefined> {
+  try {
+    // The search adds the current event to the message of a plug-in's exception. The shrinker needs
+    // the original message to recognize the same failure.
+    const failure = found.check === CRASH ? await findFailure(seeded) : found;
+    if (failure?.check !== found.check) return undefined;
+    const effortMax = out === undefined ? SEARCH_EFFORT : Infinity;
+    const smallest = await findSmallest(seeded, failure, signal, effortMax);
+    if (smallest === undefined) return undefined;
+    const shrunk = { ...smallest, cause: causeOf(smallest) };
+    if (out === undefined) return createReproducer(shrunk, formatCommand);
+    const text = reproducerYaml(shrunk, out);
+    const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);
+    return createReproducer(shrunk, formatCommand, { file, text });
+  } catch (error) {
+    if (!(error instanceof InputError) || out !== undefined) throw error;
+    // A plug-in can hang in a smaller scenario, which must not change the verdict of the search.
+    warn(`warning: the failure was not shrunk: ${error.message}`);
+    return undefined;
+  }
+}

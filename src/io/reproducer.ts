@@ -1,0 +1,107 @@
+/** Writes a shrunk failure as one scenario file, and formats the report with which a search ends. */
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { relative, sep } from 'node:path';
+import { escapeControlCharacters } from '../common/input-error';
+import { digestOf } from '../history/canonical-json';
+import { findViewerLimit } from '../page/viewer-limits';
+import { pluginSourcesOf } from '../scenario/builder/plugins';
+import type { SeededScenario } from '../scenario/model/seeding';
+import { CRASH } from '../search/failure-signature';
+import { minimalYaml } from '../search/shrink/default-settings';
+import { withPathsFrom } from './app-programs';
+import { describeSystemError } from './system-error';
+
+const DIRECTORY = 'shrunk';
+/** A scenario with more lines than this is not printed. */
+export const SHOWN_MAX = 60;
+/** Stands for an unknown module. Without any path, the file would silently run built-in code. */
+const UNKNOWN_MODULE = 'MODULE';
+
+export interface ShrunkFailure extends SeededScenario {
+  /** False if shrinking stopped early. */
+  readonly isMinimal: boolean;
+}
+
+export interface Reproducer {
+  /** Undefined if the file could not be written. */
+  readonly file: string | undefined;
+  /** The scenario as YAML. */
+  readonly scenario: string;
+  readonly isMinimal: boolean;
+  readonly cause: readonly string[];
+  /** The command that opens the viewer, if it can show the run. */
+  readonly view: string | undefined;
+  readonly notes: readonly string[];
+}
+
+/** Formats a run as a file in `directory` that names its seed and plug-ins. */
+export function reproducerYaml({ scenario, seed }: SeededScenario, directory: string): string {
+  const modules = pluginSourcesOf(scenario).map(({ kind, path }) => {
+    const module = path === undefined ? UNKNOWN_MODULE : relative(directory, path);
+    return [kind, module.replaceAll(sep, '/')] as const;
+  });
+  const unquoted = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) : seed;
+  const runKeys = { seed: unquoted, ...Object.fromEntries(modules) };
+  return minimalYaml(withPathsFrom(directory, scenario), runKeys);
+}
+
+/**
+ * Saves a shrunk failure.
+ * @param commandFor formats a ringsim command
+ * @param saved the scenario file, if the caller has already written it
+ */
+export function createReproducer(
+  shrunk: ShrunkFailure & Pick<Reproducer, 'cause'>,
+  commandFor: (name: string, file: string) => string,
+  saved: SavedScenario = save(shrunk),
+): Reproducer {
+  const { scenario, isMinimal, cause } = shrunk;
+  const { file, text, problem } = saved;
+  const notes = pluginSourcesOf(scenario)
+    .filter(({ path }) => path === undefined)
+    .map(
+      ({ kind }) => `To run the file, set its \`${kind}\` to a module with that default export.`,
+    );
+  if (problem !== undefined) notes.push(problem);
+  if (!isMinimal && file !== undefined) notes.push(`Shrink further: ${commandFor('shrink', file)}`);
+  const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
+  const view = isShown ? commandFor('view', file) : undefined;
+  return { file, scenario: text, isMinimal, cause, view, notes };
+}
+
+interface SavedScenario {
+  readonly text: string;
+  readonly file?: string;
+  readonly problem?: string;
+}
+
+/** Names the file after its contents, so that concurrent tests never overwrite each other's. */
+function save(shrunk: SeededScenario): SavedScenario {
+  const text = reproducerYaml(shrunk, DIRECTORY);
+  const check = shrunk.scenario.expectFailure[0]?.check ?? CRASH;
+  const file = `${DIRECTORY}/${check}-${digestOf(text).slice(0, 6)}.yaml`;
+  try {
+    mkdirSync(DIRECTORY, { recursive: true });
+    writeFileSync(file, text);
+    return { text, file };
+  } catch (error) {
+    // A read-only directory must not hide the failure.
+    return { text, problem: `Cannot write ${file}: ${describeSystemError(error)}` };
+  }
+}
+
+export function reproducerLines(reproducer: Reproducer): string[] {
+  const { file, scenario, isMinimal, cause, view, notes } = reproducer;
+  const yaml = scenario.trimEnd().split('\n');
+  const isShown = yaml.length <= SHOWN_MAX || file === undefined;
+  return [
+    `${isMinimal ? 'Minimal' : 'Partly shrunk'} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
+    ...(isShown ? yaml : [`(${yaml.length} lines)`]).map((line) => `  ${line}`),
+    '',
+    ...cause,
+    '',
+    ...notes,
+    ...(view === undefined ? [] : [`View: ${view}`]),
+  ].map(escapeControlCharacters);
+}

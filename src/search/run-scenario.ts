@@ -1,0 +1,30 @@
+/** The library's `runScenario`, which can generate faults. */
+
+import { InputError } from '../common/input-error';
+import { requireKnownOptions } from '../common/options';
+import type { Run } from '../experiment/run';
+import { runScenario as runAsWritten } from '../experiment/run-scenario';
+import type { SimulationOptions } from '../experiment/simulation';
+import type { Scenario } from '../scenario/model/scenario';
+import { resolveSeed } from '../scenario/model/seeding';
+import { faultModeOf, type FaultOptions } from './options';
+import { runSeedSync } from './seed-run';
+
+/** Options for {@link runScenario}. */
+export interface RunOptions extends SimulationOptions, FaultOptions {}
+
+/**
+ * Runs a scenario from its first tick to its last. With `faults: true`, the run is that of
+ * `run --faults`, and its `scenario` includes the generated faults and checks.
+ * @throws InputError if an option is invalid
+ */
+export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
+  requireKnownOptions('runScenario', options, ['seed', 'events', 'faults', 'beyond']);
+  const { faults: _faults, beyond: _beyond, ...others } = options;
+  const mode = faultModeOf(options, scenario);
+  if (mode === 'none') return runAsWritten(scenario, others);
+  const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
+  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
+  // The first run finds out when the cluster converges, which decides the length and the final reads.
+  return runAsWritten(runSeedSync({ scenario: written, seed }, mode).scenario, { ...others, seed });
+}
