@@ -1,5 +1,5 @@
 import 'ringsim/jest';
-import { cluster, runScenario } from 'ringsim';
+import { cluster, loadScenario, runScenario } from 'ringsim';
 import protocol from './protocol';
 
 test('a single node joins its own group', () => {
@@ -9,3 +9,6 @@ test('a single node joins its own group', () => {
 
 test.todo('five nodes all join');
 test.todo('every node removes a crashed node');
+
+// Fails, with a minimal scenario and its cause, until the protocol is complete.
+test.search(loadScenario('scenario.yaml', { protocol }), { seeds: 20, faults: true });

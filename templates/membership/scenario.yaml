@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./scenario.schema.json
 name: a node crashes on a lossy network
+protocol: ./protocol.ts
 duration: 90s
 cluster: { nodes: 5 }
 network: { latency: 10ms, loss: 1% }

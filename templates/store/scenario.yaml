@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./scenario.schema.json
 name: a node crashes while clients read and write
+store: ./store.ts
 duration: 40s
 cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
 network: { latency: 10ms }

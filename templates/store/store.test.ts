@@ -1,5 +1,5 @@
 import 'ringsim/jest';
-import { cluster, simulation } from 'ringsim';
+import { cluster, loadScenario, simulation } from 'ringsim';
 import store from './store';
 
 test('a node reads a key that it created', () => {
@@ -11,3 +11,6 @@ test('a node reads a key that it created', () => {
 
 test.todo('another node reads the key');
 test.todo('the key survives the crash of a replica');
+
+// Fails, with a minimal scenario and its cause, until the store is complete.
+test.search(loadScenario('scenario.yaml', { store }), { seeds: 20, faults: true });

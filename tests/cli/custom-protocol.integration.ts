@@ -69,7 +69,7 @@ test('a failure of a custom protocol is shrunk to a minimal scenario that runs w
     const { code, stdout } = await runCli(a.here, 'shrink', given, ...MINE);
     expect([code, a.here.list('shrunk')]).toEqual([0, expect.arrayContaining(['shrunk.yaml'])]);
     const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
-    expect(again).toMatch(/ --protocol \.\/mine\.js /);
+    expect(a.here.read('shrunk/shrunk.yaml')).toContain('\nprotocol: ../mine.js\n');
     expect((await runCliCommand(a.here, again)).code).toBe(0);
   }
 });

@@ -36,7 +36,15 @@ function writeSilent(): string {
 }
 
 test('search finds a lost write, and explain names it', async () => {
-  const { code, stdout } = await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', ...MINE);
+  const { code, stdout } = await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--seeds',
+    '1',
+    '--no-shrink',
+    ...MINE,
+  );
   expect(code).toBe(1);
   const [, explain = ''] = /Explain: (.*)\n/.exec(stdout)!;
   const told = (await runCliCommand(a.here, explain)).stdout.replaceAll(/\s+/g, ' ');
@@ -45,8 +53,18 @@ test('search finds a lost write, and explain names it', async () => {
 });
 
 test('a resumed search uses the store of the saved search', async () => {
-  await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', '--out', 'found.json', ...MINE);
-  const { lastLine } = await runCli(a.here, 'search', '--resume', 'found.json');
+  await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--seeds',
+    '1',
+    '--out',
+    'found.json',
+    '--no-shrink',
+    ...MINE,
+  );
+  const { lastLine } = await runCli(a.here, 'search', '--resume', 'found.json', '--no-shrink');
   expect(lastLine).toMatch(/--store mine\.ts$/);
 });
 

@@ -9,7 +9,7 @@ test.each([
   ['membership', 'protocol', GOSSIP],
   ['store', 'store', QUORUM],
 ])("the %s template's scenario fails until the skeleton is solved", async (name, kind, solved) => {
-  const run = () => runCli(a.here, 'run', 'scenario.yaml', `--${kind}`, `${kind}.ts`, '--no-logs');
+  const run = () => runCli(a.here, 'run', 'scenario.yaml', '--no-logs');
   expect((await runCli(a.here, 'init', '--template', name)).code).toBe(0);
   expect(await run()).toMatchObject({ code: 1, stderr: '' });
   a.here.write(`${kind}.ts`, solved);
@@ -17,7 +17,8 @@ test.each([
 });
 
 test("the app template's search fails until its bug is fixed", async () => {
-  const search = () => runCli(a.here, 'search', 'scenario.yaml', '--faults', '--seeds', '1');
+  const search = () =>
+    runCli(a.here, 'search', 'scenario.yaml', '--faults', '--seeds', '1', '--no-shrink');
   expect((await runCli(a.here, 'init', '--template', 'app')).code).toBe(0);
   linkPackages(a.here.at('.'));
   expect((await search()).stdout).toContain('violated always(the counter expires)');

@@ -191,3 +191,13 @@ test('the history of a simulation grows while it runs', () => {
   expect([...events].slice(0, length)).toEqual(some);
   expect(sim.finish().events).toBe(events);
 });
+
+test('the events have the usual methods of an array', () => {
+  const { events } = runScenario(SCENARIO);
+  const crashes = events.where({ kind: 'crashed' });
+  const isCrash = ({ kind }: SimulationEvent) => kind === 'crashed';
+  expect(events.filter(isCrash)).toEqual(crashes);
+  expect(events.find(isCrash)).toEqual(crashes[0]);
+  expect([events.some(isCrash), events.every(isCrash)]).toEqual([true, false]);
+  expect(events.map((event) => event)).toEqual([...events]);
+});

@@ -169,9 +169,9 @@ test.each<[() => unknown, string]>([
   [() => test.seeds('42' as never), "but got '42'"],
   [
     () => {
-      test.search(STORE, { seeds: 1, faults: true } as never);
+      test.search(STORE, { seeds: 1, fault: true } as never);
     },
-    'invalid option "faults"',
+    'invalid option "fault"',
   ],
 ])('library call %# is rejected', (call, message) => {
   expect(call).toThrow(message);

@@ -256,7 +256,7 @@ test('the scenario and the test that init writes both pass', () => {
   );
   project.mustRun(PROGRAM, 'run', 'scenario.yaml', '--quiet');
   const { code, stderr } = project.runJest('scenario.test.js', { transform: {} });
-  expect(stderr).toContain('Tests:       5 passed, 5 total');
+  expect(stderr).toContain('Tests:       1 passed, 1 total');
   expect(code).toBe(0);
 });
 
@@ -272,7 +272,9 @@ test.each([
       code: 0,
     });
     expect(npm('run', 'check')).toMatchObject({ code: 0 });
-    expect(npm('test').stderr).toMatch(/^Tests: +2 todo, 1 passed, 3 total$/m);
+    expect(npm('test').stderr).toMatch(
+      /View: npx ringsim view shrunk\/.*^Tests: +1 failed, 2 todo, 1 passed, 4 total$/ms,
+    );
     expect(npm('run', 'grade').code).toBe(1);
     project.write(join(template, skeleton), project.read(join('examples', solution)));
     expect(npm('run', 'grade')).toMatchObject({ code: 0 });

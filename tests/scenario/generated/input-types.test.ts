@@ -18,7 +18,8 @@ const PARTS: readonly [
   Same<keyof Step, keyof typeof FAULTS>,
   Same<
     keyof words.ScenarioWords,
-    Exclude<keyof ScenarioDocument, 'cluster'> | keyof ScenarioDocument['cluster']
+    | Exclude<keyof ScenarioDocument, 'cluster' | 'seed' | 'store' | 'protocol'>
+    | keyof ScenarioDocument['cluster']
   >,
   Same<Keys<words.StepWords>, keyof StepDocument>,
   // The keys that identify scenario-file syntax must not be tick-based options.

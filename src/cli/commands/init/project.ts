@@ -26,7 +26,7 @@ never expires, and the user is blocked forever. \`test\` and \`search\` fail unt
 | --- | --- |
 | \`npm install\` | Installs ringsim, ioredis, TypeScript and Jest |
 | \`npm run check\` | Checks types |
-| \`npm test\` | Runs \`limiter.test.ts\`, which injects one crash |
+| \`npm test\` | Runs \`limiter.test.ts\`, which finds and explains the bug |
 | \`npm run search\` | Runs \`${SCENARIO}\` with many seeds and random faults |
 
 The guide is \`node_modules/ringsim/docs/guides/applications.md\`, and
@@ -80,7 +80,7 @@ export function projectFiles(name: TemplateName): Map<string, string> {
     ['README.md', `${template.readme}\n${LOCATION_NOTE}`],
     ['package.json', json(manifest(template))],
     ['tsconfig.json', json({ compilerOptions: { ...COMPILER_OPTIONS, types } })],
-    ['.gitignore', 'node_modules\n*.log\n*.run.html\n'],
+    ['.gitignore', 'node_modules\n*.log\n*.run.html\nshrunk\n'],
   ]);
   for (const file of readdirSync(directory).sort())
     files.set(file, readFileSync(join(directory, file), 'utf8'));
@@ -119,11 +119,11 @@ function pluginTemplate({
   const scenarios = graded.map((name) => `testcases/${name}.conf`).join(' ');
   const scripts = {
     grade: `ringsim grade ${scenarios} --seeds 5 ${flag}`,
-    search: `ringsim search ${SCENARIO} --faults --seeds 100 ${flag}`,
+    search: `ringsim search ${SCENARIO} --faults --seeds 100`,
   };
   const readme = `# My ${plugin}
 
-Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`grade\` and \`search\` fail.
+Complete the TODO comments in \`${plugin}.ts\`. Until you do, \`test\`, \`grade\` and \`search\` fail.
 
 | Command | Purpose |
 | --- | --- |

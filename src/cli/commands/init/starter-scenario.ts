@@ -48,12 +48,10 @@ expect:
 
 const TEST_TEXT = `const { join } = require('node:path');
 const { test } = require('ringsim/jest');
-const { loadScenario, runScenario } = require('ringsim');
+const { loadScenario } = require('ringsim');
 
 const FILE = join(__dirname, '${SCENARIO}');
 
-test.seeds(5)('the scenario meets its expectations', ({ seed }) => {
-  const run = runScenario(loadScenario(FILE, { seed }), { seed });
-  expect(run.expected.filter(({ result }) => result !== 'pass')).toEqual([]);
-});
+// Adds random faults to each run. A failure is shrunk and explained.
+test.search(loadScenario(FILE), { seeds: 5, faults: true });
 `;

@@ -93,7 +93,8 @@ export async function printSearch(
     printCommands(replayOnly(failure, search));
     const reproducer = await reproduce(failure, report);
     const { replay: _, ...commands } = buildCommands(failure, report, reproducer);
-    if (reproducer?.view === undefined || answer !== undefined) printCommands(commands);
+    if (reproducer === undefined || report.shrinking?.directory !== undefined)
+      printCommands(commands);
     answer ??= reproducer;
   }
   for (const group of undecided.slice(0, PRINTED_MAX)) {

@@ -14,7 +14,7 @@ test('a protocol that detects no failures fails, and the printed commands work',
   here.write('never.yaml', SMALL.replace('swim', 'beats'));
   const { code, stdout } = await runCli(
     here,
-    ...'search never.yaml --protocol ./never.js --faults --seeds 4'.split(' '),
+    ...'search never.yaml --protocol ./never.js --faults --seeds 4 --no-shrink'.split(' '),
   );
   expect(code).toBe(1);
   const [, reason = ''] = /^viewsAgree, in .*\d\): (n\d's view still includes n\d.*)$/m.exec(

@@ -18,7 +18,7 @@ const STORE = join(ROOT, 'tests/search/planted/store.yaml');
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return runCli(a.here, 'search', ...args);
+  return runCli(a.here, 'search', '--no-shrink', ...args);
 }
 
 test('groups identical failures and prints commands for the first seed of each', async () => {

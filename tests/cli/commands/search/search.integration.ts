@@ -18,7 +18,7 @@ expect: [viewsAgree, noFalseRemovals]
 
 function search(...args: string[]): Promise<Result> {
   a.here.write('flaky.yaml', FLAKY);
-  return runCli(a.here, 'search', ...args);
+  return runCli(a.here, 'search', '--no-shrink', ...args);
 }
 
 interface Found {
@@ -30,13 +30,15 @@ interface Found {
 describe('with worker threads', () => {
   test('the report does not depend on the number of threads', async () => {
     const alone = await search('flaky.yaml', '--seeds', '30');
-    expect(a.here.run('search', 'flaky.yaml', '--seeds', '30', '--jobs', '3')).toEqual(alone);
+    expect(
+      a.here.run('search', 'flaky.yaml', '--seeds', '30', '--jobs', '3', '--no-shrink'),
+    ).toEqual(alone);
   });
 
   test('the report is the same when many seeds run on a single worker', async () => {
     const args = ['flaky.yaml', '--seeds', '100', '--jobs', '1'];
     const alone = await search(...args);
-    expect(a.here.run('search', ...args)).toEqual(alone);
+    expect(a.here.run('search', '--no-shrink', ...args)).toEqual(alone);
   });
 
   test('Ctrl-C saves partial results, and --resume completes the search', () => {

@@ -16,13 +16,13 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   );
   expect(here.list('least')).toEqual(FILES);
   const text = here.read('least/shrunk.yaml');
-  expect(text).toMatch(/^# acknowledgedWritesSurvive fails with --seed 7\n/);
-  expect(stdout).toContain(text.slice(text.indexOf('\n') + 1));
+  expect(text).toMatch(/^name: .*\nseed: 7\n/);
+  expect(stdout).toContain(text);
   expect(here.read('least/shrunk.txt')).toMatch(
     /acknowledgedWritesSurvive: failed as expected: a read of "cart"/,
   );
   const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
-  expect(again).toBe('./Application run least/shrunk.yaml --seed 7 --no-logs');
+  expect(again).toBe('./Application run least/shrunk.yaml --no-logs');
   expect((await runCliCommand(here, again)).code).toBe(0);
 });
 
