@@ -61,10 +61,10 @@ export class ExpiringTable<T> implements RetryTable {
     this.evictions += this.removeWhile(() => this.bytes > target);
   }
 
-  /** Removes the entries that have expired. */
-  expire(): void {
+  /** Removes the entries that have expired, except for the newest `kept` entries. */
+  expire(kept = 0): void {
     const now = this.host.monotonicNow();
-    this.removeWhile(({ expiresAt }) => expiresAt < now);
+    this.removeWhile(({ expiresAt }) => expiresAt < now && this.size > kept);
   }
 
   /** Removes the oldest entries while they meet a condition, and returns their number. */

@@ -28,13 +28,16 @@ export function isUnchanged(watch: string, { since, exists, horizon }: WatchedKe
     .split(',')
     .map(Number);
   const version = { timestamp, logical, storageId, counter };
-  return startedAt >= horizon && existed === Number(exists) && covers(version, since);
+  // A key that was purged and written again has a higher version, so only a missing key hides writes.
+  return (exists || startedAt >= horizon) && existed === Number(exists) && covers(version, since);
 }
+
+const IDLE_KEYS_MIN = 1_024;
 
 /**
  * A coordinator's rounds that wrote nothing. Each round gives the record a new version, so without
- * this, reads could abort transactions. They are kept for as long as a WATCH is valid, or less if
- * memory runs out. Forgetting is safe.
+ * this, reads could abort transactions. They are kept for half of the grace period, and beyond that
+ * for the latest keys, unless memory runs out. Forgetting is safe.
  */
 export class IdleRounds {
   private readonly byKey: ExpiringTable<Record<'since' | 'base' | 'ballot', Version>>;
@@ -53,7 +56,7 @@ export class IdleRounds {
   }
 
   add(key: string, base: Version, ballot: Version): void {
-    this.byKey.expire();
+    this.byKey.expire(IDLE_KEYS_MIN);
     this.byKey.set(key, { since: this.since(key, base), base, ballot }, 0);
   }
 }

@@ -274,6 +274,28 @@ describe('a watched transaction', () => {
     expect(cluster.execute(1, exec(watch, 'SET', 'k', 'c')).previous).toBe(':0\r\n');
   });
 
+  test.each([
+    ['runs if its key was only read', script(READ), [], 'applied'],
+    ['aborts if its key was purged', commandOf('delete', 'k'), [], 'unmet'],
+    [
+      'aborts if its key was purged and restored',
+      commandOf('delete', 'k'),
+      [putCommand('k', 'a')],
+      'unmet',
+    ],
+  ])('that outlasts the grace period %s', (_, early, late, status) => {
+    const cluster = new Cluster({ nodes: 1, replication: { n: 1, r: 1, w: 1 } });
+    cluster.request(1, 'put', 'k', 'a');
+    const watch = cluster.watch();
+    cluster.execute(1, early);
+    expect(cluster.wait(100).active(1)!.status().store!.tombstones).toBe(0);
+    cluster.all(1, [script(READ, false, 'other'), ...late]);
+    expect(cluster.execute(1, exec(watch, 'SET', 'k', 'c'))).toMatchObject({
+      outcome: 'ok',
+      status,
+    });
+  });
+
   test('aborts once a tombstone that is newer than its WATCH may have been purged', () => {
     const watch = watchOf(success(APPLIED, NO_VERSION), 1_000);
     const key = { since: NO_VERSION, exists: false };
