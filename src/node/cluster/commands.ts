@@ -63,7 +63,8 @@ const COMMANDS = {
   }),
   // This is not a query, because reading a key's expiry updates the clock guard.
   localChanges: command<ChangesRequest, ChangesPage | undefined>(({ store }, request, reply) => {
-    reply(localChanges(store.store, request));
+    // An immediate reply would admit the next page at once, ahead of all other work.
+    store.context.after(1, reply.bind(undefined, localChanges(store.store, request)));
   }),
   // The outcome follows as a `ringChanged` or `moveRefused` event.
   changeRing: command<RingCommand | ForceCommand, undefined>(({ node }, change, reply) => {

@@ -7,12 +7,19 @@ import {
   subtractRange,
   type TokenRange,
 } from '../ring/placement/token-range';
-import { compareTimes, type HybridTime, type StoredRecord, tombstone } from '../data/record';
+import {
+  compareTimes,
+  type HybridTime,
+  type StoredRecord,
+  tombstone,
+  VALUE_BYTES_MAX,
+} from '../data/record';
 
 /** About how many keys one page examines. */
 const KEYS_MAX = 1_000;
 /** A page ends once its keys and values reach this length. */
 const CHARACTERS_MAX = 1024 * 1024;
+export const PAGE_BYTES_MAX = CHARACTERS_MAX + VALUE_BYTES_MAX;
 
 export interface ChangesRequest {
   readonly ranges: readonly TokenRange[];
@@ -44,8 +51,10 @@ export function localChanges(
   let characters = 0;
   for (const { key, point, version, holds } of keys.toSorted((a, b) => a.point - b.point)) {
     if (point >= end) break;
-    const record = holds === 'value' ? store.replica.get(key)! : tombstone(version);
-    if (!rangesContain(merged, point) || !isNewer(record, times.get(key))) continue;
+    const deleted = holds !== 'value';
+    if (!rangesContain(merged, point) || !isNewer(version, deleted, times.get(key))) continue;
+    // This can load the value from disk, so it must come after the filters.
+    const record = deleted ? tombstone(version) : store.replica.get(key)!;
     records.push([key, record]);
     characters += key.length + record.value.length;
     // Keys with the same token stay on one page, because a range cannot separate them.
@@ -54,7 +63,7 @@ export function localChanges(
   return { records, remaining: subtractRange(merged, { first: 0, last: end - 1 }) };
 }
 
-function isNewer({ version, deleted }: StoredRecord, known: HybridTime | undefined): boolean {
+function isNewer(version: HybridTime, deleted: boolean, known: HybridTime | undefined): boolean {
   const order = known === undefined ? 1 : compareTimes(version, known);
   // An expired value becomes a tombstone with the same timestamp.
   return order > 0 || (order === 0 && deleted);

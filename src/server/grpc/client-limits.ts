@@ -7,6 +7,7 @@ import {
   type ServerInterceptor,
   status,
 } from '@grpc/grpc-js';
+import { ConnectionQuota } from '../../node/cluster/client-service/connection-queue';
 import type { Authenticator } from './authentication';
 import { CallError } from './status';
 
@@ -22,6 +23,7 @@ type Call = ServerInterceptingCallInterface;
 
 interface Connection {
   readonly socket: Socket;
+  readonly quota: ConnectionQuota;
   /** Closes the connection unless it makes a call with valid credentials first. */
   readonly authTimer: NodeJS.Timeout | undefined;
 }
@@ -41,13 +43,15 @@ export class ClientLimits {
     const authTimer = this.authenticator.hasPassword
       ? setTimeout(() => socket.destroy(), TIMEOUT_MS)
       : undefined;
-    this.connections.set(peer, { socket, authTimer });
+    this.connections.set(peer, { socket, authTimer, quota: new ConnectionQuota() });
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {
       clearTimeout(authTimer);
       this.connections.delete(peer);
     });
   }
+
+  readonly quotaOf = (peer: string) => this.connections.get(peer)?.quota;
 
   readonly intercept: ServerInterceptor = ({ path, responseStream: isStream }, call) => {
     const isHealth = path.startsWith(HEALTH_PATH);

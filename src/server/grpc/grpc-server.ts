@@ -60,7 +60,13 @@ export class GrpcServer {
     });
     const definitions = loadDefinitions([protoFile, HEALTH_PROTO]);
     for (const [name, methods] of Object.entries(SERVICES))
-      addService(server, definitions[name] as ServiceDefinition, methods, () => node.services());
+      addService(
+        server,
+        definitions[name] as ServiceDefinition,
+        methods,
+        () => node.services(),
+        this.limits.quotaOf,
+      );
     this.health.addToServer(server);
     addReflection(server, definitions);
     const injector = perRenewal(certificates, () => {

@@ -2,7 +2,7 @@
 
 import { parseAddress } from '../../node/base/address';
 import type { TokenRange } from '../../node/ring/placement/token-range';
-import type { ChangesPage } from '../../node/requests/local-changes';
+import { changesOperation } from '../../node/cluster/client-service/client-operations';
 import { withNodeIds } from '../admin/node-ids';
 import { CURSOR_MAX } from '../../node/redis/commands/command-store';
 import {
@@ -61,16 +61,20 @@ async function replicate(request: ReplicateRequest, { submit, services }: CallCo
   return { success: false, error: TIMESTAMP_ERRORS[result.reason] ?? error.details };
 }
 
-async function syncKeys({ key_timestamps, key_ranges }: SyncRequest, { services }: CallContext) {
+async function syncKeys(
+  { key_timestamps, key_ranges }: SyncRequest,
+  { services, admit }: CallContext,
+) {
   requireLastWriteWins('SyncKeys', services);
   const ranges = parseRanges(key_ranges);
   const known = Object.entries(key_timestamps).map(
     ([key, time]) => [key, fromNanoseconds(time)] as const,
   );
   const page = await collectChanges({ ranges, known }, async (request) => {
-    const next = await new Promise<ChangesPage | undefined>((resolve) => {
-      services.active.execute('localChanges', request, resolve);
-    });
+    const next = await admit(
+      changesOperation((done) => services.active.execute('localChanges', request, done)),
+    );
+    if (typeof next === 'string') throw readError(next);
     if (next === undefined) throw readError('the node is rebuilding its data; try another node');
     return next;
   });

@@ -5,7 +5,11 @@ import type { ServiceDefinition } from '@grpc/proto-loader';
 import type { Command, Result } from '../../node/requests/command';
 import type { ClientServices } from '../client-services';
 import { commandOperation } from '../../node/cluster/client-service/client-operations';
-import { ConnectionQueue } from '../../node/cluster/client-service/connection-queue';
+import {
+  type ClientOperation,
+  ConnectionQueue,
+  type ConnectionQuota,
+} from '../../node/cluster/client-service/connection-queue';
 import { CallError, readError, writeError } from './status';
 import { requireTextValues, unqualified } from './unqualified-clients';
 import { findEncodingError, type MessageDescriptor } from './wire-format';
@@ -17,6 +21,8 @@ export interface CallContext {
    * metrics. If the call is canceled or its deadline passes, the operation is canceled too.
    */
   readonly submit: (command: Command) => Promise<Result>;
+  /** Runs other work within the same limits. */
+  readonly admit: <R>(operation: ClientOperation<R>) => Promise<R>;
 }
 
 export interface Method {
@@ -29,6 +35,7 @@ interface UnaryCall {
   /** The decoded request, or a CallError if its encoding is invalid. */
   readonly request: object;
   readonly cancelled: boolean;
+  getPeer(): string;
   once(event: 'cancelled', listener: () => void): unknown;
 }
 
@@ -38,12 +45,14 @@ export function addService(
   definition: ServiceDefinition,
   methods: Readonly<Record<string, Method>>,
   current: () => ClientServices | undefined,
+  quotaOf: (peer: string) => ConnectionQuota | undefined,
 ): void {
   for (const [name, { isWrite, run }] of Object.entries(methods)) {
     const respond = async (call: UnaryCall) => {
       const services = current();
       if (call.request instanceof CallError) throw call.request;
-      if (services !== undefined) return run(call.request as never, contextOf(services, call));
+      if (services !== undefined)
+        return run(call.request as never, contextOf(services, call, quotaOf(call.getPeer())));
       const reason = 'the node is starting';
       throw isWrite ? writeError('fail', reason) : readError(reason);
     };
@@ -80,17 +89,22 @@ function toHandler(respond: (call: UnaryCall) => Promise<object>): handleUnaryCa
   };
 }
 
-function contextOf(services: ClientServices, call: UnaryCall): CallContext {
+function contextOf(
+  services: ClientServices,
+  call: UnaryCall,
+  quota?: ConnectionQuota,
+): CallContext {
   const {
     store,
     resp: { admission },
   } = services;
-  const queue = new ConnectionQueue(admission);
+  const queue = new ConnectionQueue(admission, undefined, quota);
   if (call.cancelled) queue.cancel();
   else call.once('cancelled', queue.cancel.bind(queue));
-  const submit = (command: Command) =>
-    new Promise<Result>((resolve) => {
-      queue.submit(commandOperation(command, store.submit.bind(store)), resolve);
+  const admit = <R>(operation: ClientOperation<R>) =>
+    new Promise<R>((resolve) => {
+      queue.submit(operation, resolve);
     });
-  return { services, submit };
+  const submit = (command: Command) => admit(commandOperation(command, store.submit.bind(store)));
+  return { services, submit, admit };
 }

@@ -89,10 +89,12 @@ export class Lane {
     }
   }
 
-  /** Stops admitting the operations of a share, and returns those that were waiting. */
-  withdraw(share: Share): Applicant[] {
-    this.ready.delete(share);
-    return Array.from({ length: share.waiting.length }, () => share.waiting.shift()!);
+  /** Removes some operations from a share, and returns those that were waiting. */
+  withdraw(share: Share, applicants: ReadonlySet<Applicant>): Applicant[] {
+    const waiting = Array.from({ length: share.waiting.length }, () => share.waiting.shift()!);
+    for (const each of waiting) if (!applicants.has(each)) share.waiting.push(each);
+    if (share.waiting.length === 0) this.ready.delete(share);
+    return waiting.filter((each) => applicants.has(each));
   }
 
   private start(applicant: Applicant, share: Share): void {

@@ -16,7 +16,8 @@ import {
   isDeferred,
   type Result,
 } from '../../requests/command';
-import type { ClientOperation } from './connection-queue';
+import { type ChangesPage, PAGE_BYTES_MAX } from '../../requests/local-changes';
+import type { ClientOperation, Rejection } from './connection-queue';
 
 export function commandOperation(
   command: Command,
@@ -62,6 +63,13 @@ export function stepOperation(
       return { kind: 'clientReply', request, step: kind, epoch: 0, ...result };
     },
   };
+}
+
+/** One page of `localChanges`. Its size is not known in advance, so it counts as a full one. */
+export function changesOperation(
+  read: (done: (page: ChangesPage | undefined) => void) => Cancel | undefined,
+): ClientOperation<ChangesPage | Rejection | undefined> {
+  return { bytes: PAGE_BYTES_MAX, run: read, rejected: (reason) => reason };
 }
 
 /** If a step was deferred (see `isDeferred`), returns the size of its key's value. */

@@ -69,21 +69,25 @@ interface Entry extends Applicant {
   cancel: Cancel | undefined;
 }
 
-export class ConnectionQueue {
-  isCanceled = false;
-  /** Maps each key that has an operation in progress to the later operations on that key. */
-  private readonly keys = new InFlightMap<string, Queue<Entry>>();
-  private readonly small = new Share();
-  private readonly large = new Share();
-  private readonly unfinished = new InFlightSet<Entry>();
-  private unfinishedBytes = 0;
-  /** A decaying maximum of the sizes of recent values, which limits how far the connection reads ahead. */
-  private expectedBytes = 0;
+/** A connection's part of the node's capacity. The queues of its gRPC calls all use the same one. */
+export class ConnectionQuota {
+  readonly small = new Share();
+  readonly large = new Share();
   /**
    * When a large operation last ended before its deadline. That restarts the time limits of the waiting
    * operations, so a client that waits only for itself is slowed down instead of rejected.
    */
-  private progressAt = -Infinity;
+  progressAt = -Infinity;
+}
+
+export class ConnectionQueue {
+  isCanceled = false;
+  /** Maps each key that has an operation in progress to the later operations on that key. */
+  private readonly keys = new InFlightMap<string, Queue<Entry>>();
+  private readonly unfinished = new InFlightSet<Entry>();
+  private unfinishedBytes = 0;
+  /** A decaying maximum of the sizes of recent values, which limits how far the connection reads ahead. */
+  private expectedBytes = 0;
   /** When the client last sent an operation or got a result. */
   private activeAt = 0;
   /** Rejections can cause further ones, which wait here to keep the call stack shallow. */
@@ -93,6 +97,7 @@ export class ConnectionQueue {
   constructor(
     private readonly admission: AdmissionControl,
     private readonly onEnded: () => void = () => undefined,
+    private readonly quota = new ConnectionQuota(),
   ) {}
 
   get isEmpty(): boolean {
@@ -127,8 +132,13 @@ export class ConnectionQueue {
   cancel(): void {
     if (this.isCanceled) return;
     this.isCanceled = true;
+    if (this.isEmpty) return;
     const { small, large } = this.admission;
-    const waiting = [...small.withdraw(this.small), ...large.withdraw(this.large)];
+    const own = new Set(this.unfinished.values());
+    const waiting = [
+      ...small.withdraw(this.quota.small, own),
+      ...large.withdraw(this.quota.large, own),
+    ];
     const queues = [...this.keys.values()];
     this.keys.clear();
     for (const entry of this.unfinished.values()) entry.cancel?.();
@@ -163,7 +173,9 @@ export class ConnectionQueue {
       cost: Math.max(bytes, SMALL_BYTES),
       cancel: undefined,
       waitedTicks: () =>
-        Math.floor(now() - (hasOwnDeadline ? arrivedAt : Math.max(arrivedAt, this.progressAt))),
+        Math.floor(
+          now() - (hasOwnDeadline ? arrivedAt : Math.max(arrivedAt, this.quota.progressAt)),
+        ),
       start: (release) => {
         const { cost } = entry;
         const waitedTicks = entry.waitedTicks();
@@ -171,7 +183,7 @@ export class ConnectionQueue {
         const lateAt = cost > SMALL_BYTES ? now() + leftTicks : -Infinity;
         const ended = (result: R) => {
           const found = operation.deferredFor?.(result);
-          if (found === undefined && now() < lateAt) this.progressAt = now();
+          if (found === undefined && now() < lateAt) this.quota.progressAt = now();
           release();
           if (found === undefined) end(result);
           else defer(found);
@@ -194,8 +206,8 @@ export class ConnectionQueue {
   }
 
   private admit(entry: Entry): void {
-    if (entry.cost > SMALL_BYTES) this.admission.large.submit(entry, this.large);
-    else this.admission.small.submit(entry, this.small);
+    if (entry.cost > SMALL_BYTES) this.admission.large.submit(entry, this.quota.large);
+    else this.admission.small.submit(entry, this.quota.small);
   }
 
   private submitNextOf(key: string): void {
