@@ -25,6 +25,7 @@ import type { KeyPage } from '../requests/cluster-scan';
 import {
   APPLIED,
   type Command,
+  deferral,
   failure,
   NOT_FOUND,
   type Result,
@@ -33,6 +34,7 @@ import {
 } from '../requests/command';
 import { isProgram } from '../data/program';
 import { isSameVersion, type Version } from '../data/record';
+import { SMALL_BYTES } from '../data/record-size';
 import {
   cancellationOf,
   type ClientReply,
@@ -84,7 +86,8 @@ interface Call extends QueuedCall {
   readonly request: number;
   readonly call: CachedRead | ScanCall;
   readonly done: (end: StepEnd) => void;
-  readonly queue: CallQueue<Call>;
+  queue: CallQueue<Call>;
+  bytes: number;
   deadline: TimerId;
   /** The current step; undefined while the call is queued. */
   step: ClientStep | undefined;
@@ -107,6 +110,8 @@ export const CALL_TIMEOUT_TICKS = 10_000;
 const ATTEMPT_TICKS = 1_000;
 /** While commits are slow, their first attempts wait twice as long as they take, up to this limit. */
 const SLOW_ATTEMPT_TICKS_MAX = 3_000;
+/** A large call's attempts wait longer, as if its bytes moved at this rate. */
+const BYTES_PER_TICK = 500;
 const ATTEMPT_TICKS_MAX = 6_000;
 const BACKOFF_TICKS = 2;
 const BACKOFF_DOUBLINGS_MAX = 8;
@@ -142,7 +147,7 @@ export class ClusterClient {
   private readonly retries: RetryLoop<Call, string>;
   /** All unfinished calls, keyed by request number. */
   private readonly calls = new InFlightMap<number, Call>();
-  /** One queue for each primary replica, so that unavailable keys do not hold up the others. */
+  /** Two queues for each primary replica, so that unavailable keys and large values hold up no others. */
   private readonly queues = new Map<string, CallQueue<Call>>();
   /** A moving average of the duration of a commit. */
   private commitTicks = 0;
@@ -162,9 +167,11 @@ export class ClusterClient {
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_TICKS,
       contactsOf: ({ step }) => this.contactsOf(step!),
-      timeoutOf: (attempt, { step }) => {
+      timeoutOf: (attempt, { step, bytes }) => {
         const usual = step!.kind === 'clientCommit' ? Math.ceil(2 * this.commitTicks) : 0;
-        const first = Math.min(Math.max(usual, ATTEMPT_TICKS), SLOW_ATTEMPT_TICKS_MAX);
+        const least =
+          ATTEMPT_TICKS + (bytes > SMALL_BYTES ? Math.floor(bytes / BYTES_PER_TICK) : 0);
+        const first = Math.min(Math.max(usual, least), SLOW_ATTEMPT_TICKS_MAX);
         return Math.min(attempt * first, ATTEMPT_TICKS_MAX);
       },
       send: (call, node) => {
@@ -254,8 +261,8 @@ export class ClusterClient {
     done: Call['done'],
   ): void {
     const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
-    const queue = this.queueOf(call);
     const bytes = bytesOf(call);
+    const queue = this.queueOf(call, bytes);
     const state: Call = {
       request,
       call,
@@ -273,9 +280,10 @@ export class ClusterClient {
     this.calls.set(request, state);
   }
 
-  private queueOf(call: Call['call']): CallQueue<Call> {
+  private queueOf(call: Call['call'], bytes: number): CallQueue<Call> {
     const [primary = ''] = call.operation === 'scan' ? [] : (this.ring?.replicasOf(call.key) ?? []);
-    const known = this.queues.get(primary);
+    const name = bytes > SMALL_BYTES ? `large ${primary}` : primary;
+    const known = this.queues.get(name);
     if (known !== undefined) return known;
     const { host } = this;
     const queue = new CallQueue<Call>({
@@ -287,7 +295,7 @@ export class ClusterClient {
         shed.reason = 'overloaded';
       },
     });
-    this.queues.set(primary, queue);
+    this.queues.set(name, queue);
     return queue;
   }
 
@@ -350,7 +358,9 @@ export class ClusterClient {
     if (call.staleVersions?.some((stale) => isSameVersion(stale, version)) === true) return;
     if (outcome === 'ok' && from === call.commits[0])
       this.commitTicks += (this.host.monotonicNow() - call.stepAt - this.commitTicks) / 8;
-    if (outcome === 'ok' && step.kind === 'clientPrepare') {
+    const storedBytes = storedBytesOf(reply);
+    if (storedBytes > call.bytes) this.defer(call, storedBytes);
+    else if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
       const { change } = call.call as Command;
       if (isProgram(change) && reply.number !== PROGRAM_MARK) {
@@ -381,6 +391,21 @@ export class ClusterClient {
       this.beginFirstStep(call);
     } else if (!PERMANENT_REASONS.includes(reason)) this.retries.onRejected(request, from, reason);
     else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits.length > 1));
+  }
+
+  /** Makes a call that has had no effect start over, at the cost of its key's value. */
+  private defer(call: Call, storedBytes: number): void {
+    // A proxy admits the command again, so that its clients take turns.
+    if ('storedBytesMax' in call.call) {
+      this.end(call, stepResult('failed', 'overloaded', { number: storedBytes }));
+      return;
+    }
+    this.retries.end(call.request);
+    call.queue.remove(call);
+    call.step = undefined;
+    call.bytes = 2 * storedBytes;
+    call.queue = this.queueOf(call.call, call.bytes);
+    call.queue.add(call);
   }
 
   private end(call: Call, result: StepEnd): void {
@@ -443,7 +468,14 @@ export class ClusterClient {
 }
 
 function bytesOf(call: ClientCall): number {
-  return call.operation === 'scan' ? 0 : call.change.expected.length + call.change.operand.length;
+  if (call.operation === 'scan') return 0;
+  return call.storedBytesMax ?? call.change.expected.length + call.change.operand.length;
+}
+
+/** The size of a large value that a node reports before a call can have had an effect; otherwise 0. */
+function storedBytesOf({ step, outcome, value, number }: ClientReply): number {
+  if (outcome === 'failed') return step === 'clientCommit' ? 0 : number;
+  return step === 'clientPrepare' ? Number(value) : 0;
 }
 
 function failedStep(reason: Reason, mayBeApplied: boolean): StepResult {
@@ -453,6 +485,7 @@ function failedStep(reason: Reason, mayBeApplied: boolean): StepResult {
 
 function resultOf({ operation }: ClientCall, end: StepEnd): CallResult {
   const { outcome, reason, value, version, expiresAt, siblings, isAbandoned = false } = end;
+  if (outcome === 'failed' && end.number > 0) return { ...deferral(end.number), isAbandoned };
   if (outcome === 'failed' || outcome === 'unknown')
     return { ...failure(outcome === 'failed' ? 'fail' : outcome, reason), isAbandoned };
   const existed = outcome === 'ok' && operation !== 'put';

@@ -107,7 +107,7 @@ export interface StepResult {
   /** `failed` means that the request had no effect, and `unknown` that it may have. */
   readonly outcome: 'ok' | 'missing' | 'failed' | 'unknown';
   readonly reason: Reason;
-  /** The value that a read found. */
+  /** The value that a read found. After the prepare of a change, its size in decimal if it is large. */
   readonly value: string;
   /** The version that a prepare assigned, that a commit carried, or that a read found. */
   readonly version: Version;

@@ -95,6 +95,7 @@ const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
 /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
 const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
 const SPECULATIVE_RETRY_TICKS = 20;
+const SPECULATIVE_BYTES_PER_TICK = 2_000;
 const READ_REFUSALS: readonly Reason[] = ['wrong epoch', 'contended', 'overloaded'];
 /** Estimated memory overhead of one call: its request, quorum, replies and timer. */
 const CALL_OVERHEAD_BYTES = 1_500;
@@ -172,7 +173,7 @@ export class QuorumCalls {
     const first = this.initialTargets(call);
     if (isRead(call) && first !== call.quorum.targets)
       call.speculativeRetry = this.host.setTimer(
-        SPECULATIVE_RETRY_TICKS,
+        this.speculationTicks(call.request),
         SPECULATIVE_RETRY,
         call.number,
       );
@@ -269,6 +270,16 @@ export class QuorumCalls {
     this.bytes -= call.bytes;
     invariant(this.byNumber.size > 0 || this.bytes === 0, 'an idle coordinator retains no bytes');
     call.policy.onClosed?.(call);
+  }
+
+  /**
+   * A read that was admitted for a large value waits longer. Admission does not count the replies that
+   * arrive after the quorum, so they would pile up on the link of the slowest replica.
+   */
+  private speculationTicks({ value: storedBytesMax }: ReplicaRequest): number {
+    const transfer = (Number(storedBytesMax) || 0) / SPECULATIVE_BYTES_PER_TICK;
+    const ticks = Math.floor(Math.min(transfer, this.options.operationTimeoutTicks / 5));
+    return Math.max(SPECULATIVE_RETRY_TICKS, ticks);
   }
 
   /** With `readFrom: 'quorum'`, a read prefers this node, then replicas that are up. */

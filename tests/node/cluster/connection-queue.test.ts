@@ -1,6 +1,7 @@
 import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
 import {
   ConnectionQueue,
+  ConnectionQuota,
   type Grant,
 } from '../../../src/node/cluster/client-service/connection-queue';
 
@@ -60,6 +61,18 @@ test.each([
   a.submit(5);
   while (a.running.length > 0) a.endAt(a.now + ticks);
   expect([a.results.length, a.admission.rejections.overloaded]).toEqual([5, shed]);
+});
+
+test('calls with one quota take one turn, and are canceled separately', () => {
+  const a = new Fixture();
+  a.bytes = 2_097_152;
+  const quota = new ConnectionQuota();
+  const calls = Array.from({ length: 5 }, () => new ConnectionQueue(a.admission, undefined, quota));
+  for (const call of calls) a.submit(1, undefined, call);
+  expect(a.submit(1).running).toHaveLength(2);
+  calls[2]!.cancel();
+  while (a.running.length > 0) a.endAt(a.now + 2_000);
+  expect(a.results).toEqual(['canceled', 'ok', 'ok', 'ok', 'ok', 'ok']);
 });
 
 test('a client that gives up loses its queued operations, and the running one is canceled', () => {

@@ -1,6 +1,18 @@
 import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
-import { commandOperation } from '../../../src/node/cluster/client-service/client-operations';
-import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
+import {
+  commandOperation,
+  stepOperation,
+} from '../../../src/node/cluster/client-service/client-operations';
+import {
+  ConnectionQueue,
+  ConnectionQuota,
+} from '../../../src/node/cluster/client-service/connection-queue';
+import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../../src/node/client/cluster-client';
+import type {
+  ClientRequestMessage,
+  NodeReplyMessage,
+} from '../../../src/node/messages/client-messages';
+import { FakeHost } from '../../support/fake-host';
 import { PeerTable } from '../../../src/node/cluster/peer-table';
 import { changeOf } from '../../../src/node/data/change';
 import {
@@ -23,7 +35,7 @@ class Fixture {
     2,
   );
   readonly keys: string[] = [];
-  private readonly admissions = NODES.map(
+  readonly admissions = NODES.map(
     () => new AdmissionControl({ now: () => this.cluster.application.now, timeoutTicks: 5_000 }),
   );
 
@@ -70,6 +82,82 @@ class Fixture {
   }
 }
 
+/** A proxy with one connection to each node, which the node reads only while it has capacity. */
+class SimulatedProxy {
+  private readonly clock = new FakeHost(1);
+  readonly client: ClusterClient;
+  private readonly admission = new AdmissionControl({
+    now: () => this.clock.now,
+    timeoutTicks: CALL_TIMEOUT_TICKS,
+    bytesMax: Infinity,
+  });
+  /** These run in every tick. Each reads from one connection. */
+  private readonly readers: (() => void)[] = [];
+  private requests = 0;
+
+  constructor(private readonly fixture: Fixture) {
+    const { clock } = this;
+    const { application } = fixture.cluster;
+    const links = new Map(NODES.map((node) => this.connect(node)));
+    this.client = new ClusterClient(
+      {
+        monotonicNow: () => clock.now,
+        wallNow: () => application.now,
+        setTimer: clock.setTimer.bind(clock),
+        cancel: clock.cancel.bind(clock),
+        seeds: () => [...links.keys()],
+        send: (node, message) => links.get(node)!.push(message),
+        nextRequest: () => ++this.requests,
+        onRing: () => undefined,
+      },
+      1,
+    );
+    const tick = () => {
+      clock.now += 5;
+      for (const { kind, data } of clock.dueTimers('store')) this.client.onTimer(kind, data);
+      for (const read of this.readers) read();
+      application.simulation.at(application.now + 5, 'application', tick);
+    };
+    tick();
+    this.client.start();
+    fixture.cluster.wait(0.1);
+  }
+
+  send(commands: readonly Command[]): Result[] {
+    const queue = new ConnectionQueue(this.admission);
+    const results: Result[] = [];
+    const unread = [...commands];
+    const submit = (command: Command, done: (result: Result) => void): undefined => {
+      this.client.submit(++this.requests, command, CALL_TIMEOUT_TICKS - command.waitedTicks!, done);
+    };
+    this.readers.push(() => {
+      while (unread.length > 0 && queue.hasCapacity)
+        queue.submit(commandOperation(unread.shift()!, submit), (result) => results.push(result));
+    });
+    return results;
+  }
+
+  private connect(node: number): [string, ClientRequestMessage[]] {
+    const { clients } = this.fixture.cluster.active(node)!;
+    const { host, port } = clients['view'].contactOf(node)!;
+    const address = `${host}:${port}`;
+    const queue = new ConnectionQueue(this.fixture.admissions[node - 1]!);
+    const unread: ClientRequestMessage[] = [];
+    const reply = (message: NodeReplyMessage) => {
+      this.client.onMessage(address, message);
+    };
+    this.readers.push(() => {
+      while (unread.length > 0 && queue.hasCapacity) {
+        const message = unread.shift()!;
+        if ('key' in message)
+          queue.submit(stepOperation(message, clients.onRequest.bind(clients)), reply);
+        else clients.onRequest(message, reply);
+      }
+    });
+    return [address, unread];
+  }
+}
+
 function errorsOf(results: readonly Result[]): string[] {
   return results.filter(({ outcome }) => outcome !== 'ok').map(({ reason }) => reason);
 }
@@ -100,6 +188,26 @@ test("another client's command on a large value overtakes a pipeline", () => {
   const single = a.send(1, [append(a.keys[0]!)]);
   a.cluster.wait(1);
   expect([single, pipeline.length < 20]).toMatchObject([[{ outcome: 'ok' }], true]);
+});
+
+test.each([
+  ['reads', readCommand],
+  ['appends', append],
+  ['deletes', deleteCommand],
+  ['puts', (key: string) => putCommand(key, LARGE)],
+])('pipelines through a proxy are slowed down and fail nobody: %s', (_, commandOn) => {
+  const a = new Fixture(true, 256);
+  const proxy = new SimulatedProxy(a);
+  const pipelines = [a.keys.slice(0, 128), a.keys.slice(128)].map((keys) =>
+    proxy.send(keys.map((key) => commandOn(key))),
+  );
+  const others: Result[][] = [];
+  for (let i = 0; pipelines.flat().length < a.keys.length; i++) {
+    others.push(...a.useSmallValues(i), proxy.send([append(`proxied ${i}`)]));
+    a.cluster.wait(0.5);
+  }
+  a.cluster.wait(10);
+  expect([errorsOf(others.flat()), errorsOf(pipelines.flat())]).toEqual([[], []]);
 });
 
 test('a write that keeps its stamp is applied once after its coordinator has deferred it', () => {
@@ -136,4 +244,17 @@ test('abandoned promises on large values are closed without failing anybody', ()
   });
   cluster.wait(6);
   expect([errorsOf(others.flat(2)), promises!.size]).toEqual([[], 0]);
+});
+
+test('a batch of library calls on large values waits in the client', () => {
+  const a = new Fixture(true, 128);
+  const { client } = new SimulatedProxy(a);
+  const results: Result[] = [];
+  for (const [i, key] of [...a.keys, 'small'].entries())
+    client.submit(i + 1, append(key), key === 'small' ? 1_000 : 60_000, (result) =>
+      results.push(result),
+    );
+  while (results.length <= a.keys.length) a.cluster.wait(1);
+  expect([errorsOf(results), a.admissions[0]!.rejections.overloaded]).toEqual([[], 0]);
+  expect(a.cluster.request(2, 'read', a.keys[0]!)).toHaveLength(LARGE.length + 1);
 });

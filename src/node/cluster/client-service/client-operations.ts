@@ -51,6 +51,7 @@ export function stepOperation(
   return {
     bytes: kind === 'clientScan' ? pageBytes(step.count) : written,
     hasOwnDeadline: true,
+    canWaitAtClient: commit === undefined,
     run: (ended, { storedBytes, storedBytesMax }) =>
       execute({ ...step, storedBytesMax }, (reply) => {
         const isCommitted = commit && reply.kind === 'clientReply' && reply.outcome === 'ok';

@@ -132,9 +132,9 @@ export class ClientService {
     const { client, request, storedBytesMax } = step;
     const read = { ...readCommand(key), request: { client, request }, storedBytesMax };
     this.view.submit(read, (found) => {
-      const { outcome, reason, existed, previous: value, expiresAt, siblings } = found;
+      const { outcome, existed, previous: value, expiresAt, siblings } = found;
       const version = cache && found.version;
-      if (outcome !== 'ok') done(stepResult('failed', reason, { number: found.storedBytes }));
+      if (outcome !== 'ok') done(failedRead(found));
       else
         done(stepResult(existed ? 'ok' : 'missing', '', { value, expiresAt, siblings, version }));
     });
@@ -156,17 +156,17 @@ export class ClientService {
     // A change reads the key when it is applied, so it needs only a unique version.
     if (operation === 'change') {
       const number = step.ttlTicks === PROGRAM_MARK ? PROGRAM_MARK : 0;
+      const value = String(this.context.replica.sizeAbove(key, storedBytesMax) ?? '');
       // The client would send the commit to any replica.
       if (number === PROGRAM_MARK && this.context.hasOldPeer())
         done(stepResult('failed', 'upgrade pending'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
-      else done(stepResult('ok', '', { version: stampFor(this.context, key), number }));
+      else done(stepResult('ok', '', { version: stampFor(this.context, key), number, value }));
       return;
     }
     const read = { ...readCommand(key), options: operationOptions({ quorum }), storedBytesMax };
     this.view.submit(read, (found) => {
-      if (found.outcome !== 'ok')
-        done(stepResult('failed', found.reason, { number: found.storedBytes }));
+      if (found.outcome !== 'ok') done(failedRead(found));
       else if (!found.existed && operation === 'delete') done(stepResult('missing'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
       else {
@@ -239,6 +239,13 @@ export class ClientService {
     const { replicas } = this.context.options;
     return { kind: 'clientRing', cluster, epoch, checksum, hash, tokens, ties, replicas, owners };
   }
+}
+
+/** A deferral can reach a client, so it needs a reason that every release of the library knows. */
+function failedRead({ reason, storedBytes }: Result): StepResult {
+  return stepResult('failed', storedBytes === undefined ? reason : 'no quorum', {
+    number: storedBytes,
+  });
 }
 
 function commandOfCommit(step: Admitted<ClientCommit>): Command {

@@ -19,6 +19,8 @@ import { type AdmissionControl, type Applicant, Share } from './admission-contro
 /** Maximum number of unfinished operations per connection. */
 const OPERATIONS_MAX = 128;
 const BYTES_MAX = 4_194_304;
+/** The library stays below this backlog of stored values once it knows their sizes. */
+const BACKLOG_BYTES = 2_097_152;
 /** An operation that waited for its key starts only if it has used at most this share of its time. */
 const WAIT_SHARE_MAX = 0.9;
 /**
@@ -54,6 +56,11 @@ export interface ClientOperation<R> {
   readonly bytes: number;
   /** Whether the client retries on its own schedule, so that a longer time limit would be wasted. */
   readonly hasOwnDeadline?: boolean;
+  /**
+   * Whether a deferral goes back to the client if the connection has a backlog. Otherwise the backlog
+   * could stop the node from reading the requests of a proxy's other clients.
+   */
+  readonly canWaitAtClient?: boolean;
   /** Starts the operation. Each call must call `ended` exactly once. */
   run(ended: (result: R) => void, grant: Grant): Cancel | undefined;
   /** If a result only defers the operation, returns the size of the value that it found. */
@@ -147,7 +154,7 @@ export class ConnectionQueue {
   }
 
   private track<R>(operation: ClientOperation<R>, done: (result: R) => void): Entry {
-    const { key, bytes, hasOwnDeadline = false } = operation;
+    const { key, bytes, hasOwnDeadline = false, canWaitAtClient = false } = operation;
     const { now, timeoutTicks } = this.admission.options;
     const arrivedAt = now();
     const reserved = Math.max(bytes, this.expectedBytes, SMALL_BYTES);
@@ -185,7 +192,7 @@ export class ConnectionQueue {
           const found = operation.deferredFor?.(result);
           if (found === undefined && now() < lateAt) this.quota.progressAt = now();
           release();
-          if (found === undefined) end(result);
+          if (found === undefined || (canWaitAtClient && this.hasBacklog(found))) end(result);
           else defer(found);
         };
         const storedBytesMax = Math.max(SIZE_TOLERANCE * Math.max(bytes, storedBytes), SMALL_BYTES);
@@ -203,6 +210,10 @@ export class ConnectionQueue {
     this.unfinished.add(entry);
     this.unfinishedBytes += reserved;
     return entry;
+  }
+
+  private hasBacklog(valueBytes: number): boolean {
+    return this.quota.large.waiting.length * valueBytes >= BACKLOG_BYTES;
   }
 
   private admit(entry: Entry): void {
