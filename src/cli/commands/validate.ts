@@ -6,7 +6,7 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, requireScenarioFiles } from './command';
 import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
 import { loadColors, printLine, warn } from '../terminal/terminal';
-import { durabilityWarning, summarizeSettings } from '../../server/config/describe-settings';
+import { settingsWarnings, summarizeSettings } from '../../server/config/describe-settings';
 import { loadSettingsIfConfig } from '../flags/config-file';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
@@ -53,8 +53,8 @@ async function validateFiles(
           ? summarizeScenario(file, plugins)
           : `server configuration; ${summarizeSettings(settings)}`;
       printLine(escapeControlCharacters(`${file}: ${summary}`));
-      const warning = settings && durabilityWarning(settings);
-      if (warning !== undefined) warn(escapeControlCharacters(`warning: ${file}: ${warning}`));
+      for (const warning of settings === undefined ? [] : settingsWarnings(settings))
+        warn(escapeControlCharacters(`warning: ${file}: ${warning}`));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       wrong++;

@@ -13,8 +13,19 @@ export function fsyncOf({ storage }: ClusterSettings): string {
   return storage !== undefined && 'fsync' in storage ? storage.fsync : 'never';
 }
 
-/** Returns a warning if the settings give up durability. */
-export function durabilityWarning(settings: ClusterSettings): string | undefined {
-  if (fsyncOf(settings) !== 'never') return undefined;
-  return 'with fsync: never, a power failure loses acknowledged writes; use always or batch';
+/** Warnings about settings that are valid, but give up durability or availability. */
+export function settingsWarnings(settings: ClusterSettings): string[] {
+  const { graceTicks = Infinity, operationTimeoutTicks, maxClockOffsetTicks = 0 } = settings.store!;
+  // A write is rejected once its timestamp seems older than half of the grace period.
+  const graceTicksMin = 2 * (operationTimeoutTicks + maxClockOffsetTicks);
+  const warnings: string[] = [];
+  if (fsyncOf(settings) === 'never')
+    warnings.push(
+      'with fsync: never, a power failure loses acknowledged writes; use always or batch',
+    );
+  if (graceTicks < graceTicksMin)
+    warnings.push(
+      `tombstoneGrace is so short that delays and clock skew can make writes fail; use at least ${Math.ceil(graceTicksMin / 1_000)}s`,
+    );
+  return warnings;
 }

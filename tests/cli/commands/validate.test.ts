@@ -10,6 +10,15 @@ function validate(text: string) {
   return runCli(a.here, 'validate', 'x.yaml');
 }
 
+test.each([
+  ['1ms', /^warning: x.yaml: tombstoneGrace is so short.*30s/s],
+  ['30s', /^$/],
+])('accepts tombstoneGrace: %s, and warns if that is too short', async (grace, warning) => {
+  const { code, stderr } = await validate(`cluster: { replication: { tombstoneGrace: ${grace} } }`);
+  expect(stderr).toMatch(warning);
+  expect(code).toBe(0);
+});
+
 test('summarizes a configuration, and warns if it is not durable', async () => {
   const { code, stdout, stderr } = await validate(
     'cluster: { storage: { fsync: never }, replication: { r: 1, w: 3 } }',

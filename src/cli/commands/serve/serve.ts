@@ -4,7 +4,7 @@ import type { Contact } from '../../../node/base/contact';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
-import { durabilityWarning } from '../../../server/config/describe-settings';
+import { settingsWarnings } from '../../../server/config/describe-settings';
 import { command } from '../command';
 import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
@@ -56,8 +56,7 @@ export const serve = command({
       'starting',
       `starting ${nodeId} on ${host}:${port} with data directory ${dataDir}${joining}`,
     );
-    const warning = durabilityWarning(settings);
-    if (warning !== undefined) log.write('warning', `warning: ${warning}`);
+    for (const warning of settingsWarnings(settings)) log.write('warning', `warning: ${warning}`);
     const createMetrics = flags.metricsAddr === undefined ? undefined : await loadMetrics();
     let running: Running | undefined;
     const metricsServer = await startMetricsServer(flags.metricsAddr, () => running);
