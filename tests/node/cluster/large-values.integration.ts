@@ -3,10 +3,7 @@ import {
   commandOperation,
   stepOperation,
 } from '../../../src/node/cluster/client-service/client-operations';
-import {
-  ConnectionQueue,
-  ConnectionQuota,
-} from '../../../src/node/cluster/client-service/connection-queue';
+import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
 import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../../src/node/client/cluster-client';
 import type {
   ClientRequestMessage,
