@@ -6,9 +6,9 @@
  * before its expiry time, and no operation may find the key after that time.
  */
 
-import { applyChange } from '../../../node/data/apply-change';
 import type { Change, ChangeResult } from '../../../node/data/change';
 import type { Model } from '../model';
+import { compute } from './arithmetic';
 
 /** The earliest and the latest possible value of a wall-clock time. */
 export type TimeRange = readonly [number, number];
@@ -59,19 +59,21 @@ export function expiringModel(
       const newExpiry = input.expiry ?? expiry;
       if (!mayBe(status !== 'unmet', change, state, newExpiry)) return undefined;
       if (status === 'unmet') return state;
-      const action: Change = { ...change, condition: 'always', expiry: 'never' };
-      const { entry, result } = applyChange(action, value === undefined ? value : { value }, 0);
-      if (result.status !== status || result.number !== (number ?? result.number)) return undefined;
+      const result = compute(change, value);
+      const after = result.value;
+      // `tokensNeverFall` checks tokens, which replace the number.
+      const computed = change.returns === 'token' ? '' : result.number;
+      if (result.status !== status || computed !== (number ?? computed)) return undefined;
       if (status !== 'applied') return state;
-      if (entry?.value === value && (entry === undefined || newExpiry === expiry)) return state;
+      if (after === value && (after === undefined || newExpiry === expiry)) return state;
       // A change whose expiry time has passed proposes no value.
       const isPossible =
         roundKey === undefined ||
-        wasProposed(roundKey, value, entry?.value) ||
+        wasProposed(roundKey, value, after) ||
         (change.expiry === 'at' && wasProposed(roundKey, value));
       // If the key is also missing, the change does nothing and needs no round.
       if (!isPossible) return state === null && input.mayBePast === true ? null : undefined;
-      return entry === undefined ? null : [entry.value, newExpiry];
+      return after === undefined ? null : [after, newExpiry];
     },
     isReadOnly: (input, output) =>
       input.type === 'change' &&

@@ -7,8 +7,8 @@
  */
 
 import type { RecordedChange } from '../../../history/event';
-import { addIntegers } from '../../../node/data/numbers';
 import type { Model } from '../model';
+import { integerSum } from './arithmetic';
 import { formatValue } from './values';
 
 type Value = string | null;
@@ -101,9 +101,9 @@ export const storeModel: Model<Value, StoreInput, StoreOutput> = {
     const value = mark < 0 ? state : state!.slice(0, mark);
     const origin = mark < 0 ? state : state!.slice(mark + 1);
     if (input.type === 'increment') {
-      const sum = addIntegers(value ?? '0', input.value);
-      if ('error' in sum || (output ?? sum.text) !== sum.text) return undefined;
-      return sum.text + ORIGIN + (origin ?? '');
+      const sum = integerSum(value ?? '0', input.value).value;
+      if (sum === undefined || (output ?? sum) !== sum) return undefined;
+      return sum + ORIGIN + (origin ?? '');
     }
     if (input.type === 'compareAndSet' && output === false)
       return value !== null && value !== input.expected ? state : undefined;
