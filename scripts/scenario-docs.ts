@@ -25,20 +25,27 @@ const KINDS = nodeMessages
 
 const HEAD = `# Scenario files
 
-The first line of this example enables completion and validation in editors. \`make schema\` generates this page.
+Most scenarios need only the keys of this example. Its first line enables completion and validation in editors.
+\`make schema\` generates this page.
 
 \`\`\`yaml
 # yaml-language-server: $schema=../scenario.schema.json
 name: a minority is cut off and heals
-duration: 60s
-cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
-network: { latency: { distribution: uniform, min: 1ms, max: 20ms }, loss: 1% }
-workload: { clients: 3, ratePerClient: 50/s, keys: 20 }
-faults:
+duration: 60s # virtual time
+cluster:
+  nodes: 5 # named n1 to n5
+  replication: { n: 3, r: 2, w: 2 } # replicas per key, and read and write quorums
+network:
+  latency: 1ms..20ms # the seed picks a value in this range
+  loss: 1%
+workload:
+  clients: 3 # named c1 to c3
+  keys: 20
+faults: # --faults adds generated ones
   - { at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 15s } }
-  - { at: 12s, crash: { replica: primary, of: "user:7", restartAfter: 20s } }
-expect:
-  - viewsAgree: { within: 10s }
+  - { at: 30s, crash: { nodes: n3, restartAfter: 5s } }
+expect: # the run fails if a check does
+  - viewsAgree
   - acknowledgedWritesSurvive
 \`\`\`
 
@@ -67,6 +74,8 @@ In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\
 const NODES = 'Nodes';
 const NODES_INTRO =
   'Select nodes with `n3`, `[n1, n2]`, `random`, `introducers`, or a map with exactly one of the selectors below. The options of a fault action go in the same map as the selector: `crash: { nodes: n3, wipe: true }`.';
+const ANOMALIES_HEAD =
+  '## Anomaly switches\n\nThese keys exist only to demonstrate [anomalies](../guides/anomalies.md).\n';
 const TOP_LEVEL = 'Top level';
 
 /** Enumerations with more values than this are not listed in the value column. */
@@ -102,10 +111,17 @@ export function scenarioDocs(schema: Schema): string {
       const nested = child ? rowsOf(child.path, child.map, `${prefix}${child.segment}.`) : [];
       return [keyRow(map, key, prefix), ...nested];
     });
+  const anomalies: Row[] = [];
+  const ordinaryRowsOf = (path: string, map: Schema) =>
+    rowsOf(path, map).filter(([key, ...cells]) => {
+      const isAnomaly = cells[0].includes('causes anomaly');
+      if (isAnomaly) anomalies.push([`\`${path}.${key.slice(1)}`, ...cells]);
+      return !isAnomaly;
+    });
   const sectionsOf = (path: string, map: Schema): string[] => [
     `## ${path}\n`,
     ...(path === MEMBERSHIP ? [MEMBERSHIP_LINK] : []),
-    tableOf(rowsOf(path, map)),
+    tableOf(ordinaryRowsOf(path, map)),
     ...(SECTION_PARENTS.includes(path) ? keysOf(path, map) : []).flatMap((key) => {
       const child = childOf(path, map, key);
       return child ? sectionsOf(child.path, child.map) : [];
@@ -116,6 +132,8 @@ export function scenarioDocs(schema: Schema): string {
     ...sectionsOf(TOP_LEVEL, schema),
     `## ${NODES}\n\n${NODES_INTRO}\n`,
     tableOf(selectors.map((key) => keyRow(nodes, key))),
+    ANOMALIES_HEAD,
+    tableOf(anomalies),
   ].join('\n');
 }
 

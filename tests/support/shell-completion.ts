@@ -53,5 +53,7 @@ export function runShell(here: TempDirectory, shell: string, args: readonly stri
 /** Returns the flags listed in a command's help. */
 export async function flagsOf(here: TempDirectory, command: string): Promise<string[]> {
   const { stdout } = await runCli(here, command, '--help');
-  return [...stdout.matchAll(/^ {2}(--[a-z-]+) /gm)].map(([, flag = '']) => flag).sort();
+  return [...stdout.matchAll(/^ {2}(--[a-z-]+(?:, --[a-z-]+)*)/gm)]
+    .flatMap(([, flags = '']) => flags.split(', '))
+    .sort();
 }

@@ -18,24 +18,18 @@ const GAP = '  ';
 
 const ABOUT =
   'ringsim simulates a Dynamo-style cluster deterministically, and runs the same node code as a real server.';
+const USAGE = 'The default command is run. Every command takes --help and --version:';
+const EXAMPLES = ['testcases/create.conf', 'run --help'];
 
-/** Formats the top-level help: all commands by group, then the flags of the default command. */
-export function formatProgramHelp(
-  groups: readonly CommandGroup[],
-  defaultCommand: Command,
-): string {
+/** Formats the top-level help, which lists the commands by group. */
+export function formatProgramHelp(groups: readonly CommandGroup[]): string {
   const rowsOf = ({ commands }: CommandGroup) =>
-    commands.map((command): Row => [formatUsage(command), command.describe]);
+    commands.map(({ name, describe }): Row => [name, describe]);
   const column = descriptionColumn(groups.flatMap(rowsOf));
-  const { name } = defaultCommand;
   return joinSections([
     wrapProse(ABOUT, helpWidth()),
     ...groups.map((group) => formatSection(group.title, rowsOf(group), column)),
-    wrapProse(
-      `Add --help to any command to list its options. The default command is ${name}, which takes the following arguments and options.`,
-      helpWidth(),
-    ),
-    ...formatDeclarations(readDeclarations(defaultCommand)),
+    [...wrapProse(USAGE, helpWidth()), ...EXAMPLES.map((words) => `${INDENT}${PROGRAM} ${words}`)],
   ]);
 }
 
@@ -62,13 +56,10 @@ function formatUsage({ name, words }: Command): string {
 
 function formatDeclarations({ positionals, flags, examples }: Declarations): string[][] {
   const wordRows = positionals.map((word): Row => [word.name, describeOption(word)]);
-  const flagRows = flags.flatMap((flag): Row[] => {
-    const term = (name: string) => `--${name}${flag.takesValue ? ' <value>' : ''}`;
+  const flagRows = flags.map((flag): Row => {
+    const names = [flag.name, ...flag.aliases].map((name) => `--${name}`).join(', ');
     const repeatable = flag.isRepeatable ? ' (repeatable)' : '';
-    return [
-      [term(flag.name), describeOption(flag) + repeatable],
-      ...flag.aliases.map((alias): Row => [term(alias), `Alias of --${flag.name}`]),
-    ];
+    return [names + (flag.takesValue ? ' <value>' : ''), describeOption(flag) + repeatable];
   });
   return [
     formatSection('Arguments', wordRows),

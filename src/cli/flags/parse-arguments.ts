@@ -22,7 +22,7 @@ export async function parseArguments(args: string[]): Promise<number> {
   if (isHelpRequested(args)) {
     print(
       name === undefined
-        ? formatProgramHelp(await loadCommandGroups(), command)
+        ? formatProgramHelp(await loadCommandGroups())
         : formatCommandHelp(command),
     );
     return 0;

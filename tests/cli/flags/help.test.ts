@@ -1,3 +1,4 @@
+import { COMMAND_NAMES } from '../../../src/cli/commands/registry';
 import { runCli, runCliOnTerminal } from '../../support/run-cli';
 import { TempDirectory } from '../../support/cli-program';
 
@@ -7,8 +8,7 @@ afterAll(() => {
 });
 
 describe.each([
-  [[], ['--seeds', '--part', '--json']],
-  [['run'], ['--seeds', '--part', '--json']],
+  [['run'], ['--seed ', '--seeds', '--out', '--quiet', '--part', '--json']],
   [['view'], ['--seed', '--out', '--no-open']],
   [['grade'], ['--seeds', '--part', '--json']],
   [['locate'], ['--scenario', '--json']],
@@ -35,17 +35,20 @@ describe.each([
   });
 });
 
-test('the top-level help lists the commands and the flags of run', async () => {
-  const { stdout } = await runCli(here, '--help');
-  const commands = ['run', 'grade', 'locate', 'ring', 'log', 'completion'];
-  const flags = ['--seed ', '--seeds', '--out', '--quiet', '--version'];
-  for (const word of [...commands, ...flags]) expect(stdout).toContain(word);
+test('the top-level help lists every command within 45 lines of 80 columns', async () => {
+  const { stdout, code } = await runCli(here, '--help');
+  const lines = stdout.trimEnd().split('\n');
+  expect(code).toBe(0);
+  for (const name of COMMAND_NAMES) expect(stdout).toContain(`\n  ${name}  `);
+  expect(stdout).toContain('./Application run --help');
+  expect(lines.length).toBeLessThanOrEqual(45);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
 test('the top-level help lists the commands in groups', async () => {
   const { stdout } = await runCli(here, '--help');
-  expect(stdout).toContain('\nRun and grade:\n  ./Application run [files..]  ');
-  expect(stdout).toContain('\nReal cluster:\n  ./Application serve  ');
+  expect(stdout).toContain('\nRun and grade:\n  run  ');
+  expect(stdout).toContain('\nReal cluster:\n  serve  ');
 });
 
 test.each([
@@ -72,9 +75,7 @@ test('--help after -- is a positional argument', async () => {
 
 describe('a flag alias', () => {
   test('is listed in the help', async () => {
-    expect((await runCli(here, 'run', '--help')).stdout).toMatch(
-      /--html <value> +Alias of --page\n/,
-    );
+    expect((await runCli(here, 'run', '--help')).stdout).toMatch(/--page, --html <value> +Write/);
   });
 
   test.each([

@@ -36,8 +36,7 @@ const DRAWN_TOKENS_MAX = 10_000;
 export const ring = command({
   name: 'ring',
   words: '[scenario]',
-  describe:
-    'Show the token ranges and load of each node, and the effect of adding or removing a node',
+  describe: 'Show token ranges and load, and the effect of a join or leave',
   flags: ringFlags,
   run: ({ scenario, join, leave, keys, json, page }) => {
     const [file] = requirePositionals(

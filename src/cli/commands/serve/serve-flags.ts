@@ -26,17 +26,12 @@ export function serveFlags(flags: Argv) {
         describe: 'Data directory; created if it does not exist',
       } as const)
       .option('join', {
+        alias: 'seed',
         type: 'string',
         array: true,
         requiresArg: true,
         describe:
           'Comma-separated addresses of the nodes to join, as host:port or host:first-last; a DNS name may have several addresses. Without this flag, a node with no data starts a new cluster',
-      } as const)
-      .option('seed', {
-        type: 'string',
-        array: true,
-        requiresArg: true,
-        describe: 'Alias of --join',
       } as const)
       .option('bootstrap-expect', {
         type: 'string',

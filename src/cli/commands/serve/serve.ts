@@ -31,11 +31,11 @@ export const serve = command({
   words: '',
   describe: 'Run one server node',
   flags: serveFlags,
-  run: async ({ nodeId, port: portText, host, dataDir, join = [], seed = [], ...flags }) => {
+  run: async ({ nodeId, port: portText, host, dataDir, join = [], ...flags }) => {
     const port = parsePort('--port', portText);
     const grpc = parseGrpcOptions(flags.grpcPort);
     const record = parseRecordFlags(flags);
-    const contacts = parseJoinList([...join, ...seed]);
+    const contacts = parseJoinList(join);
     if (flags.spare && contacts.length === 0) {
       throw new InputError(
         '--spare',
@@ -51,7 +51,7 @@ export const serve = command({
     const { RunningNode } = await import('../../../server/running-node.js');
     const settings = await loadSettings(flags.config);
     if (settings.storage?.kind === 'lsm') keepHeapCompact();
-    const joining = contacts.length === 0 ? '' : `, joining ${[...join, ...seed].join(' ')}`;
+    const joining = contacts.length === 0 ? '' : `, joining ${join.join(' ')}`;
     log.write(
       'starting',
       `starting ${nodeId} on ${host}:${port} with data directory ${dataDir}${joining}`,
