@@ -121,6 +121,7 @@ const verdict = object<Verdict>({
   evidence: list(count),
   sometimes: optional(list(object({ name: text, hasHeld: flag }))),
   assertions: optional(list(object({ source: text, wasReached: flag }))),
+  milestones: optional(list(object({ name: text, wasReached: flag }))),
 });
 const anything: Validator = () => undefined;
 const savedRunValidator = (protocols: Protocols): Validator =>

@@ -17,6 +17,8 @@ export interface Verdict {
   readonly sometimes?: readonly { readonly name: string; readonly hasHeld: boolean }[];
   /** For `appsPass`, the assertions in the programs' source, as `file:line`, if any. */
   readonly assertions?: readonly { readonly source: string; readonly wasReached: boolean }[];
+  /** For `appsPass`, what each program must do in some run to count as tested. */
+  readonly milestones?: readonly { readonly name: string; readonly wasReached: boolean }[];
 }
 
 /**

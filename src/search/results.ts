@@ -3,7 +3,7 @@
  * how the seeds were divided among workers or shards.
  */
 
-import { NO_ASSERTION } from '../analysis/checks/apps-pass';
+import { isUnreached } from '../analysis/checks/apps-pass';
 import type { RunEvaluation } from '../experiment/run-evaluator';
 import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
@@ -21,7 +21,13 @@ export interface Goal {
 }
 
 /** Starts the goal of reaching an assertion in a program. Its `file:line` follows. */
-export const ASSERTION_GOAL = 'the assertion at ';
+const ASSERTION_GOAL = 'the assertion at ';
+const MILESTONE_GOAL = 'the point where ';
+
+/** Whether a goal is a `sometimes` condition. Missing any other goal leaves a search undecided. */
+export function isCondition({ goal }: Goal): boolean {
+  return !goal.startsWith(ASSERTION_GOAL) && !goal.startsWith(MILESTONE_GOAL);
+}
 
 /** The details of a run that threw an exception or did not return from a handler. */
 export interface Crash {
@@ -81,13 +87,12 @@ export function seedResultOf({
   });
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  if (first === undefined || (unmet.length === 1 && first.reason.startsWith(NO_ASSERTION)))
-    return { goals };
+  if (first === undefined || (unmet.length === 1 && isUnreached(first.reason))) return { goals };
   const finding = findingOf(first.name, first.reason);
   return first.isUndecided ? { undecided: finding, goals } : { failure: finding, goals };
 }
 
-function appGoals({ sometimes = [], assertions = [] }: Verdict): Goal[] {
+function appGoals({ sometimes = [], assertions = [], milestones = [] }: Verdict): Goal[] {
   return [
     ...sometimes.map(({ name, hasHeld }) => ({
       goal: `sometimes(${name})`,
@@ -95,6 +100,10 @@ function appGoals({ sometimes = [], assertions = [] }: Verdict): Goal[] {
     })),
     ...assertions.map(({ source, wasReached }) => ({
       goal: ASSERTION_GOAL + source,
+      runs: Number(wasReached),
+    })),
+    ...milestones.map(({ name, wasReached }) => ({
+      goal: MILESTONE_GOAL + name,
       runs: Number(wasReached),
     })),
   ];

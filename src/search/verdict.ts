@@ -2,7 +2,7 @@
 
 import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evaluator';
 import { describeInjected, injectedKinds } from './coverage-report';
-import { ASSERTION_GOAL, type Goal, type SearchResults } from './results';
+import { type Goal, isCondition, type SearchResults } from './results';
 
 export interface SearchVerdict {
   readonly result: RunEvaluation['result'];
@@ -22,7 +22,7 @@ export interface SearchVerdict {
 export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result']): SearchVerdict {
   const { runs, unknown, failures, goals, coverage } = found;
   const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  const conditions = goals.filter(({ goal }) => !goal.startsWith(ASSERTION_GOAL));
+  const conditions = goals.filter(isCondition);
   const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'good';
   const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
   const injected = injectedKinds(coverage);
@@ -37,7 +37,7 @@ export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result'
     missed === 'unknown' && 'A "sometimes" check is undecided, because its event has not occurred.',
     unreached.length > 0 &&
       !hasFailed &&
-      'The search is undecided, because some assertions were never reached.',
+      'The search is undecided, because part of the test was never reached.',
   ];
   return {
     result: hasFailed ? 'short' : isUndecided ? 'unknown' : missed,

@@ -66,6 +66,12 @@ test.each(['run', 'search', 'shrink'])(
   },
 );
 
+test('a program that exceeds the time limit is reported with its line', () => {
+  writeProject(`\n/^(a+)+$/.test('a'.repeat(60) + 'b');`);
+  const { code, stderr } = temp.here.run('run', SCENARIO, '--no-logs');
+  expect([code, stderr]).toEqual([2, expect.stringContaining('app.mjs:2: the program timed out')]);
+});
+
 test('a program that cannot be compiled is reported at its key', async () => {
   writeProject('const = 1;');
   const { code, stderr } = await runCli(temp.here, 'run', SCENARIO);

@@ -95,7 +95,7 @@ test('loss, duplication and reordering appear only as delay', () => {
   const program = app(source, { mustFinish: true });
   for (const seed of ['1', '2', '3']) {
     const run = runApps([program], { faults, duration: '20s' }, seed);
-    expect(verdictOf(run)).toBe('pass: calls: 6, assertions: 1');
+    expect(verdictOf(run)).toBe('pass: app.mjs (c1): 6 calls, 1 assertion');
     expect(run.counts.network.lost).toBeGreaterThan(0);
   }
 });

@@ -11,10 +11,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 test('each copy gets its own arguments, module state and random numbers', () => {
   const source = `globalThis.n = (globalThis.n ?? 0) + 1;
     console.log(process.argv.slice(2).join(' '), process.env.REDIS_URL, n, Math.random());`;
-  const lines = outputOf(runApps([app(source, { copies: 2, args: ['$NAME', '$$NAME'] })]));
+  const lines = outputOf(
+    runApps([app(source, { copies: 2, args: ['$NAME', '$$NAME', '${NAME}X${OTHER}'] })]),
+  );
   expect(lines.map((line) => line.replace(/ \S+$/, ''))).toEqual([
-    'c1 $NAME redis://cluster:6379 1',
-    'c2 $NAME redis://cluster:6379 1',
+    'c1 $NAME c1X${OTHER} redis://cluster:6379 1',
+    'c2 $NAME c2X${OTHER} redis://cluster:6379 1',
   ]);
   expect(new Set(lines.map((line) => line.split(' ').at(-1))).size).toBe(2);
 });
@@ -31,7 +33,10 @@ test('without `at`, the first call of a program succeeds', () => {
     console.log(await client.increment('n'));
     client.close();`);
   const run = runApps([{ ...program, mustFinish: true }]);
-  expect([verdictOf(run), outputOf(run)]).toEqual(['pass: calls: 1, assertions: 0', ['1n']]);
+  expect([verdictOf(run), outputOf(run)]).toEqual([
+    'pass: app.mjs (c1): 1 call, 0 assertions',
+    ['1n'],
+  ]);
 });
 
 test("a clock step moves Date but not timers, and the nodes share the apps' epoch", () => {
@@ -145,6 +150,7 @@ test.each([
   [`${BASE}apps: [{ copies: 2 }]`, 'apps[0].run: is missing'],
   [`${BASE}apps: [{ run: a.js, env: [A] }]`, 'apps[0].env: expected a map of names and values'],
   [`${BASE}apps: [{ run: a.js, env: { A: $REDIS_URI } }]`, 'did you mean REDIS_URL?'],
+  [`${BASE}apps: [{ run: a.js, args: --port 80 }]`, 'such as [--port, 80]'],
   [`${BASE}apps: [{ run: a.js, at: 5s }]`, 'apps[0].at: '],
   [`${BASE}apps: [{ run: a.js, copies: 999 }, { run: a.js, copies: 2 }]`, 'at most 1000 clients'],
   [`${BASE}faults: [{ at: 1s, interrupt: { with: reset } }]`, '`interrupt` needs `apps`'],

@@ -10,20 +10,30 @@ import {
 } from '../../history/verdict';
 import { type Address, nodeName } from '../../node/base/address';
 import type { EventSink, EventView } from '../../node/base/events';
+import type { StoreAskedEvent, StoreInvokedEvent } from '../../node/messages/store-events';
 import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,
   type AppCalled,
   loggedBug,
   type RecordedAppEvent,
+  SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
+import { ProgramActivity } from './apps/program-activity';
+import { RedisDifferences } from './apps/redis-differences';
 
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
 const LAST_CALLS = 3;
 /** Starts the reason of a run that reached none of the assertions in its programs. */
-export const NO_ASSERTION = 'no assertion was reached';
+const NO_ASSERTION = 'no assertion was reached';
+const NOT_TESTED = 'not tested: ';
+
+/** Whether a run is undecided only because it missed something that another run may reach. */
+export function isUnreached(reason: string): boolean {
+  return reason.startsWith(NO_ASSERTION) || reason.startsWith(NOT_TESTED);
+}
 
 /** A program with `mustFinish` that has not exited. */
 interface Unfinished {
@@ -41,13 +51,17 @@ export class AppsPass implements EventSink {
     'appAsserted',
     'appLogged',
     'appDropped',
+    'appServed',
+    'appDisconnected',
+    'asked',
+    'invoked',
   ];
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   /** The kinds of failure so far. Only the first failure of each kind is reported. */
   private readonly failures = new Set<string>();
-  private calls = 0;
-  private assertions = 0;
+  private readonly activity: ProgramActivity;
+  private readonly differences = new RedisDifferences();
   private hasSucceeded = false;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
   private errorReply: string | undefined;
@@ -61,6 +75,7 @@ export class AppsPass implements EventSink {
   private readonly sections = new Map<string, { source: string; open: number; ticks: number }>();
 
   constructor(private readonly scenario: Scenario) {
+    this.activity = new ProgramActivity(scenario);
     for (const { address, app } of appMachines(scenario))
       if (app.mustFinish === true) this.unfinished.set(address, { event: 0, calls: [] });
     for (const site of programsOf(scenario).flatMap(({ assertions }) => assertions))
@@ -68,11 +83,17 @@ export class AppsPass implements EventSink {
   }
 
   on({ id, time, node, data }: EventView): void {
-    const event = data as RecordedAppEvent;
+    const event = data as RecordedAppEvent | StoreAskedEvent | StoreInvokedEvent;
+    if (event.kind === 'asked' || event.kind === 'invoked') {
+      if (event.operation !== 'read') this.activity.written.add(event.key);
+      return;
+    }
+    this.activity.on(node, event);
+    if (this.failures.size === 0) this.differences.on(node, event);
+    if (event.kind === 'appServed' || event.kind === 'appDisconnected') return;
     const waiting = this.unfinished.get(node);
     if (waiting !== undefined) waiting.event = id;
     if (event.kind === 'appCalled') {
-      this.calls++;
       waiting?.calls.push({ ...event });
       waiting?.calls.splice(0, waiting.calls.length - LAST_CALLS);
     } else if (event.kind === 'appReplied') {
@@ -97,10 +118,15 @@ export class AppsPass implements EventSink {
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;
-      if (isFailure || code === 0) this.unfinished.delete(node);
+      if (isFailure || code !== SIGTERM_EXIT_CODE) this.unfinished.delete(node);
       if (!isFailure) return;
       const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
-      this.fail(id, what, `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}`);
+      const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
+      this.fail(
+        id,
+        what,
+        `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}${fix}`,
+      );
     }
   }
 
@@ -110,6 +136,7 @@ export class AppsPass implements EventSink {
     const assertions = Array.from(this.sources, ([source, wasReached]) => ({ source, wasReached }));
     return {
       ...this.judge(now),
+      milestones: this.activity.milestones().map(({ name, wasReached }) => ({ name, wasReached })),
       ...(sometimes.length > 0 && { sometimes }),
       ...(assertions.length > 0 && { assertions }),
     };
@@ -122,13 +149,15 @@ export class AppsPass implements EventSink {
     if (count > 0) {
       const problems = [...this.problems, ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
-      return reportProblems(CHECK, 'fail', problems, evidence, count);
+      const failed = reportProblems(CHECK, 'fail', problems, evidence, count);
+      return { ...failed, reason: failed.reason + this.differences.describe() };
     }
     if (this.unfinished.size > 0) {
       const problems = [...this.unfinished].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
-    const untested = this.assertions === 0 ? this.judgeWithoutAssertions() : undefined;
+    const untested =
+      this.activity.total('assertions') === 0 ? this.judgeWithoutAssertions() : undefined;
     if (untested !== undefined) return untested;
     const instant = [...this.sections].flatMap(([name, { source, open, ticks }]) =>
       open === 0 && ticks === 0
@@ -136,22 +165,29 @@ export class AppsPass implements EventSink {
         : [],
     );
     if (instant.length > 0) return reportProblems(CHECK, 'unknown', instant, []);
+    const unreached = this.activity.milestones().find(({ wasReached }) => !wasReached);
+    if (unreached !== undefined)
+      return reportProblems(CHECK, 'unknown', [NOT_TESTED + unreached.problem + this.hint()], []);
     const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
     const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
-    return pass(CHECK, `calls: ${this.calls}, assertions: ${this.assertions}${note}`);
+    return pass(CHECK, this.activity.describe() + note);
   }
 
   /** Returns the verdict of a run that reached no assertion, if it tested nothing. */
   private judgeWithoutAssertions(): RawVerdict | undefined {
-    const error = this.errorReply ?? this.errorOutput;
-    const hint = error === undefined ? '' : `; the last error was ${JSON.stringify(error)}`;
-    if (this.calls === 0)
+    const hint = this.hint();
+    if (this.activity.total('calls') === 0)
       return nothingToCheck(CHECK, `program made a call or reached an assertion${hint}`);
     if (!this.hasSucceeded && this.errorReply !== undefined)
       return nothingToCheck(CHECK, `call succeeded${hint}`);
     const [first] = this.sources.keys();
     if (first === undefined) return undefined;
     return reportProblems(CHECK, 'unknown', [`${NO_ASSERTION} (${first})${hint}`], []);
+  }
+
+  private hint(): string {
+    const error = this.errorReply ?? this.errorOutput;
+    return error === undefined ? '' : `; the last error was ${JSON.stringify(error)}`;
   }
 
   private onAsserted(event: AppAsserted, id: number, time: number, node: Address): void {
@@ -164,7 +200,6 @@ export class AppsPass implements EventSink {
       this.sections.set(name, section);
     }
     if (assertion === 'release') return;
-    this.assertions++;
     if (this.sources.has(source)) this.sources.set(source, true);
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {

@@ -14,7 +14,7 @@ import { type Address, clientNumber, nodeName } from '../../node/base/address';
 import type { Message } from '../../node/base/message';
 import type { Host, Program, TimerId, TimerKind } from '../../node/host/host';
 import { programOf } from '../../scenario/builder/programs';
-import type { RecordedAppEvent } from '../../scenario/model/app-events';
+import { type RecordedAppEvent, SIGTERM_EXIT_CODE } from '../../scenario/model/app-events';
 import { type AppMachine, type AppOptions, expandVariables } from '../../scenario/parts/apps';
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
@@ -25,7 +25,6 @@ import type { Call, Hit, Interrupts } from './interrupts';
 import type { ClusterAddresses } from './cluster-addresses';
 import type { Segment } from './tcp';
 
-const SIGTERM_EXIT_CODE = 143;
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
 

@@ -4,7 +4,11 @@ import type { HostSocket, SocketEvents, SourceSite } from '../../apps/process-ty
 import { type NodeReplyMessage, nodeReplyMessages } from '../../node/messages/client-messages';
 import { byteStringOf, bytesOf, textOf } from '../../node/redis/protocol/byte-string';
 import type { CallDescription } from '../../apps/services';
-import type { AppDisconnected, RecordedAppEvent } from '../../scenario/model/app-events';
+import {
+  type AppDisconnected,
+  ARGS_MAX,
+  type RecordedAppEvent,
+} from '../../scenario/model/app-events';
 import type { Call, Hit } from './interrupts';
 import { refusalIn } from './refusals';
 import { displayText, formatReply, type Frame, FrameReader, wordsOf } from './resp-frames';
@@ -17,7 +21,6 @@ const HOUSEKEEPING = ['AUTH', 'CLIENT', 'HELLO', 'INFO', 'QUIT', 'SELECT', LIBRA
 /** Clients try these on their own, and expect that a server may lack them. */
 const OPTIONAL = /^CLIENT (MAINT_NOTIFICATIONS|CAPA)$/i;
 const KEYLESS = ['COMMAND', 'CONFIG', 'ECHO', 'KEYS', 'PING', 'SCAN', 'SCRIPT'];
-const ARGS_MAX = 32;
 
 /** A command that has no reply yet. */
 interface Pending {

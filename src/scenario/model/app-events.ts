@@ -11,6 +11,8 @@ export interface AppStarted {
   readonly run: string;
 }
 
+export const SIGTERM_EXIT_CODE = 143;
+
 /** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
 export interface AppExited {
   readonly kind: 'appExited';
@@ -33,6 +35,9 @@ interface CallFields {
   /** The first key; empty if there is none. */
   readonly key: string;
 }
+
+/** The number of arguments that an `appCalled` event keeps. */
+export const ARGS_MAX = 32;
 
 /** A process made a call. Connection setup, such as HELLO and INFO, is not recorded. */
 export interface AppCalled extends CallFields {
