@@ -16,6 +16,7 @@ import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../t
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
+import { describeExclusion, Exclusions } from './exclusions';
 import { SignsOfLife } from './signs-of-life';
 import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../format/node-state';
@@ -35,6 +36,7 @@ const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
  */
 const JOIN_KINDS = ['joined', 'returned'];
 const STATUS_CHANGES_MAX = 3;
+const EXCLUSIONS_MAX = 2;
 
 /** Tracks the messages that could have shown an observer that a member was alive. */
 export class LivenessTracker {
@@ -160,6 +162,7 @@ export class HeartbeatTimeoutExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
   /** Either node may be the cause, because peers stop gossiping to a node that they ignore. */
   private readonly restarts: readonly StaleRestart[];
+  private readonly exclusions: Exclusions;
 
   /** @param since the earliest tick at which the observer may have last heard from the member */
   constructor(
@@ -168,12 +171,14 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     traits: DetectorTraits,
   ) {
     this.liveness = new LivenessTracker(event.node, event.member, since, traits);
+    this.exclusions = new Exclusions(event.node);
     const nodes = traits.mayRestartStale ? [event.member, event.node] : [];
     this.restarts = nodes.map((node) => new StaleRestart(node));
   }
 
   on(event: EventView, sendOrder: () => number): void {
     if (event.id !== this.event.id) this.liveness.on(event, sendOrder);
+    this.exclusions.on(event);
     for (const restart of this.restarts) restart.on(event);
   }
 
@@ -183,7 +188,12 @@ export class HeartbeatTimeoutExplainer implements Explainer {
     const silentSince = Math.max(since, signs.newestAt);
     const why = `${node} had seen no new heartbeat from ${member} since ${timeOf(silentSince, context)}.`;
     const restarts = this.restarts.flatMap((restart) => restart.describe(since, context));
-    return { why: [why, ...restarts].join(' '), ...this.liveness.report(context) };
+    // A removal during the silence is more likely its effect than its cause.
+    const exclusions = [...this.exclusions.byNode.values()]
+      .filter(({ kind, time }) => kind === 'left' || time <= silentSince)
+      .slice(0, EXCLUSIONS_MAX)
+      .map((event) => describeExclusion(event, context));
+    return { why: [why, ...exclusions, ...restarts].join(' '), ...this.liveness.report(context) };
   }
 }
 

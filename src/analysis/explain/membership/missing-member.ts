@@ -3,26 +3,23 @@
  * between the two since the removal, or since a later restart of either node.
  */
 
-import { toSimulationEvent, type LifecycleEvent, type MemberEvent } from '../../../history/event';
+import type { LifecycleEvent, MemberEvent } from '../../../history/event';
 import { type NodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
+import { PROTOCOLS } from '../../../node/membership/protocols';
 import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { lastLifecycleMark } from '../format/node-state';
 import { formatStepName } from '../trace/fault-steps';
 import type { DetectorTraits } from './detector-traits';
+import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';
-import { eventTimeOf, timeOf } from '../format/times';
+import { timeOf } from '../format/times';
 
 export class MissingMemberExplainer implements Explainer {
-  /**
-   * The event in which the observer last removed the member; undefined if it has added the member
-   * back since.
-   */
-  private removal: MemberEvent | undefined;
-  /** The incarnation with which the member last started. */
-  private incarnation = 0;
+  private readonly ofMember: Exclusions;
+  private readonly ofObserver: Exclusions;
   /** Messages sent by the member, and messages from the observer to the member. */
   private readonly messages = new MessageTracker();
   private readonly restart: StaleRestart | undefined;
@@ -37,24 +34,31 @@ export class MissingMemberExplainer implements Explainer {
     { mayRestartStale }: DetectorTraits,
   ) {
     if (mayRestartStale) this.restart = new StaleRestart(member);
+    this.ofMember = new Exclusions(member);
+    this.ofObserver = new Exclusions(observer);
     this.observerAddress = parseAddress(observer)!;
     this.memberAddress = parseAddress(member)!;
   }
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, id, node, a } = event;
-    this.restart?.on(event);
+    for (const tracker of [this.restart, this.ofMember, this.ofObserver]) tracker?.on(event);
     if (kind === 'sent') {
       const isRelevant =
         node === this.memberAddress || (node === this.observerAddress && a === this.memberAddress);
       if (isRelevant && id > this.event.id) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);
-    } else if (kind === 'joined' || kind === 'removed' || kind === 'left') this.onMember(event);
+    }
   }
 
   analyze(context: ExplainContext): EventAnalysis {
     const { observer, member, event } = this;
+    const missing = `When the run ended at ${timeOf(context.scenario.durationTicks, context)}, ${member} was missing from`;
+    if (observer === member) {
+      const why = `${missing} its own view. ${this.describeOwnAbsence(context)}`;
+      return { why, parts: [], marks: [], nodes: [member] };
+    }
     const { prefix, since } = this.findReconnectTime(context);
     const all = [...this.messages.all.values()];
     const later = all.filter(({ sentAt }) => sentAt >= since);
@@ -62,9 +66,11 @@ export class MissingMemberExplainer implements Explainer {
       later.filter((message) => message.from === from && message.to === to);
     const heard = between(member, observer);
     const asked = between(observer, member);
-    const end = timeOf(context.scenario.durationTicks, context);
     return {
-      why: `When the run ended at ${end}, ${member} was missing from ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
+      why: [
+        `${missing} ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
+        ...this.describeObstacles(heard.length + asked.length === 0, context),
+      ].join(' '),
       parts: [
         { title: 'Incarnations:', lines: this.restart?.describe(since, context) ?? [] },
         {
@@ -98,19 +104,42 @@ export class MissingMemberExplainer implements Explainer {
   }
 
   private removalMarks(): DiagramMark[] {
-    const { observer: node, member, removal } = this;
+    const { observer: node, member } = this;
+    const removal = this.ofMember.byNode.get(node);
     if (removal === undefined) return [];
     return [{ time: removal.time, node, text: `-${member.slice(1)}`, weight: 4 }];
   }
 
-  private onMember(event: EventView): void {
-    const data = event.data as { readonly member: number; readonly incarnation: number };
-    if (data.member !== this.memberAddress) return;
-    if (event.node === this.memberAddress) this.incarnation = data.incarnation;
-    else if (event.node === this.observerAddress) {
-      this.removal =
-        event.kind === 'joined' ? undefined : (toSimulationEvent(event) as MemberEvent);
-    }
+  private describeOwnAbsence(context: ExplainContext): string {
+    const removal = this.ofMember.byNode.get(this.member);
+    if (removal !== undefined) return describeExclusion(removal, context);
+    return PROTOCOLS.has(context.scenario.cluster.membership.protocol)
+      ? 'It had not joined a group since it started.'
+      : "In start(), call host.record({ kind: 'joined', member: host.self, incarnation }).";
+  }
+
+  /** Describes the removals between the two nodes, and the settings that keep them apart. */
+  private describeObstacles(isSilent: boolean, context: ExplainContext): string[] {
+    const { observer, member, event } = this;
+    const { membership, preset } = context.scenario.cluster;
+    const { introducers, protocol } = membership;
+    const removals = [
+      this.ofMember.byNode.get(observer),
+      this.ofObserver.byNode.get(member),
+    ].flatMap((each) => each ?? []);
+    const facts = removals.map((removal) => describeExclusion(removal, context));
+    if (!isSilent)
+      return facts.length === 0
+        ? []
+        : [...facts, 'A member can rejoin only with a higher incarnation.'];
+    const isFinal = PROTOCOLS.has(protocol) && 'heal' in membership && membership.heal === false;
+    if (isFinal && removals.some(({ kind }) => kind === 'removed'))
+      facts.push('Reconnection to removed members is off (`heal: false`).');
+    // A production node joins through the peers that it has saved.
+    const usesIntroducers = event.kind === 'started' && preset === undefined;
+    if (usesIntroducers && introducers.length === 1 && introducers[0] === parseAddress(event.node))
+      facts.unshift(`${event.node} is the only introducer, so it had no node to join through.`);
+    return facts;
   }
 
   /**
@@ -146,23 +175,17 @@ export class MissingMemberExplainer implements Explainer {
     asked: readonly TrackedMessage[],
     context: ExplainContext,
   ): string {
-    const { observer, member, removal, incarnation } = this;
+    const { observer, member, messages } = this;
     const cut = this.cutAt(Infinity, context.changes);
     if (cut !== undefined)
       return `${member} was still partitioned from ${observer} (${formatStepName(cut)})`;
+    if (messages.leftOut > 0) return `${messages.leftOut} later messages were not tracked`;
     const isHeard = heard.some(({ fate }) => fate === 'arrived');
     const isAsked = asked.some(({ fate }) => fate === 'arrived');
     if (heard.length + asked.length === 0)
-      return `${observer} and ${member} never tried to contact each other`;
+      return `${observer} and ${member} did not try to contact each other`;
     if (!isHeard) return `${observer} received no messages from ${member}`;
-    if (removal === undefined) return `${observer} heard from ${member} but did not add it`;
-    if (!isAsked) {
-      return `${member} never learned of its removal, because it received no messages from ${observer}`;
-    }
-    const removed = `${observer} had removed at ${eventTimeOf(removal, context)}`;
-    return incarnation > removal.incarnation
-      ? `${member}, which ${removed}, was not readmitted despite its higher incarnation`
-      : `${member} was still using incarnation ${incarnation}, which ${removed}. A removed member can rejoin only with a higher incarnation`;
+    return `${observer} heard from ${member}${isAsked ? ' but did not add it' : `, but ${member} received no messages from ${observer}`}`;
   }
 }
 

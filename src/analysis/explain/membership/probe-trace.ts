@@ -69,8 +69,7 @@ export class ProbeTrace {
     const observer = nodeName(this.observer);
     const pinged = `${observer} pinged ${member} at ${timeOf(ping.sentAt, context)}`;
     const lines = [`${pinged} (event ${ping.id}): ${describeTrail(direct, member, context)}.`];
-    if (helped.length === 0)
-      return [...lines, `${observer} had no other nodes to use for indirect pings.`];
+    if (helped.length === 0) return [...lines, `${observer} requested no indirect pings.`];
     const requests = helped.map(([request]) => request!);
     const names = joinWithAnd(requests.map(({ to }) => to));
     return [

@@ -49,7 +49,7 @@ export class StaleRestart {
     }
   }
 
-  /** Describes the restart, if peers still ignored the node at some time after the tick `since`. */
+  /** Describes the restart, if the heartbeats still looked older at some time after the tick `since`. */
   describe(since: number, tickLength: TickLength): string[] {
     const { node, restart } = this;
     if (restart === undefined || restart.caughtUpAt <= since) return [];
@@ -60,7 +60,7 @@ export class StaleRestart {
         : 'the same as before, and a lower heartbeat counter';
     const until = caughtUpAt === Infinity ? '' : ` until ${timeOf(caughtUpAt, tickLength)}`;
     return [
-      `${node} restarted at ${eventTimeOf(restart, tickLength)} with incarnation ${incarnation}, ${comparison}, so its peers ignored its heartbeats as outdated${until}.`,
+      `${node} restarted at ${eventTimeOf(restart, tickLength)} with incarnation ${incarnation}, ${comparison}, so its heartbeats looked older than those of its earlier boot${until}.`,
     ];
   }
 }

@@ -86,7 +86,7 @@ export class SuspicionTracker {
     else {
       this.forget(node);
       const isOther = this.own !== undefined && node !== this.observer;
-      if (isOther && this.refutations.length < REFUTATIONS_KEPT) {
+      if (isOther && kind === 'aliveAgain' && this.refutations.length < REFUTATIONS_KEPT) {
         this.refutations.push(toSimulationEvent(event));
       }
     }

@@ -93,7 +93,7 @@ export class SwimSuspicionExplainer implements Explainer {
 
   private describeSuspicion(own: SuspicionRecord | undefined, context: ExplainContext): string[] {
     if (own === undefined)
-      return [`${this.event.node} had not suspected ${this.event.member} before.`];
+      return [`${this.event.node} did not suspect ${this.event.member} at that time.`];
     const how =
       own.informant === undefined
         ? 'after its own probe failed'
@@ -104,9 +104,7 @@ export class SwimSuspicionExplainer implements Explainer {
   private describeRefutations(own: SuspicionRecord | undefined, context: ExplainContext): string[] {
     const { refutations } = this.suspicions;
     if (refutations.length > 0) {
-      return refutations.map(
-        (event) => `${describeEventWithTime(event, context)}, after a refutation.`,
-      );
+      return refutations.map((event) => `${describeEventWithTime(event, context)}.`);
     }
     return own === undefined
       ? []

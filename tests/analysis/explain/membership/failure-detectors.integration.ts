@@ -110,7 +110,7 @@ function refutationOf(protocol: Protocol, member: string, observer: string): str
   const heard = before.slice(begin).find(({ kind }) => kind === 'aliveAgain');
   if (heard === undefined) return `No node cleared its suspicion of ${member} after that.`;
   const { node, time, id } = heard;
-  return `${node} cleared its suspicion of ${member} at ${timeOf(time)} (event ${id}), after a refutation.`;
+  return `${node} cleared its suspicion of ${member} at ${timeOf(time)} (event ${id}).`;
 }
 
 test.each(['swim', 'lifeguard'] as const)(

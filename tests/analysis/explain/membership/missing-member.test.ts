@@ -15,7 +15,7 @@ test('the member restarted with an incarnation that was already removed', () => 
     '{ id: down, at: 30s, crash: { nodes: n3, restartAfter: 60s } }',
   );
   expect(text).toMatch(
-    /^At 90 s \(event \d+, step "down restart"\), n3 restarted \(boot 2\)\. When the run ended at 180 s, n3 was missing from n1's view\. n3 was still using incarnation 0, which n1 had removed at 51 s \(event \d+\)\. A removed member can rejoin only with a higher incarnation\./,
+    /^At 90 s \(event \d+, step "down restart"\), n3 restarted \(boot 2\)\. When the run ended at 180 s, n3 was missing from n1's view\. n1 heard from n3 but did not add it\. n1 had removed n3 \(incarnation 0\) at 51 s .* A member can rejoin only with a higher incarnation\./,
   );
   expect(text).toMatch(/n3 to n1: \d+ sent, all arrived\./);
   expect(text).toMatch(/^51 s +-3/m);
@@ -32,7 +32,7 @@ test.each(['swim', 'lifeguard'])(
       /^At [\d.]+ s \(event \d+\), n1 removed n3\. .* n3 was missing from n1's view/,
     );
     expect(text).toContain(
-      'After the partition (step "split") healed at 100 s, n1 and n3 never tried to contact each other.',
+      'After the partition (step "split") healed at 100 s, n1 and n3 did not try to contact each other.',
     );
     expect(text).toMatch(/n3 to n1: none sent\. n1 to n3: none sent\. n3 to any node: \d+ sent/);
     expect(text).toMatch(/Use --event \d+ to explain the removal\./);
@@ -47,9 +47,7 @@ test('the member is still partitioned, or cannot learn of its removal', () => {
       '20min',
     );
   expect(cut('from: n3')).toContain('n3 was still partitioned from n1 (step "cut")');
-  expect(cut('to: n3')).toContain(
-    'n3 never learned of its removal, because it received no messages from n1.',
-  );
+  expect(cut('to: n3')).toContain('n1 heard from n3, but n3 received no messages from n1.');
 });
 
 test("the member's only introducer is down", () => {
@@ -58,7 +56,20 @@ test("the member's only introducer is down", () => {
     '{ at: 30s, crash: n1 }, { at: 60s, start: n4 }',
   );
   expect(text).toMatch(
-    /^At 60 s .*, n4 started\. .* n2 and n4 never tried to contact each other\./,
+    /^At 60 s .*, n4 started\. .* n2 and n4 did not try to contact each other\./,
   );
   expect(text).toMatch(/n4 to any node: \d+ sent, all dropped \(n1 crashed, step "crash/);
+});
+
+test.each([
+  ['n1', 'n2'],
+  ['n2', 'n1'],
+])('the only introducer, %s, restarts after %s gave it up', (seed, peer) => {
+  const text = textOf(
+    `{ nodes: 2, membership: { protocol: lifeguard, preset: memberlist, introducers: [${seed}] } }`,
+    `{ at: 20s, crash: { nodes: ${seed}, restartAfter: 60s } }`,
+  );
+  expect(text).toMatch(
+    new RegExp(`${seed} is the only introducer.* ${peer} had removed ${seed} .*heal: false`),
+  );
 });

@@ -20,13 +20,18 @@ expect: [noFalseRemovals]`,
        { at: 41s, crash: { nodes: n3, restartAfter: 8s } }`,
     );
     expect(text).toMatch(
-      /n3 restarted at 49 s \(event \d+\) with incarnation 19000, below its earlier incarnation 31000, so its peers ignored/,
+      /n3 restarted at 49 s \(event \d+\) with incarnation 19000, below its earlier incarnation 31000, so its heartbeats looked older/,
     );
   });
 
   test('with the same incarnation', () => {
     const text = falseRemoval('forgotten', '{ at: 60s, crash: { nodes: n3, restartAfter: 1s } }');
     expect(text).toMatch(/n3 restarted at 61 s .* incarnation 0, the same as before/);
+  });
+
+  test('after a leave', () => {
+    const text = falseRemoval('forgotten', '{ at: 20s, leave: n2 }, { at: 22s, start: n2 }');
+    expect(text).toMatch(/had marked n2 \(incarnation 0\) as left at 20.001 s .* not readmitted/);
   });
 
   test('is not blamed once the heartbeat counter has caught up', () => {
