@@ -11,7 +11,12 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../node/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
-import { NewerIncarnations, checkRestartsKnown, Unsuspected } from './incarnation-checks';
+import {
+  NewerIncarnations,
+  checkRestartsKnown,
+  checkSelfJoined,
+  Unsuspected,
+} from './incarnation-checks';
 
 const NODES = 5;
 /** The fraction of messages dropped in the conformance case that tests message loss. */
@@ -23,6 +28,13 @@ const LOSS = 0.1;
 const BLINKS_TO_NOTICE = 30;
 /** How long a case keeps running after the deadline for membership views to converge. */
 const MARGIN_MS = 1000;
+/** How to fix a protocol that fails one of the suite's own checks. */
+const FIXES: Readonly<Record<string, string>> = {
+  selfJoined: "In start(), call host.record({ kind: 'joined', member: host.self, incarnation })",
+  newerIncarnations: 'Remember removed members, and readmit one only with a higher incarnation',
+  presentLives: "Raise the incarnation in each boot, and record 'returned' when a member's rises",
+  unsuspected: "Notify the peers in leave(), so that they record 'left'",
+};
 
 export interface CaseResult {
   readonly result: 'pass' | 'fail' | 'unknown';
@@ -112,14 +124,21 @@ export class CaseChecker {
   /** Evaluates the case's checks on the finished run. */
   finish(run: RunRecord): CaseResult {
     const expected = this.expectations.finish(run);
-    const own = [this.incarnations.verdict(), checkRestartsKnown(this.views)];
+    const own = [
+      checkSelfJoined(this.views),
+      this.incarnations.verdict(),
+      checkRestartsKnown(this.views),
+    ];
     const more = [...own, ...this.unsuspected.map((fold) => fold.verdict())];
     const failing = more.filter(({ verdict }) => verdict !== 'pass');
     const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];
     const unmet = expected.flatMap(({ result, verdict }) => (result === 'pass' ? [] : [verdict]));
     return {
       result: results.includes('fail') ? 'fail' : (results.find((r) => r !== 'pass') ?? 'pass'),
-      unmet: [...unmet, ...failing],
+      unmet: [
+        ...unmet,
+        ...failing.map((each) => ({ ...each, reason: `${each.reason}. ${FIXES[each.check]!}` })),
+      ],
     };
   }
 }

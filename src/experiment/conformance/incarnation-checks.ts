@@ -64,6 +64,14 @@ export class Unsuspected implements EventSink {
   }
 }
 
+/** Checks that every live node is in its own view. */
+export function checkSelfJoined(views: ViewTracker): Verdict {
+  const node = views.up().find((each) => !views.boots.get(each)!.view.has(each));
+  if (node === undefined) return pass('selfJoined', 'every node is in its own view');
+  const problem = `${nodeName(node)} is missing from its own view`;
+  return reportProblems('selfJoined', 'fail', [problem], [views.boots.get(node)!.changedBy]);
+}
+
 /** Checks that every live node eventually learns of the latest restart of each member. */
 export function checkRestartsKnown(views: ViewTracker): Verdict {
   const problems: string[] = [];
