@@ -147,7 +147,7 @@ test('explain says why a key had no value, and labels internal reads', async () 
   cluster.execute(0, 'submit', remove);
   cluster.save(a.here.at('rec'));
   const expired = (await cli('explain', 'rec', '--key', 'k')).text;
-  expect(expired).toMatch(/"brief" was written by the put of "k".* had a TTL and had expired/);
+  expect(expired).toMatch(/"brief" was written by the put of "k".* had a TTL and may have expired/);
   expect(expired).toContain('executed the internal read of "k", which found no value');
   const deleted = (await cli('explain', 'rec', '--key', 'd')).text;
   expect(deleted).toMatch(/"old" was written by the put.* was deleted by the delete of "d"/);

@@ -85,7 +85,7 @@ test('the explanation of a missing value names the write whose TTL an increment 
   );
   const end = [...simulation(scenario).finish().events].findLast((e) => e.kind === 'completed')!;
   const text = unwrap(explained(scenario, '1', end.id));
-  expect(text).toMatch(/"2" was written by the increment.* had a TTL and had expired/s);
+  expect(text).toMatch(/"2" was written by the increment.* had a TTL and may have expired/s);
   expect(text).not.toContain('other requests');
 });
 

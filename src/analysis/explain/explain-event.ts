@@ -63,7 +63,9 @@ export function* explainEvent(
   // The causes of `appServed` are the cluster's side of a call.
   if (isAppEvent(event) && event.kind !== 'appServed') return yield* explainAppEvent(scenario, id);
   // The evidence of a check can span several violations, so keep only the events on the same key.
-  const key = keyOf(event) ?? keyOf(found.find((each) => each.id === cited[0]));
+  const citedKey = keyOf(found.find((each) => each.id === cited[0]));
+  // A copy of any key shows that a node has rejoined without the cited write.
+  const key = event.kind === 'copied' ? (citedKey ?? event.key) : (keyOf(event) ?? citedKey);
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
   const specific = yield* explainWrongRead(scenario, event, reads);
   const main = specific ?? (yield* explainOutcome(scenario, ancestry));

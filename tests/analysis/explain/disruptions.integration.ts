@@ -134,3 +134,50 @@ expect: [{ ringChangesFinish: { within: 1s } }]`,
   );
   expect(text).toMatch(/A ring change had not finished \(.*n4/);
 });
+
+describe('with the production preset', () => {
+  const yamlOf = (operations: string, faults: string) => `duration: 9s
+cluster: { nodes: 3, preset: production }
+workload: { operations: [${operations}] }
+faults: [${faults}]
+expect: [storageKeepsAcknowledged]`;
+  const lastResult = (yaml: string) => {
+    const scenario = scenarioOf(yaml);
+    const history = new History('messages');
+    runWith(scenario, '1', [history]);
+    return unwrap(
+      explained(scenario, '1', [...history].findLast(({ kind }) => kind === 'completed')!.id),
+    );
+  };
+
+  test('a success is described by what the replicas recorded', () => {
+    const text = lastResult(yamlOf('{ at: 3s, operation: put, key: k, value: v }', ''));
+    expect(text).toMatch(/executed a put of the key; no node recorded a consensus proposal/);
+  });
+
+  test('membership traffic does not count as messages about the key', () => {
+    const text = lastResult(
+      yamlOf(
+        '{ at: 3s, operation: increment, key: k, value: "1", coordinator: n1 }',
+        '{ at: 2s, link: { messages: [keyAccepted], latency: 700ms } }, { at: 2s, link: { messages: [greeting], loss: 100% } }',
+      ),
+    );
+    expect(text).not.toMatch(/greeting to n\d was lost/);
+  });
+
+  test('a restore is named as the loss of a key, and is not called a wipe', () => {
+    const scenario = scenarioOf(
+      yamlOf(
+        ['2s', '4s']
+          .map((at) => `{ at: ${at}, operation: put, key: k, value: v${at} }`)
+          .join(', ') +
+          ', { at: 6500ms, operation: increment, key: other, value: "1", coordinator: n1 }',
+        '{ at: 3s, backup: n2 }, { at: 4100ms, restore: n2 }',
+      ),
+    );
+    const text = unwrap(explainedCheck(scenario, '1', 'storageKeepsAcknowledged')[0]!.lines);
+    expect(text).toContain('n2 had "k" but was restored from a backup, at 4.1 s');
+    expect(text).toContain('restarted at 4.1 s, after a restore from backup');
+    expect(text).not.toMatch(/wiped|empty disk/);
+  });
+});

@@ -295,9 +295,8 @@ test('active faults exclude healed faults, unrelated links and the explained eve
     ],
   });
   const crashed = textOf(scenario, '1', idOf(scenario, '1', 'crashed', {}));
-  expect(crashed).toContain(
-    'clock on n2 and n3 runs 2% fast and was set 5 ticks back, since tick 50',
-  );
+  expect(crashed).toContain('clock on n2 and n3 runs 2% fast, since tick 50');
+  expect(crashed).toContain('clock on n2 and n3 was set 5 ticks back, since tick 50');
   expect(crashed).toContain('step "theirs")');
   expect(crashed).not.toContain('over');
   expect(crashed).not.toContain('others');

@@ -5,6 +5,7 @@ import type { StorageEvent } from '../../../node/storage/storage-events';
 import type { Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
 import type { EventSink, EventView } from '../../../node/base/events';
+import { isRestore } from '../disruptions/disruption-log';
 import type { Moment } from '../format/times';
 import { WriteVersions } from '../operations/write-versions';
 
@@ -13,10 +14,12 @@ export interface Holding extends Moment {
   readonly node: string;
   readonly version: Version | undefined;
   /**
-   * A phrase that says how the node lost the key, such as `lost the key during recovery`. Empty if
+   * A phrase that says how the node lost the key, such as `purged the tombstone`. Empty if
    * the node still holds the key.
    */
   readonly how: string;
+  /** The version that the node lost. */
+  readonly lost?: Version;
 }
 
 export class KeyHolders implements EventSink {
@@ -27,6 +30,7 @@ export class KeyHolders implements EventSink {
     'handedOff',
     'purged',
     'started',
+    'changed',
     'recovered',
     'recalled',
   ];
@@ -40,6 +44,7 @@ export class KeyHolders implements EventSink {
 
   on(event: EventView): void {
     if (event.kind === 'started') this.onStarted(event);
+    else if (isRestore(event)) this.lose(event, 'was restored from a backup');
     else this.onStoreEvent(event, event.data as StoreEvent | StorageEvent);
   }
 
@@ -54,7 +59,7 @@ export class KeyHolders implements EventSink {
     if (data.kind === 'recovered') {
       // Treat the key as lost when WAL replay begins. If the key survived, a later `recalled` event
       // marks it as held again.
-      this.lose(event, 'lost the key during recovery');
+      this.lose(event, 'lost its latest version during recovery');
     } else if ('key' in data && data.key === this.key) this.onKey(event, data);
   }
 
@@ -94,7 +99,7 @@ export class KeyHolders implements EventSink {
     const node = nodeName(address);
     const before = this.holdings.get(node);
     if (before?.version !== undefined) {
-      this.holdings.set(node, { node, id, time, version: undefined, how });
+      this.holdings.set(node, { node, id, time, version: undefined, how, lost: before.version });
     }
   }
 }

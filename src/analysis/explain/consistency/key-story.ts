@@ -7,6 +7,7 @@ import { type SimulationEvent, toSimulationEvent } from '../../../history/event'
 import { endEventKind } from '../../../history/operation-span';
 import { nodeName } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
+import { compareVersions } from '../../../node/data/record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
@@ -84,7 +85,10 @@ export class KeyStory implements Explainer {
     const holding = holders.holdings.get(nodeName(view.node));
     if (holding?.id !== view.id || view.id < this.first) return;
     if (holding.version === undefined) losses.push(holding);
-    // A recovery counts as a loss until the key turns out to be among the recovered records.
-    else if (view.kind === 'recalled' && losses.at(-1)?.node === holding.node) losses.pop();
+    else if (view.kind === 'recalled') {
+      // A recovery counts as a loss until the version turns out to be among the recovered records.
+      const i = losses.findLastIndex(({ node }) => node === holding.node);
+      if (i >= 0 && compareVersions(holding.version, losses[i]!.lost!) >= 0) losses.splice(i, 1);
+    }
   }
 }

@@ -81,7 +81,7 @@ export class MissedWrite {
    * @param before id of that event; records that the node received later are ignored
    */
   explainMissingWrite(node: string, before: number, context: ExplainContext): string {
-    return `${this.describeRequest(node, context)}. ${this.describeRepair(node, before, context)}.`;
+    return `${this.describeRequest(node, before, context)}. ${this.describeRepair(node, before, context)}.`;
   }
 
   /** Describes a node's purge of the key's tombstone before the given event, if there was one. */
@@ -92,11 +92,11 @@ export class MissedWrite {
     const back =
       copy === undefined || copy.id > before
         ? ''
-        : `. It then received an older copy from ${copy.from} at ${eventTimeOf(copy, context)}`;
+        : `. It then received a copy from ${copy.from} at ${eventTimeOf(copy, context)}`;
     return `purged the tombstone at ${eventTimeOf(purge, context)}, when the grace period expired${back}`;
   }
 
-  private describeRequest(node: string, context: ExplainContext): string {
+  private describeRequest(node: string, before: number, context: ExplainContext): string {
     const { attempts, served } = this.operationTrace;
     const requests = attempts.flatMap(({ exchanges }) => exchanges.map(({ request }) => request));
     const own = requests.filter(({ to }) => to === node);
@@ -106,17 +106,17 @@ export class MissedWrite {
         return `${node} was not sent the write, which went to fallback node ${hint.node} instead`;
       }
       const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
-      return `${node} was not sent the write, because the coordinator's ring placed the key on ${asked}`;
+      return `${node} was not sent the write, which went to ${asked || 'no replica'}`;
     }
     const replicaResult = served.get(node);
     if (replicaResult?.outcome === 'ok')
       return `${node} applied the write at ${timeOf(replicaResult.time, context)}, after the read`;
     if (replicaResult !== undefined)
       return `${node} rejected the write (${describeRejection(replicaResult)})`;
-    const missed = own.find(({ fate }) => fate !== 'arrived');
-    return missed === undefined
-      ? `${node} had received the write but not yet applied it`
-      : `${node} had not received the write: the request ${describeFate(missed, context)}`;
+    const request = own.find(({ fate }) => fate === 'arrived') ?? own[0]!;
+    return request.fate === 'arrived' && request.fateId < before
+      ? `${node} had received the write but had not applied it`
+      : `${node} had not received the write: the request ${describeFate(request, context)}`;
   }
 
   private describeRepair(node: string, before: number, context: ExplainContext): string {

@@ -55,7 +55,8 @@ export class ValueOrigins implements EventSink {
     } else if (data.kind === 'copied') {
       this.origins.set(node, `received a copy from ${nodeName(data.from)} at ${when}`);
     } else if (data.kind === 'served') {
-      if (data.operation !== 'read') this.origins.set(node, `stored it at ${when}`);
+      if (data.operation !== 'read' && data.outcome === 'ok')
+        this.origins.set(node, `stored it at ${when}`);
       else if (data.client === this.read.client && data.request === this.read.request) {
         this.replicaLines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
       }

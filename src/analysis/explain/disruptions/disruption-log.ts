@@ -10,14 +10,18 @@ export interface Outage {
   readonly start: SimulationEvent;
   /** The restart, the resumption, or the crash of a paused node; undefined while it lasts. */
   end?: SimulationEvent;
-  /** Whether the node restarted with an empty disk. */
-  isWiped?: boolean;
+  /** Set if the node's data was replaced meanwhile. */
+  disk?: 'wiped' | 'restored';
 }
 
 /** Maximum number of outages kept. The oldest half is discarded when the limit is reached. */
 const OUTAGES_MAX = 20_000;
 const STARTS = ['crashed', 'stopped', 'paused', 'clientCrashed'];
 const ENDS = ['started', 'resumed', 'clientStarted'];
+
+export function isRestore({ kind, data }: EventView): boolean {
+  return kind === 'changed' && (data as { readonly text: string }).text === 'backup restored';
+}
 
 export class DisruptionLog {
   private outages: Outage[] = [];
@@ -32,6 +36,8 @@ export class DisruptionLog {
       if (!this.epochs.has(epoch)) this.epochs.set(epoch, toSimulationEvent(view));
     } else if (ENDS.includes(view.kind)) this.end(view);
     else if (STARTS.includes(view.kind)) this.begin(view);
+    else if (isRestore(view) && this.open.has(view.node))
+      this.open.get(view.node)!.disk = 'restored';
   }
 
   /** Returns the outages that had not ended before a tick, oldest first. */
@@ -55,7 +61,7 @@ export class DisruptionLog {
     const outage = this.open.get(node);
     if (outage !== undefined) {
       outage.end = toSimulationEvent(view);
-      outage.isWiped = kind === 'started' && this.storageIds.get(node) !== storageId;
+      if (kind === 'started' && this.storageIds.get(node) !== storageId) outage.disk ??= 'wiped';
       this.open.delete(node);
     }
     if (kind === 'started') this.storageIds.set(node, storageId);

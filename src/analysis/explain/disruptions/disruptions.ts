@@ -40,9 +40,10 @@ export function* findDisruptions(
   const spans = touching.filter(({ end }) => end === undefined || end.time >= since);
   const ended = spans.flatMap(({ step, start, end }) => {
     if (end === undefined) return [];
-    const when = `from ${timeOf(start.time, context)} to ${timeOf(end.time, context)}`;
+    const [from, to] = [timeOf(start.time, context), timeOf(end.time, context)];
+    const when = from === to ? `at ${from}` : `from ${from} to ${to}`;
     const text = `${describeFault(step, tickMicros)}, ${when} (${formatStepName(step)}).`;
-    return { id: start.id, text: text[0]!.toUpperCase() + text.slice(1) };
+    return { id: start.id, text: text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase()) };
   });
   const dated = [
     ...describeOutages(outages, context),
@@ -59,7 +60,11 @@ export function* findDisruptions(
   return {
     outages,
     ringChanges,
-    faults: spans.map(({ step, ...span }) => ({ text: describeFault(step, tickMicros), ...span })),
+    faults: spans.map(({ step, start, end }) => ({
+      text: describeFault(step, tickMicros),
+      start,
+      end,
+    })),
     lines: [
       ...abridge(
         dated.map(({ text }) => text),
@@ -74,8 +79,8 @@ export function* findDisruptions(
 function describeOutages(outages: readonly Outage[], context: ExplainContext) {
   const groups = new Map<string, Outage[]>();
   for (const outage of outages) {
-    const { start, end, isWiped } = outage;
-    const name = `${describeStart(start, 1, context)} ${start.time}${formatStepSuffix(start, context)} ${end?.kind} ${end?.time} ${isWiped}`;
+    const { start, end, disk } = outage;
+    const name = `${describeStart(start, 1, context)} ${start.time}${formatStepSuffix(start, context)} ${end?.kind} ${end?.time} ${disk}`;
     const group = groups.get(name) ?? [];
     groups.set(name, group);
     group.push(outage);
@@ -100,10 +105,11 @@ function describeStart(event: SimulationEvent, count: number, context: ExplainCo
   return isPowerFailure ? 'lost power' : 'crashed';
 }
 
-function describeEnd({ start, end, isWiped }: Outage, context: ExplainContext): string {
+function describeEnd({ start, end, disk }: Outage, context: ExplainContext): string {
   if (end === undefined) return start.kind === 'paused' ? 'had not resumed' : 'had not restarted';
   const when = timeOf(end.time, context);
   if (end.kind === 'resumed') return `resumed at ${when}`;
   if (start.kind === 'paused') return `went down at ${when}`;
-  return `restarted at ${when}${isWiped === true ? ' with an empty disk' : ''}`;
+  if (disk === 'restored') return `restarted at ${when}, after a restore from backup`;
+  return `restarted at ${when}${disk === 'wiped' ? ' with an empty disk' : ''}`;
 }

@@ -110,7 +110,7 @@ function describeDiskFault(
       ? []
       : [fails.length === 0 ? 'no longer fails' : `fails to ${joinWithAnd(fails)}`]),
     ...(full === undefined ? [] : [full ? 'is full' : 'is not full']),
-    ...(rot === undefined ? [] : [`has a flipped bit in its ${rot === 'log' ? 'WAL' : rot}`]),
+    ...(rot === undefined ? [] : [`had a bit flipped in its ${rot === 'log' ? 'WAL' : rot}`]),
   ]);
 }
 

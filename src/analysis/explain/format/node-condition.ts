@@ -14,7 +14,13 @@ const DATA_LOSSES = {
 /** Returns one sentence for each condition that a node was in at an event. */
 export function describeConditions(node: string, event: number, context: ExplainContext): string[] {
   const conditions = context.trace.nodes.of(parseAddress(node)!, event);
-  return conditions.map((condition) => `${node} ${describeCondition(condition, context)}.`);
+  // A restore changes the storage ID as a wipe does, but starts no rebuild by itself.
+  const restores = context.trace.disruptions
+    .outagesSince(0)
+    .filter(({ disk }) => disk === 'restored');
+  return conditions
+    .filter(({ kind, id }) => kind !== 'rebuilding' || !restores.some(({ end }) => end?.id === id))
+    .map((condition) => `${node} ${describeCondition(condition, context)}.`);
 }
 
 function describeCondition(condition: Condition, context: ExplainContext): string {

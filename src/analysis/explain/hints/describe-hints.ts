@@ -34,7 +34,7 @@ const ENDS: Readonly<Record<HintEnd['how'], string>> = {
   delivered: 'delivered it',
   expired: 'discarded it undelivered',
   replaced: 'replaced it with a newer hint',
-  lost: 'lost it by restarting with an empty disk',
+  lost: 'restarted with a wiped or restored disk',
 };
 
 /** Returns diagram entries for the hint events that occurred before the end of the replay. */

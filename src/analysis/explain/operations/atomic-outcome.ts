@@ -11,7 +11,6 @@ import {
 } from '../../../history/event';
 import { isClient, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
-import { isBallot } from '../../../node/requests/linearizable/ballot';
 import type { Reason } from '../../../node/messages/store-messages';
 import type { Version } from '../../../node/data/record';
 import { describeChange } from '../../linearizability/models/store';
@@ -37,6 +36,7 @@ interface References {
   readonly request?: number;
   readonly stamp?: Version;
   readonly ballot?: Version;
+  readonly record?: { readonly version: Version };
   readonly options?: { readonly expected?: string };
 }
 
@@ -62,9 +62,9 @@ const MEANINGS: Readonly<Partial<Record<Reason, string>>> = {
 };
 /** The reasons that are results of the operation rather than failures to execute it. */
 const RESULTS: Readonly<Partial<Record<Reason, string>>> = {
-  'no such key': 'The key had no value when the operation took effect.',
-  exists: 'The key had a value when the operation took effect.',
-  'not an integer': 'The value or the sum was not a 64-bit integer.',
+  'no such key': 'The store reported that the key had no value.',
+  exists: 'The store reported that the key had a value.',
+  'not an integer': 'The store reported that the value or the sum was not a 64-bit integer.',
 };
 
 export class AtomicOutcomeExplainer implements Explainer {
@@ -72,7 +72,7 @@ export class AtomicOutcomeExplainer implements Explainer {
   private readonly values = new ValueHistory();
   private readonly steps: SimulationEvent[] = [];
   /** Identifies the requests about the key, by which their replies are recognized. */
-  private readonly requests = new Set<string>();
+  private readonly requests = new Set<string | undefined>();
   /** The end of the operation on the node that received it. */
   private end: OutcomeEvent | undefined;
   private start: SimulationEvent | undefined;
@@ -96,8 +96,9 @@ export class AtomicOutcomeExplainer implements Explainer {
     const expected = isOwn ? data.options?.expected : undefined;
     if (expected !== undefined) this.expected = ` ${quoteValue(expected)}`;
     if (kind === 'sent') {
-      if (isOnKey) this.requests.add(requestOf(data));
-      if (isOnKey || this.requests.has(requestOf(data))) this.messages.track(view, sendOrder());
+      const request = requestOf(data);
+      if (isOnKey && request !== undefined) this.requests.add(request);
+      if (isOnKey || this.requests.has(request)) this.messages.track(view, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.messages.recordFate(view);
     else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view) as OutcomeEvent;
@@ -154,23 +155,34 @@ export class AtomicOutcomeExplainer implements Explainer {
   }
 
   private reason(replicas: number): string {
-    const { event, end } = this;
+    const { event } = this;
     if (event.reason === 'mismatch')
-      return `The key did not have the expected value${this.expected} when the operation took effect.`;
+      return `The store reported that the key did not have the expected value${this.expected}.`;
     if (event.reason !== '') {
       const meaning = MEANINGS[event.reason];
       const reported = `The reported reason was "${event.reason}"${meaning === undefined ? '' : `: ${meaning}`}.`;
       return RESULTS[event.reason] ?? reported;
     }
-    if (event.outcome === 'fail') return "The key's value or expiry time did not allow the change.";
+    if (event.outcome === 'fail')
+      return "The store reported that the key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     const repliers = this.nodesHeardFrom();
     if (2 * repliers.size <= replicas)
       return `The history shows messages about the key from only ${repliers.size} node${repliers.size === 1 ? '' : 's'}, and the key has ${replicas} replicas.`;
-    if (event.operation === 'read') return 'A majority of the replicas answered the read.';
-    return event.operation === 'put' && end !== undefined && !isBallot(end.version)
-      ? 'A majority of the replicas stored the value in one round trip.'
-      : 'A majority of the replicas promised a round of consensus and stored its result.';
+    return this.describeReplicaWork();
+  }
+
+  /** A success does not show how it came about, so this reports only what the replicas recorded. */
+  private describeReplicaWork(): string {
+    const { steps, event } = this;
+    const facts = [...new Set(steps.flatMap((step) => workOf(step) ?? []))].map((work) => {
+      const nodes = new Set(steps.filter((step) => workOf(step) === work).map(({ node }) => node!));
+      return `${joinWithAnd([...nodes].sort())} ${work}`;
+    });
+    if (facts.length === 0) return 'No replica recorded a read or write of the key while it ran.';
+    if (event.operation !== 'read' && !steps.some(({ kind }) => kind === 'proposed'))
+      facts.push('no node recorded a consensus proposal for the key');
+    return `While it ran, ${facts.join('; ')}.`;
   }
 
   /** The nodes whose messages about the key reached a node. */
@@ -217,10 +229,20 @@ export class AtomicOutcomeExplainer implements Explainer {
   }
 }
 
+function workOf(step: SimulationEvent): string | undefined {
+  if (step.kind === 'promised') return 'promised a round of consensus on the key';
+  if (step.kind === 'copied') return 'stored a copy of the key';
+  if (step.kind !== 'served') return undefined;
+  const isDone = step.outcome === 'ok' || step.reason === 'no such key';
+  return `${isDone ? 'executed' : 'rejected'} a ${step.operation} of the key`;
+}
+
 function isClientName(name: string): boolean {
   return isClient(parseAddress(name)!);
 }
 
-function requestOf({ client, request, stamp, ballot = stamp }: References): string {
-  return ballot === undefined ? `${client} ${request}` : `${ballot.storageId}.${ballot.counter}`;
+function requestOf(data: References): string | undefined {
+  const ballot = data.kind === 'keyAccept' ? data.record?.version : (data.ballot ?? data.stamp);
+  if (ballot !== undefined) return `${ballot.storageId}.${ballot.counter}`;
+  return data.request === undefined ? undefined : `${data.client} ${data.request}`;
 }

@@ -113,7 +113,7 @@ export class ClientOutcomeExplainer implements Explainer {
   private explainSilentCoordinator(last: Attempt, context: ExplainContext): string {
     const { coordinator, time } = last;
     if (lifecycleOf(coordinator, context).some((event) => event.time > time))
-      return `Coordinator ${coordinator} never responded. ${describeNodeState(coordinator, context, time)}`;
+      return `Coordinator ${coordinator} had not responded. ${describeNodeState(coordinator, context, time)}`;
     const waiting = `Coordinator ${coordinator} was still waiting when the client timed out.`;
     if (last.exchanges.length === 0) return waiting;
     return `${waiting} ${explainAttemptOutcome(last, 'unknown', this.operationTrace, context)}`;

@@ -10,6 +10,7 @@ import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { timeOf } from '../format/times';
 import { wrapLine } from '../format/wrap-line';
+import { faultTimeline } from '../trace/fault-timeline';
 
 const FAULTS_MAX = 8;
 
@@ -25,10 +26,19 @@ export function* healthyQuorumLines(scenario: Scenario): Passes<readonly string[
   const recent = all
     .filter((each) => each.from <= until && health.endOf(each) >= from)
     .sort((a, b) => a.from - b.from);
-  const faults = [...new Set(recent.map((each) => describeImpairment(each, scenario)))];
+  const timeline = faultTimeline(run.plan.faults);
+  // An impairment covers one setting of one host and its aftermath, so its times are not the step's.
+  const periods = recent.flatMap((each) => {
+    const { cause } = each;
+    if (typeof cause === 'string' || 'burst' in cause || 'lose' in cause) return each;
+    return timeline
+      .filter(({ step }) => step.id === cause.id)
+      .map(({ step, endedBy }) => ({ ...each, cause: step, until: endedBy?.at ?? Infinity }));
+  });
+  const faults = [...new Set(periods.map((each) => describeImpairment(each, scenario)))];
   return [
     `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${joinWithAnd(healthy)} were healthy throughout.`,
-    faults.length === 0
+    recent.length === 0
       ? 'No fault was active or had recently ended.'
       : 'Active and recent faults:',
     ...faults.slice(-FAULTS_MAX),

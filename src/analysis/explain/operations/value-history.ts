@@ -63,7 +63,7 @@ export class ValueHistory {
     if (deletion !== undefined) return [...written, `The key was deleted by ${when(deletion)}.`];
     if (write === undefined) return [];
     if ((write.expiresAt ?? Infinity) <= now)
-      return [...written, 'That value had a TTL and had expired.'];
+      return [...written, 'That value had a TTL and may have expired.'];
     const possible = [...this.open.values()].findLast(({ event }) => event.operation === 'delete');
     if (possible !== undefined)
       return [

@@ -8,19 +8,14 @@ import {
   filterOf,
   matchesFilter,
 } from '../../../simulation/network/message-filter';
-import { nodesIn } from './fault-steps';
+import { machinesOf, nodesIn } from './fault-steps';
+import { faultTimeline } from './fault-timeline';
 import type { Moment } from '../format/times';
-
-/**
- * An active injected fault and the link rules that it adds. Only network faults have link rules.
- */
-interface ActiveStep {
-  readonly step: ResolvedFault;
-  readonly rules: readonly LinkRule[];
-}
 
 interface StepSpan {
   readonly step: ResolvedFault;
+  /** The link rules that the step adds. Only network faults have any. */
+  readonly rules: readonly LinkRule[];
   readonly start: Moment;
   readonly end: Moment | undefined;
 }
@@ -28,14 +23,19 @@ interface StepSpan {
 type Link = { readonly from: number; readonly to: number } & Partial<FilteredMessage>;
 
 export class ActiveFaults {
-  /** The active steps, by the number of steps that have taken effect. Lookups repeat per message. */
-  private readonly active = new Map<number, ActiveStep[]>();
+  private readonly spans: readonly StepSpan[];
 
   /** @param changes when each step took effect, by step id */
   constructor(
-    private readonly plan: Pick<RunRecord['plan'], 'faults'>,
+    plan: Pick<RunRecord['plan'], 'faults'>,
     private readonly changes: ReadonlyMap<string, Moment>,
-  ) {}
+  ) {
+    const applied = plan.faults.filter(({ id }) => changes.has(id));
+    this.spans = faultTimeline(applied).map(({ step, endedBy }) => {
+      const end = endedBy && changes.get(endedBy.id);
+      return { step, rules: rulesOf(step), start: changes.get(step.id)!, end };
+    });
+  }
 
   /** Returns the faults of a finished run, for callers that know no event IDs. */
   static atEndOf(plan: Pick<RunRecord['plan'], 'faults'>): ActiveFaults {
@@ -71,13 +71,7 @@ export class ActiveFaults {
    * @param nodes undefined for all nodes
    */
   spansAffecting(nodes: readonly number[] | undefined): StepSpan[] {
-    const applied = this.plan.faults.filter(({ id }) => this.changes.has(id));
-    return applied.flatMap((step, i) => {
-      if ('heal' in step || isHealthyDisk(step)) return [];
-      if (nodes !== undefined && !affects({ step, rules: rulesOf(step) }, nodes)) return [];
-      const ending = applied.slice(i + 1).find((later) => isEndedBy(step, later));
-      return { step, start: this.changeOf(step)!, end: ending && this.changeOf(ending) };
-    });
+    return this.spans.filter((span) => nodes === undefined || affects(span, nodes));
   }
 
   /** Returns the step that held a message or, failing that, the one that set its latency. */
@@ -119,31 +113,17 @@ export class ActiveFaults {
 
   /** Returns when a network fault was healed, or undefined if it never was. */
   healOf(step: ResolvedFault): Moment | undefined {
-    const heal = this.plan.faults.find((later) => 'heal' in later && isEndedBy(step, later));
-    return heal && this.changeOf(heal);
+    return this.spans.find((span) => span.step === step)?.end;
   }
 
-  private activeAt(event: number): ActiveStep[] {
-    let applied = 0;
-    for (const { id } of this.changes.values()) applied += Number(id < event);
-    const active = this.active.get(applied) ?? this.findActive(event);
-    this.active.set(applied, active);
-    return active;
-  }
-
-  private findActive(event: number): ActiveStep[] {
-    let active: ActiveStep[] = [];
-    for (const step of this.plan.faults) {
-      const change = this.changes.get(step.id);
-      if (change === undefined || change.id >= event) continue;
-      active = active.filter((earlier) => !isEndedBy(earlier.step, step));
-      if (!('heal' in step) && !isHealthyDisk(step)) active.push({ step, rules: rulesOf(step) });
-    }
-    return active;
+  private activeAt(event: number): StepSpan[] {
+    return this.spans.filter(
+      ({ start, end }) => start.id < event && event <= (end?.id ?? Infinity),
+    );
   }
 }
 
-function affects({ step, rules }: ActiveStep, nodes: readonly number[]): boolean {
+function affects({ step, rules }: StepSpan, nodes: readonly number[]): boolean {
   const isAmong = (address: number) => nodes.includes(address);
   const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
   const isTouched = ({ from, to }: LinkRule) =>
@@ -158,29 +138,4 @@ function rulesOf(step: ResolvedFault): LinkRule[] {
   if (!('link' in step)) return [];
   const end = (target: typeof step.from) => (target === undefined ? 'all' : nodesIn(target));
   return [{ ...step.link, from: end(step.from), to: end(step.to), ...filterOf(step) }];
-}
-
-/** Returns the nodes whose clock or disk a step changed. */
-function machinesOf(step: ResolvedFault): readonly number[] {
-  if ('clock' in step) return nodesIn(step.clock);
-  return 'disk' in step ? nodesIn(step.disk) : [];
-}
-
-/** Disk settings that persist until a later step overrides them. */
-const DISK_SETTINGS = ['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full'] as const;
-
-function isEndedBy(earlier: ResolvedFault, step: ResolvedFault): boolean {
-  if ('heal' in step) return earlier.id === step.heal || earlier.id.startsWith(`${step.heal} #`);
-  // A disk fault ends when a later step overrides all of its settings on all of its nodes.
-  if (!('disk' in step) || !('disk' in earlier)) return false;
-  const isOverridden =
-    DISK_SETTINGS.every((name) => earlier[name] === undefined || step[name] !== undefined) &&
-    earlier.rot === undefined;
-  return isOverridden && nodesIn(earlier.disk).every((node) => nodesIn(step.disk).includes(node));
-}
-
-function isHealthyDisk(step: ResolvedFault): boolean {
-  if (!('disk' in step) || step.rot !== undefined) return false;
-  const { slowTicks = 0, slowSyncTicks = 0, stallTicks = 0, fails = [], full = false } = step;
-  return slowTicks + slowSyncTicks + stallTicks === 0 && fails.length === 0 && !full;
 }

@@ -38,6 +38,13 @@ export function nodesIn(target: Target): readonly number[] {
   return 'nodes' in target ? target.nodes : [];
 }
 
+/** Returns the machines whose clock, disk, data or process a step changed. */
+export function machinesOf(step: ResolvedFault): readonly number[] {
+  const targets = step as unknown as Readonly<Record<string, Target | undefined>>;
+  const actions = ['clock', 'disk', 'stop', 'backup', 'restore', 'clone', 'changeAddress'];
+  return actions.flatMap((action) => targets[action] ?? []).flatMap(nodesIn);
+}
+
 /** Formats a reference to a step: `step "crash at 12s"`. */
 export function formatStepName({ id }: { readonly id: string }): string {
   return `step ${JSON.stringify(id)}`;

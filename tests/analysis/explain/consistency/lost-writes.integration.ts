@@ -54,7 +54,7 @@ function anomalyText(name: string, check: string): string {
 
 test('a tombstone that is purged before an older copy arrives', () => {
   expect(anomalyText('S08-resurrection', 'deletesStayDeleted')).toMatch(
-    /n1 applied it at [\d.]+ s but purged the tombstone at [\d.]+ s \(event \d+\), when the grace period expired\. It then received an older copy from n3 at [\d.]+ s \(event \d+\)\./,
+    /n1 applied it at [\d.]+ s but purged the tombstone at [\d.]+ s \(event \d+\), when the grace period expired\. It then received a copy from n3 at [\d.]+ s \(event \d+\)\./,
   );
 });
 

@@ -78,6 +78,6 @@ test.each<[string, Check]>([
   ['S10', 'acknowledgedWritesSurvive'],
 ])('%s has no ring section, because both coordinators used the same ring', (name, check) => {
   expect(explainAnomaly(name, check).text).not.toMatch(
-    /used different rings|using (the initial |the )?ring/,
+    /contacted different replicas|using (the initial |the )?ring/,
   );
 });

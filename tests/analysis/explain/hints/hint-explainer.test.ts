@@ -70,7 +70,7 @@ test('a write reports whether its hints were delivered, expired, lost or still p
   );
   const wipe = { id: 'wipe', at: 90, crash: { nodes: [1] }, restartAfter: 20, wipe: true };
   expect(written(handedOff(1000, [wipe]))).toMatch(
-    /hint for n2 at .* and lost it by restarting with an empty disk at tick 110 \(/,
+    /hint for n2 at .* and restarted with a wiped or restored disk at tick 110 \(/,
   );
   const gone = { id: 'gone', at: 80, crash: { nodes: [2] } };
   const text = written(handedOff(1000, [gone]));
