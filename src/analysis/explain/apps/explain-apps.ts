@@ -1,6 +1,7 @@
 /** Explains an event of a user's program by its calls and the faults, without the cluster's messages. */
 
 import { escapeControlCharacters } from '../../../common/input-error';
+import { pluralize } from '../../../common/pluralize';
 import { wordsOf, wrapWords } from '../../../common/word-wrap';
 import type { SimulationEvent } from '../../../history/event';
 import { nodeName } from '../../../node/base/address';
@@ -10,6 +11,7 @@ import { type TimedPlan, timeOf } from '../format/times';
 import { WIDTH, wrapLine } from '../format/wrap-line';
 import type { Passes } from '../passes';
 import type { AppStory, Picture, RenderedExplanation, StoryStep } from '../types';
+import { relevanceTo } from './relevance';
 import { isFailure, selectSteps, tellSteps } from './story';
 import { StoryRecorder } from './story-recorder';
 
@@ -27,9 +29,10 @@ export function* explainAppEvent(
   const run = yield { sinks: [recorder], isEnough: () => recorder.isOver };
   const subject = recorder.subject!;
   const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros };
-  const all = tellSteps(recorder.steps(), subject, plan);
+  const recorded = recorder.steps();
+  const all = tellSteps(recorded, subject, plan);
   const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];
-  const steps = selectSteps(all, [id, ...conflict]).map((step) => {
+  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map((step) => {
     return { ...step, source: fileName(step.source) };
   });
   const programs = Object.fromEntries(
@@ -41,7 +44,10 @@ export function* explainAppEvent(
         plan,
       )
     : describeStuck(subject, programs[subject.node!]!, plan);
-  const title = `${headline} ${describeFaults(all, id, plan)}`.trimEnd();
+  const faults = recorder.isTruncated
+    ? 'The oldest calls and faults are omitted.'
+    : describeFaults(all, id, plan);
+  const title = `${headline} ${faults}`.trimEnd();
   const outages = recorder.disruptions.outagesSince(0);
   const story = { title, event: id, programs, steps, outages };
   const lines = [...wrapLine(escapeControlCharacters(title)), '', ...formatSteps(story, plan)];
@@ -84,7 +90,7 @@ function formatSteps({ steps, programs }: AppStory, plan: TimedPlan): string[] {
     const indent = ' '.repeat(head.length + 2);
     const [first, ...rest] = wordsOf(what);
     return [
-      ...(omitted === 0 ? [] : [`  ... ${omitted} steps omitted`]),
+      ...(omitted === 0 ? [] : [`  ... ${pluralize(omitted, 'step')} omitted`]),
       ...wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true }),
     ];
   });

@@ -32,6 +32,7 @@ export class StoryRecorder implements EventSink {
   /** The event to explain. */
   subject: SimulationEvent | undefined;
   isOver = false;
+  isTruncated = false;
   private readonly all = new Set<RecordedStep>();
   private readonly calls = new Map<number, RecordedStep>();
   private latestInterrupt: SimulationEvent | undefined;
@@ -104,6 +105,7 @@ export class StoryRecorder implements EventSink {
   private discardOldest(): void {
     for (const step of [...this.all].slice(0, STEPS_MAX / 2)) {
       this.all.delete(step);
+      this.isTruncated = true;
       if (step.call !== undefined) this.calls.delete(step.call.call);
     }
   }

@@ -5,8 +5,10 @@ import { loggedBug } from '../../../scenario/model/app-events';
 import { describeEvent } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../format/times';
+import { faultTimeline } from '../trace/fault-timeline';
 import type { StoryStep } from '../types';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from './describe-app-event';
+import type { Relevance } from './relevance';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
 
 const STEPS_MAX = 20;
@@ -48,6 +50,8 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
   const fault = stepOf(event.step);
   const healed = fault !== undefined && 'heal' in fault ? stepOf(fault.heal) : undefined;
   const text = (fault && describeFault(healed ?? fault, plan.tickMicros)) ?? event.text;
+  if (fault && ('disk' in fault || 'clock' in fault) && faultTimeline([fault]).length === 0)
+    return { ...step, role: 'recovery', text };
   return healed === undefined
     ? { ...step, role: 'fault', text }
     : { ...step, role: 'recovery', text: `ended: ${text}` };
@@ -61,11 +65,16 @@ export function isFailure(event: SimulationEvent): boolean {
 }
 
 /**
- * Keeps the steps nearest to the cited events, to the faults and to their ends. If there are many
- * faults, those that hit the programs take precedence over those of the cluster.
+ * Keeps the clues, and the steps nearest to the cited events, to the faults and to their ends. Among
+ * many faults, those that hit the programs take precedence over those of the cluster.
  * @param cited IDs of the subject and of the event that it conflicts with
  */
-export function selectSteps(steps: readonly StoryStep[], cited: readonly number[]): StoryStep[] {
+export function selectSteps(
+  told: readonly StoryStep[],
+  cited: readonly number[],
+  { clues, polls }: Relevance,
+): StoryStep[] {
+  const steps = told.filter(({ id }) => !polls.has(id));
   const indexes = steps.map((_, i) => i);
   const all = indexes.filter((i) => steps[i]!.role === 'fault');
   const inApps = all.filter((i) => steps[i]!.host.startsWith('c'));
@@ -84,7 +93,9 @@ export function selectSteps(steps: readonly StoryStep[], cited: readonly number[
     Math.min(...anchors.map((anchor) => Math.abs(i - anchor)));
   // The steps before the failure matter most.
   const distanceOf = (i: number) =>
-    Math.min(nearest(i, ends) / 2, nearest(i, [...faults, ...recoveries]));
+    clues.includes(steps[i]!.id)
+      ? 0
+      : Math.min(nearest(i, ends) / 2, nearest(i, [...faults, ...recoveries]));
   const nearby = indexes
     .map((i) => ({ i, distance: distanceOf(i) }))
     .filter(({ distance }) => distance <= DISTANCE_MAX)
@@ -95,5 +106,6 @@ export function selectSteps(steps: readonly StoryStep[], cited: readonly number[
   const isKept = (i: number) => i < 0 || nearby.includes(i);
   return indexes
     .filter((i) => isKept(i) || (isKept(i - 1) && isKept(i + 1)))
-    .map((i, n, kept) => ({ ...steps[i]!, omitted: i - (kept[n - 1] ?? -1) - 1 }));
+    .map((i) => told.indexOf(steps[i]!))
+    .map((i, n, kept) => ({ ...told[i]!, omitted: i - (kept[n - 1] ?? -1) - 1 }));
 }

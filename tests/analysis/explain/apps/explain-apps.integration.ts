@@ -55,3 +55,14 @@ test('a long story keeps its first fault, and user text stays within its column'
   );
   expect(story).not.toContain('\u001b');
 });
+
+test("an audit's story has the key's last write and the logged error, but no polls", () => {
+  const worker = `${IOREDIS}console.error('giving up');
+    await redis.set('hits', 1);
+    for (let i = 0; i < 10; i++) await redis.get('hits');
+    setInterval(() => redis.get('poll'), 100);`;
+  const audit = `${IOREDIS}await redis.ttl('hits'); throw new Error('no TTL');`;
+  const story = storyOf([app(worker), app(audit, { at: '3s' })]);
+  expect(story).toMatch(/logged: giving up.*SET hits 1 -> OK.*TTL hits -> -1/s);
+  expect(story).not.toContain('poll');
+});
