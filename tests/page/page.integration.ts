@@ -206,6 +206,15 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
       await open('raft.yaml', '--store', 'mine.ts', '--faults');
     });
 
+    test('shows both elections with their votes', async () => {
+      const { page } = tab;
+      await page.locator('.slice').first().waitFor();
+      const elections = await page.locator('.step', { hasText: 'elected' }).allTextContents();
+      expect(elections).toHaveLength(2);
+      for (const row of elections) expect(row).toMatch(/vote \{term: (\d+)}.*elected \(term \1\)/);
+      expect(await page.locator('.slice', { hasText: 'on requestVote from' }).count()).toBe(2);
+    });
+
     test('has a command that shrinks its generated faults', async () => {
       expect(await tab.page.locator('.shrink code').textContent()).toMatch(
         / shrink raft.yaml --seed 1 --faults --store mine.ts$/,

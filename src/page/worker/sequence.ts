@@ -4,6 +4,7 @@
  * follow causal order and stay evenly spaced, however much time lies between them.
  */
 
+import type { Outage } from '../../analysis/explain/disruptions/disruption-log';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
 import type { DiagramMark, Findings, Picture } from '../../analysis/explain/types';
@@ -211,7 +212,8 @@ class StepFinder {
     const { id, time } = arrival === undefined ? sent : this.eventOf(arrival);
     const isPending = message!.fate === 'under way' || message!.fate === 'arrived';
     const fate = arrival !== undefined ? 'arrived' : isPending ? 'pending' : 'lost';
-    const isFirst = sent.cause > 0 && this.eventOf(sent.cause).kind === 'command';
+    const isFirst =
+      sent.type === 'operation' || (sent.cause > 0 && this.eventOf(sent.cause).kind === 'command');
     const isOnChain = isFirst || findings.chain.includes(sent.id);
     const priority = weight + Number(weight > 1 && fate === 'lost') + 2 * Number(isOnChain);
     const remark = this.remarkOn(sent, message!.fate, arrival);
@@ -232,8 +234,20 @@ class StepFinder {
 
   private addDisruptions(): void {
     const { outages, ringChanges, faults } = this.source.findings.disruptions;
+    // Beside a causal slice, faults that may not have touched it must not displace its messages.
+    const hasSlice = this.source.findings.slice.length > 0;
+    const isRelevant = ({ start, end }: Outage) =>
+      !hasSlice ||
+      start.kind !== 'paused' ||
+      [...this.messages.values()].some(
+        ({ message }) =>
+          message!.to === start.node && message!.fateAt === (end?.time ?? message!.sentAt),
+      );
     const changes = [
-      ...outages.slice(-DISRUPTIONS_MAX).flatMap(({ start, end }) => (end ? [start, end] : start)),
+      ...outages
+        .filter(isRelevant)
+        .slice(-DISRUPTIONS_MAX)
+        .flatMap(({ start, end }) => (end ? [start, end] : start)),
       ...ringChanges.slice(-DISRUPTIONS_MAX / 2),
     ];
     for (const event of changes.sort((a, b) => a.id - b.id)) {
@@ -243,7 +257,7 @@ class StepFinder {
       this.addNote(event, PRIORITY.disruption, [...this.found.values()].find(isAlike));
     }
     for (const { text, start, end } of faults.slice(-DISRUPTIONS_MAX / 2)) {
-      const priority = PRIORITY.disruption;
+      const priority = hasSlice ? PRIORITY.note : PRIORITY.disruption;
       this.found.set(start.id, {
         ...start,
         priority,

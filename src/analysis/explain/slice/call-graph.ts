@@ -62,6 +62,12 @@ export class CallGraph {
     else if (kind === 'sent') this.send(call, { ...view }, sendOrder());
   }
 
+  /** Returns the node's next crash, unless a sync that covers the event completed before it. */
+  crashBeforeSync({ id, node }: Pick<SimulationEvent, 'id' | 'node'>): SimulationEvent | undefined {
+    const next = this.crashes.find(({ crash }) => crash.node === node && crash.id > id);
+    return next && next.synced < id ? next.crash : undefined;
+  }
+
   private begin(trigger: SimulationEvent): Call {
     const input = trigger.kind === 'delivered' ? this.messages.get(trigger.cause) : undefined;
     const call = { trigger, input, effects: [], outputs: [] };

@@ -54,13 +54,14 @@ export class CausalSlice implements Explainer {
     ].flatMap((found) => found.slice(0, 1));
     const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
     const messages = calls.flatMap(({ outputs }) => outputs);
-    const isOnPath = (call: Call) => threads.some((thread) => thread.calls.get(call) === 0);
     const suspects = hazards.flatMap((hazard) => hazard.calls);
     const marks = messages.flatMap((message) => {
       const { sender, receivers } = message;
       const isSuspect = [sender, ...receivers].some((call) => suspects.includes(call));
-      const arrived = isSuspect ? 3 : isOnPath(sender) || receivers.some(isOnPath) ? 2 : 1;
-      return marksOf([message], { arrived, failed: message.fate === 'under way' ? 1 : 2 });
+      return marksOf([message], {
+        arrived: isSuspect ? 3 : 2,
+        failed: message.fate === 'under way' ? 1 : 2,
+      });
     });
     const effects = calls.flatMap((call) => call.effects);
     const isTelling = (event: SimulationEvent) =>

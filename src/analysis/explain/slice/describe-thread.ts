@@ -15,7 +15,7 @@ import { describeDelay, describeFateCause } from '../network/message-fates';
 import { formatStepName, nodesIn } from '../trace/fault-steps';
 import type { ExplainContext, Section } from '../types';
 import type { Call, CallGraph, Message } from './call-graph';
-import { isSameOperation, type Thread } from './threads';
+import { isOfOtherOperation, isSameOperation, type Thread } from './threads';
 
 const LINES_MAX = 18;
 /** Maximum number of effects, receivers or nodes in one line. */
@@ -109,7 +109,8 @@ export class ThreadDescriber {
     for (const effect of effects) {
       const message = outputs.find(({ id }) => id === effect.id);
       const fields = message?.fields();
-      if (this.isForeign(message?.type === 'answer' ? fields! : effect)) continue;
+      if (isOfOtherOperation(message?.type === 'answer' ? fields! : effect, this.thread.subject))
+        continue;
       const isRecovery = trigger.kind === 'started' && effect.kind === 'stored';
       const text = message
         ? `sent ${formatMessage(message.type, fields!)} to `
@@ -133,12 +134,6 @@ export class ThreadDescriber {
     const cause = describeFateCause(message, this.context);
     const fate = message.fate === 'under way' ? 'not yet received' : 'never received';
     return ` (${fate}${cause === '' ? '' : `: ${cause}`})`;
-  }
-
-  /** One call can serve several operations. The thread of one omits the others. */
-  private isForeign(effect: object): boolean {
-    const { subject } = this.thread;
-    return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
   }
 
   private describeEffect(event: SimulationEvent): string {
@@ -165,7 +160,11 @@ export class ThreadDescriber {
 
   private describeDiskOperation({ id, time, node, cause }: SimulationEvent): string {
     const kind = this.graph.diskOperations.get(id);
-    if (kind !== 'fsync') return kind === 'append' ? 'appended to disk' : 'used its disk';
+    if (kind === 'append') {
+      const crash = this.graph.crashBeforeSync({ id: cause, node });
+      return `appended to disk${crash ? ` (not synced before the crash at ${timeOf(crash.time, this.context)})` : ''}`;
+    }
+    if (kind !== 'fsync') return 'used its disk';
     const fault = this.context.changes.before(cause).findLast((step) => {
       return 'disk' in step && nodesIn(step.disk).includes(parseAddress(node!)!);
     });

@@ -47,14 +47,14 @@ export function unsyncedReplies(graph: CallGraph, context: ExplainContext): Haza
   return calls.flatMap((call) => {
     const { trigger, input } = call;
     const reply = replyOf(call);
-    if (reply === undefined || !writers.has(input!.type)) return [];
-    const next = graph.crashes.find(
-      ({ crash }) => crash.node === reply.from && crash.id > reply.id,
-    );
-    if (next === undefined || next.synced >= trigger.id) return [];
+    const hasResponded = call.effects.some(({ kind }) => kind === 'completed');
+    const crash = graph.crashBeforeSync(trigger);
     // An append that was still queued behind an earlier sync leaves no event.
-    const wrote = appends(call) ? 'appended a record and ' : '';
-    const text = `At ${timeOf(reply.sentAt, context)}, ${reply.from}'s handler of ${input!.type} ${wrote}replied with ${label(reply)} without waiting for a sync. ${reply.from} crashed at ${timeOf(next.crash.time, context)}, before a sync covered that call.`;
+    const mayHaveWritten = appends(call) || (!hasResponded && writers.has(input?.type));
+    if (!crash || !mayHaveWritten || !(hasResponded || reply)) return [];
+    const handler = `${trigger.node!}'s ${input?.type ?? (trigger.kind === 'command' ? 'operation' : trigger.kind)} handler`;
+    const action = `${appends(call) ? 'appended a record and ' : ''}${hasResponded ? 'responded' : `sent ${label(reply!)}`}`;
+    const text = `At ${timeOf(trigger.time, context)}, ${handler} ${action} without waiting for a sync. ${crash.node!} crashed at ${timeOf(crash.time, context)}, before a sync covered that call.`;
     return { text, calls: [call] };
   });
 }
@@ -75,7 +75,7 @@ export function repeatedReply(
       const hasCrashed = graph.crashes.some(({ crash }) => {
         return crash.node === first.from && first.id < crash.id && crash.id < second.id;
       });
-      const text = `${first.from} sent ${label(first)} to ${first.to} at ${timeOf(first.sentAt, context)}, and ${hasCrashed ? 'after a restart, ' : ''}its handler of ${call.input!.type} sent the same to ${second.to} at ${timeOf(second.sentAt, context)}.`;
+      const text = `${first.from} sent ${label(first)} to ${first.to} at ${timeOf(first.sentAt, context)}, and ${hasCrashed ? 'after a restart, ' : ''}its ${call.input!.type} handler sent the same to ${second.to} at ${timeOf(second.sentAt, context)}.`;
       return { text, calls: [first.sender, call] };
     })
     .reverse();

@@ -21,6 +21,11 @@ export function isSameOperation(a: object, b: object | undefined): boolean {
   return request !== undefined && request === second?.request && client === second.client;
 }
 
+/** One call can serve several operations. The thread of one omits the others. */
+export function isOfOtherOperation(effect: object, subject: object): boolean {
+  return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
+}
+
 /** For an event of an operation, the thread covers all attempts of that operation. */
 export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
   const own = graph.calls.flatMap(({ effects }) =>
@@ -37,7 +42,9 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
   const isUnfinished = results.length < attempts.length;
   const isRead = 'operation' in subject && subject.operation === 'read';
   const isRelevant = ({ trigger, effects }: Call) =>
-    isUnfinished || (effects.length > 0 && !(isRead && trigger.id > subject.id));
+    isUnfinished ||
+    (effects.some((each) => !isOfOtherOperation(each, subject)) &&
+      !(isRead && trigger.id > subject.id));
   for (const [call, distance] of calls) {
     if (distance === (isUnfinished ? HOPS_MAX : 1)) break;
     if (subject.kind === 'storeEvent' && call === ends[0]) continue;
@@ -76,15 +83,15 @@ export function relatedTo({ subject, calls }: Thread, graph: CallGraph): Simulat
   });
   if (alike !== undefined) return [alike];
   const names = storeEventsOf([...calls.keys()]).map(({ name }) => name);
+  const latest = recorded.find(({ name }) => !names.includes(name));
+  if (latest !== undefined) return [latest];
   // The previous call of each handler on the path, for a message from another node.
-  const rivals = path.flatMap(({ input: own }) => {
+  return path.flatMap(({ input: own }) => {
     const rival = earlier.findLast(({ input }) => {
       return own && input?.type === own.type && input.to === own.to && input.from !== own.from;
     });
     return rival?.trigger ?? [];
   });
-  const latest = recorded.filter(({ name }) => !names.includes(name));
-  return [...latest.slice(0, 1), ...rivals];
 }
 
 /** Returns the last message that a node got from a member, and the last one sent each way. */

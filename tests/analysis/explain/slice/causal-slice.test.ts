@@ -1,0 +1,148 @@
+import gossip from '../../../../examples/gossip-membership';
+import { formatMessage } from '../../../../src/analysis/explain/format/message-fields';
+import { History } from '../../../../src/history/history';
+import { fields, keyValueStore } from '../../../../src/index';
+import { createPlugins } from '../../../../src/scenario/builder/plugins';
+import { readYaml } from '../../../../src/scenario/formats/yaml/read';
+import { explained, explainedCheck, unwrap } from '../../../support/explained-runs';
+import { runWith } from '../../../support/random-plans';
+
+type Plugins = Parameters<typeof createPlugins>[0];
+
+function scenarioWith(plugins: Plugins, yaml: string) {
+  return readYaml('x.yaml', Buffer.from(yaml), [], createPlugins(plugins)).scenarioFor('1');
+}
+
+function explain(plugins: Plugins, yaml: string, check: string): string {
+  const { verdict, lines } = explainedCheck(scenarioWith(plugins, yaml), '1', check)[0]!;
+  expect(verdict.verdict).toBe('fail');
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  return unwrap(lines).replace(/ +/g, ' ');
+}
+
+const cell = { fields: { op: fields.counter, value: fields.text(100) } };
+
+/** A register on n3, which treats a retry as a new write. */
+function register(waitsForSync: boolean) {
+  const store = keyValueStore({
+    name: 'register',
+    messages: { access: cell, done: cell },
+    records: { access: cell },
+    create(host) {
+      let current = host.disk.recovered.at(-1)?.value ?? '';
+      const waiting: ((value: string) => void)[] = [];
+      return {
+        onOperation({ value }, respond) {
+          host.send(3, { kind: 'access', op: waiting.length, value });
+          waiting.push((found) => {
+            respond(found === '' ? 'notFound' : 'ok', found);
+          });
+        },
+        onMessage(from, message) {
+          if (message.kind === 'done') {
+            waiting[message.op]!(message.value);
+            return;
+          }
+          if (message.value !== '') host.disk.append(message);
+          const value = (current = message.value || current);
+          const reply = () => {
+            host.send(from, { kind: 'done', op: message.op, value });
+          };
+          if (waitsForSync) host.disk.sync(reply);
+          else reply();
+        },
+      };
+    },
+  });
+  return { store };
+}
+
+const CLUSTER = 'duration: 4s\ncluster: { nodes: 3, replication: {} }\n';
+const putAndRead = (crash: string) => `${CLUSTER}disk: { fsync: 5ms }
+workload:
+  operations:
+    - { at: 1s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 3s, operation: read, key: k, coordinator: n2 }
+faults: [{ at: 2s, crash: { nodes: n3, restartAfter: 100ms, ${crash} } }]
+expect: [linearizable]`;
+
+test('names the handler that acknowledged a write before its sync', () => {
+  const text = explain(register(false), putAndRead('unsynced: lost'), 'linearizable');
+  expect(text).toContain(
+    `n3's access handler appended a record and sent done {op: 0, value: "v"} without waiting for a sync. n3 crashed at 2 s`,
+  );
+  expect(text).toContain('appended to disk (not synced before the crash at 2 s)');
+  expect(text).toContain('n3 on access from n2: sent done {op: 0, value: ""} to n2');
+});
+
+test('does not blame a handler that waited for its sync', () => {
+  const text = explain(register(true), putAndRead('wipe: true'), 'linearizable');
+  expect(text).toContain('n3 on access from n1: appended to disk; synced; sent done');
+  expect(text).not.toContain('without waiting');
+});
+
+test('says nothing about the effects of a call that the replay did not reach', () => {
+  const scenario = scenarioWith(register(true), putAndRead('wipe: true'));
+  const history = new History('messages');
+  runWith(scenario, '1', [history]);
+  const [arrival] = history.where({ kind: 'delivered', type: 'access' });
+  expect(explained(scenario, '1', arrival!.id)).toContain('  1.001 s  n3 on access from n1');
+});
+
+test('shows both attempts of a write that a retry completed twice', () => {
+  const yaml = `${CLUSTER}workload: { clients: 3, from: 500ms, ratePerClient: 10/s, keys: 1, mix: { read: 70%, put: 30% } }
+faults: [{ id: slow, at: 400ms, link: { to: n1, latency: 2500ms, for: 600ms } }]
+expect: [linearizable]`;
+  const text = explain(register(true), yaml, 'linearizable');
+  expect(text).toMatch(/was retried, and completed twice: first on n[23] at .*last on n1 at 3/);
+  expect(text).toMatch(
+    /on its retry timer: sent the request.*n1 on the request from c\d \(sent at \d+ ms\): started.*delayed by step "slow"/,
+  );
+});
+
+test.each([true, false])('shows both elections of a double vote (events: %s)', (hasEvents) => {
+  const term = { fields: { term: fields.counter } };
+  const store = keyValueStore({
+    name: 'election',
+    messages: { ask: term, vote: term },
+    events: { elected: term },
+    create(host) {
+      let isLeader = false;
+      host.setTimer(1000 * host.self, () => {
+        host.send(3, { kind: 'ask', term: 7 });
+      });
+      return {
+        onOperation: () => undefined,
+        onMessage(from, { kind }) {
+          if (kind === 'ask') host.send(from, { kind: 'vote', term: 7 });
+          else isLeader = true;
+          if (isLeader && hasEvents) host.record({ kind: 'elected', term: 7 });
+        },
+        inspect: () => isLeader,
+      };
+    },
+    invariants: { oneLeader: (nodes) => [...nodes.values()].filter(Boolean).length < 2 },
+  });
+  const text = explain({ store }, CLUSTER, 'invariants');
+  expect(text).toContain(
+    'n3 sent vote {term: 7} to n1 at 1.001 s, and its ask handler sent the same to n2 at 2.001 s.',
+  );
+  expect(text).toMatch(/n1 on timer "store": sent ask.*n2 on timer "store": sent ask/s);
+});
+
+test("shows a custom protocol's last messages before a removal, and the fault that hit them", () => {
+  const yaml = `duration: 15s
+cluster: { nodes: 2 }
+faults: [{ id: mute, at: 3s, link: { from: n2, loss: 100% } }]
+expect: [noFalseRemovals]`;
+  expect(explain({ protocol: gossip }, yaml, 'noFalseRemovals')).toMatch(
+    /n1 on table from n2.*sent table \{entries: .* to n1 \(never received: 100% loss set by step "mute"\)/s,
+  );
+});
+
+test('bounds the fields of a message', () => {
+  expect(formatMessage('m', { list: [1, 2, 3, 4, 5], none: undefined })).toBe(
+    'm {list: [1, 2, 3, 2 more]}',
+  );
+  expect(formatMessage('m', { list: Array(3).fill('ab'.repeat(90)) }).length).toBeLessThan(210);
+});
