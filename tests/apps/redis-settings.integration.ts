@@ -23,7 +23,5 @@ test('a transaction on two keys runs only if the scenario allows it', () => {
 });
 
 test('with vector clocks, a script is rejected', () => {
-  expect(outputWith(SCRIPT, { replication: { clock: 'vector' } })).toEqual([
-    expect.stringMatching(/ERR .*not atomic/),
-  ]);
+  expect(() => outputWith(SCRIPT, { replication: { clock: 'vector' } })).toThrow(/not atomic/);
 });
