@@ -5,6 +5,10 @@ PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
+# The steps of one goal run in parallel. Several goals, as in `make clean build`, run in order.
+MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
+unexport MAKEFLAGS
+
 .PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
@@ -148,13 +152,21 @@ test-lsm: build
 	$(JEST) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
-lint: $(DEPENDENCIES)
+LINT := lint-eslint lint-types lint-format lint-imports lint-api
+.PHONY: $(LINT)
+lint: $(LINT)
+$(LINT): $(DEPENDENCIES)
+lint-eslint:
+	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
+lint-types:
 	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
 	$(BIN)/tsc -p src/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
 	$(BIN)/tsc -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-bench-page.json
-	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
+lint-format:
 	$(BIN)/prettier --check --log-level=warn --cache --cache-strategy content .
+lint-imports:
 	$(BIN)/depcruise --output-type err src
+lint-api:
 	$(BIN)/typedoc --emit none
 
 # The bench targets print the tables of docs/internals/benchmarks.md. All but bench-page accept
