@@ -136,9 +136,13 @@ site: build
 run: build
 	./Application testcases/create.conf
 
-# Simulations make many short-lived objects, so a larger young generation saves time. Workers inherit it.
-JEST := node --min-semi-space-size=64 --max-semi-space-size=64 node_modules/jest/bin/jest.js --ci
+# Simulations make many short-lived objects, so a larger young generation saves time. Suites share
+# bytecode, and no core is free for the garbage collector's threads. Workers inherit these flags.
+V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64 --no-flush-bytecode --single-threaded-gc
+JEST = node $(V8_FLAGS) node_modules/jest/bin/jest.js --ci
 
+# These suites end before inlining repays its compile time.
+test: V8_FLAGS += --no-turbo-inlining --initial-old-space-size=512
 test: build
 	$(JEST)
 

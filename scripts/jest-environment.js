@@ -1,15 +1,28 @@
-/**
- * Jest's Node.js environment with an ordinary global object. By default, every lookup of a global
- * such as `Math` calls an interceptor, which doubles the time of a simulation.
- */
+/** Jest's Node.js environment, changed only in speed. */
 
+const { AsyncLocalStorage } = require('node:async_hooks');
+const { setFlagsFromString } = require('node:v8');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+
+// Optimized code is discarded with each suite's context, so optimizing early wastes CPU time. Later
+// versions of Node.js lack this flag.
+if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=400000');
+
+// Jest enables one storage per suite and never disables it. Each one slows every later promise.
+/** @type {Set<AsyncLocalStorage<unknown>>} */
+const storages = new Set();
+const { run } = AsyncLocalStorage.prototype;
+AsyncLocalStorage.prototype.run = function (...args) {
+  storages.add(this);
+  return run.apply(this, args);
+};
 
 module.exports = class extends TestEnvironment {
   /** @param {ConstructorParameters<typeof TestEnvironment>} args */
   constructor(...args) {
-    // Jest has no option for this. Before Node.js 20.18, the constant is missing and has no effect.
+    // By default, every lookup of a global such as `Math` calls an interceptor, which doubles the
+    // time of a simulation. Before Node.js 20.18, the constant is missing and has no effect.
     const { createContext } = vm;
     vm.createContext = () => createContext(vm.constants?.DONT_CONTEXTIFY);
     try {
@@ -17,5 +30,11 @@ module.exports = class extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+  }
+
+  async teardown() {
+    for (const storage of storages) storage.disable();
+    storages.clear();
+    await super.teardown();
   }
 };

@@ -1,18 +1,38 @@
 /**
- * Jest's module runtime, changed to compile each module once per worker and not once per suite.
- * Every suite still evaluates the modules in its own context, so suites share no state.
+ * Jest's module runtime, changed to read and compile each module once per worker and not once per
+ * suite. Every suite still evaluates the modules in its own context, so suites share no state.
  */
 
 const { Script } = require('node:vm');
 const Runtime = require('jest-runtime').default;
 
+/** A cache that jest cannot empty at the end of a suite. */
+class WorkerCache extends Map {
+  clear() {
+    return undefined;
+  }
+}
+
+const sources = new WorkerCache();
+const resolved = new WorkerCache();
+const transformed = new Map();
 /** By file name. A script belongs to no context, and keeps the bytecode of what has run. */
 const compiled = new Map();
 
 module.exports = class extends Runtime {
-  constructor(config, environment, ...rest) {
-    super(config, environment, ...rest);
-    // `executor` is private to jest, whose version is pinned.
+  constructor(config, environment, resolver, transformer, files, coverage, path, options) {
+    super(config, environment, resolver, transformer, files, coverage, path, options);
+    // In watch mode, files change while the process lives.
+    if (options.watch || options.watchAll) return;
+
+    // These fields are private to jest, whose version is pinned.
+    this.fileCache.strings = sources;
+    this._resolution.cjsCache = resolved;
+    const transform = transformer.transform.bind(transformer);
+    transformer.transform = (filename, ...rest) => {
+      if (!transformed.has(filename)) transformed.set(filename, transform(filename, ...rest));
+      return transformed.get(filename);
+    };
     const parameters = this.executor.injectedModuleParameters.join();
     const compile = this.executor.compile.bind(this.executor);
     this.executor.compile = (source, filename) => {
