@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { decodeText, Utf8Converter } from '../../src/common/text-encoding';
+import { anyCharacter } from '../support/any-character';
 
 /** Each encoding's name and encoder. */
 const SAVED: readonly [string, (text: string) => Buffer][] = [
@@ -29,7 +30,9 @@ function converted(bytes: Uint8Array, ...sizes: number[]): Buffer {
   return Buffer.concat([...parts, converter.finish()]);
 }
 
-const anyText = fc.string({ unit: 'binary' }).filter((text) => !/^[\0\ufeff]|^.\0/su.test(text));
+const anyText = fc
+  .string({ unit: anyCharacter })
+  .filter((text) => !/^[\0\ufeff]|^.\0/su.test(text));
 
 test.each(SAVED)('decodes %s, whole or in chunks of any size', (_, save) => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });

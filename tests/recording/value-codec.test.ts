@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { ValueDecoder } from '../../src/recording/format/value-decoder';
 import { ValueEncoder } from '../../src/recording/format/value-encoder';
 import { findDifference } from '../../src/recording/value-difference';
+import { anyCharacter } from '../support/any-character';
 
 const plainData = fc.letrec((tie) => ({
   value: fc.oneof(
@@ -9,7 +10,7 @@ const plainData = fc.letrec((tie) => ({
     fc.constantFrom(undefined, null, true, false, Infinity, 'x'.repeat(3000), '\ud800'),
     fc.double().filter((number) => !Object.is(number, -0)),
     fc.integer({ min: -5, max: 70_000 }),
-    fc.string({ unit: 'binary', maxLength: 20 }),
+    fc.string({ unit: anyCharacter, maxLength: 20 }),
     fc.string({ maxLength: 20 }),
     fc.uint8Array(),
     fc.int32Array(),

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { type Handle, Scheduler } from '../../src/simulation/scheduler';
 import { scaledTrials } from '../support/trials';
@@ -82,15 +83,10 @@ class Pair {
     else {
       const columns = [wheel.tag(entry), wheel.node(entry), wheel.x(entry), wheel.y(entry)];
       const id = expected;
-      expect([...columns, wheel.data(entry), wheel.cause(entry), wheel.takeRef(entry)]).toEqual([
-        id & 255,
-        id,
-        id + 1,
-        id + 2,
-        id / 2,
-        id * 5,
-        { id },
-      ]);
+      const taken = [...columns, wheel.data(entry), wheel.cause(entry), wheel.takeRef(entry)];
+      const scheduled = [id & 255, id, id + 1, id + 2, id / 2, id * 5, { id }];
+      // `expect` is too slow to call for every entry.
+      if (!isDeepStrictEqual(taken, scheduled)) expect(taken).toEqual(scheduled);
     }
     this.compare();
     return expected;

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { anyCharacter } from '../../support/any-character';
 
 type ByteStrings = typeof import('../../../src/node/redis/protocol/byte-string');
 
@@ -21,7 +22,7 @@ test('the portable conversions agree with Buffer', () => {
   const { byteStringOf, bytesOf, strictTextOf, textOf, toByteString } = withoutBuffer();
   expect(Buffer.isBuffer(bytesOf('a'))).toBe(false);
   fc.assert(
-    fc.property(fc.uint8Array(), fc.string({ unit: 'binary' }), (bytes, text) => {
+    fc.property(fc.uint8Array(), fc.string({ unit: anyCharacter }), (bytes, text) => {
       const latin1 = Buffer.from(bytes).toString('latin1');
       expect(byteStringOf(bytes)).toBe(latin1);
       expect([...bytesOf(latin1)]).toEqual([...bytes]);

@@ -8,6 +8,7 @@ import {
 import { readEntries } from '../../../../src/cli/commands/dump/read-entries';
 import type { InputError } from '../../../../src/common/input-error';
 import { scaledTrials } from '../../../support/trials';
+import { anyCharacter } from '../../../support/any-character';
 
 const HEADER = formatHeader('cluster', new Date(0));
 
@@ -24,7 +25,7 @@ const dumpOf = (entries: DumpEntry[]) =>
 const withLine = (line: string) => `${HEADER}${line}\n${formatTrailer(1)}`;
 
 const text = fc.oneof(
-  fc.string({ unit: 'binary' }),
+  fc.string({ unit: anyCharacter }),
   fc.string({ unit: fc.constantFrom('"', '\\', '\n', ',', '}') }),
 );
 const key = text.map((suffix) => `k${suffix}`);
