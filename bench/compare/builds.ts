@@ -7,6 +7,14 @@ import { join, resolve } from 'node:path';
 /** A problem that is reported without a stack trace. */
 export class BenchError extends Error {}
 
+/** Hides the variables of the calling `make bench`, which would affect a nested `make`. */
+const WITHOUT_MAKE = Object.fromEntries(
+  ['MAKEFLAGS', 'MAKELEVEL', 'MFLAGS', 'BASE', 'CASES', 'ROUNDS', 'QUICK'].map((name) => [
+    name,
+    undefined,
+  ]),
+);
+
 /**
  * Runs a command and returns its output.
  * @throws BenchError if it fails
@@ -18,7 +26,7 @@ export function execute(
 ): string {
   const { status, stdout, stderr, error } = spawnSync(command[0]!, command.slice(1), {
     cwd,
-    env: { ...process.env, MAKEFLAGS: undefined, ...env },
+    env: { ...process.env, ...WITHOUT_MAKE, ...env },
     encoding: 'utf8',
     maxBuffer: 1 << 28,
   });

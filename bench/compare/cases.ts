@@ -104,7 +104,10 @@ export const CASES: Readonly<Record<string, Case>> = {
         const clone = join(scratch, 'clone');
         rmSync(clone, { recursive: true, force: true });
         buildClone(commit, clone);
-        return time(['make', 'test'], clone, { TMPDIR });
+        const { seconds } = time(['make', 'test'], clone, { TMPDIR, XDG_CACHE_HOME: TMPDIR });
+        // This figure takes minutes, so it must not be lost if the other build's tests fail.
+        console.error(`make test took ${seconds.toFixed(0)} s in ${commit.slice(0, 8)}.`);
+        return { seconds };
       },
   },
 };

@@ -1,5 +1,7 @@
-import { resolveCommit } from '../../bench/compare/builds';
+import { execute, resolveCommit } from '../../bench/compare/builds';
+import { CASES } from '../../bench/compare/cases';
 import { compare } from '../../bench/compare/rounds';
+import { tempDirectoryPerTest } from '../support/cli-program';
 
 test('the builds alternate, and each ratio is taken within a round', () => {
   const order: string[] = [];
@@ -19,4 +21,38 @@ test('builds with different results are not compared', () => {
 
 test.each(['no-such-commit', '--all', 'HEAD:Makefile'])('BASE=%s is rejected', (name) => {
   expect(() => resolveCommit(name)).toThrow(`BASE=${name} is not a commit`);
+});
+
+describe('the test case', () => {
+  const a = tempDirectoryPerTest();
+  const cwd = process.cwd();
+  afterEach(() => {
+    process.chdir(cwd);
+    jest.restoreAllMocks();
+  });
+
+  test('runs the tests once per round, in a fresh build with empty caches', () => {
+    const { here } = a;
+    const build = here.at('.');
+    const recipe = [
+      'echo $(BASE) `ls` `ls $(TMPDIR)` `ls $(XDG_CACHE_HOME)` >> ../../runs',
+      'touch used $(TMPDIR)/used $(XDG_CACHE_HOME)/used',
+    ];
+    here.write('Makefile', `built:\n\ttouch built\ntest:\n\t${recipe.join('; ')}\n`);
+    const git = 'git -c user.name=a -c user.email=a@example.com -c commit.gpgsign=false';
+    execute(['sh', '-c', `git init && git add Makefile && ${git} commit -m a`], build);
+    process.chdir(build);
+    jest.replaceProperty(process, 'env', { ...process.env, BASE: 'leaked' });
+    jest.spyOn(console, 'error').mockReturnValue();
+    const subject = { build, testcases: build, commit: 'HEAD', scratch: here.at('scratch') };
+    const measure = CASES['test']!.prepare(subject);
+    measure();
+    measure();
+    expect(here.read('runs').match(/\S+/g)!.sort()).toEqual([
+      'Makefile',
+      'Makefile',
+      'built',
+      'built',
+    ]);
+  });
 });
