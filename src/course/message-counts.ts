@@ -4,6 +4,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import { DROP_REASONS, type EventSink, type EventView } from '../node/base/events';
 
 const PER_LINE = 10;
+const LINE_BREAK = `\n${' '.repeat(9)}`;
 /** The reasons for which a message is dropped at the receiver rather than at the sender. */
 const AT_ARRIVAL = ['nobody there', 'unknown kind', 'mailbox full'] as const;
 const AT_ARRIVAL_NUMBERS: readonly number[] = AT_ARRIVAL.map((reason) =>
@@ -16,6 +17,8 @@ export class MessageCounts implements EventSink {
   private readonly received: Int32Array;
   private readonly nodes: number;
   private readonly ticks: number;
+  /** Formatted pairs of counts, by sent and received count. Few distinct pairs occur. */
+  private readonly cells: string[][] = [];
 
   constructor({ cluster, durationTicks }: Scenario) {
     this.nodes = cluster.nodes;
@@ -50,8 +53,8 @@ export class MessageCounts implements EventSink {
       const received = this.received[first + tick]!;
       sentTotal += sent;
       receivedTotal += received;
-      text += ` (${pad(sent, 4)}, ${pad(received, 4)})`;
-      if (tick % PER_LINE === PER_LINE - 1) text += `\n${' '.repeat(9)}`;
+      text += (this.cells[sent] ??= [])[received] ??= ` (${pad(sent, 4)}, ${pad(received, 4)})`;
+      if (tick % PER_LINE === PER_LINE - 1) text += LINE_BREAK;
     }
     const totals = `sent_total ${pad(sentTotal, 6)}  recv_total ${pad(receivedTotal, 6)}`;
     return `${text}\n${name} ${totals}\n\n`;

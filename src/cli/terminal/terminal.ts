@@ -167,7 +167,7 @@ export function yieldToEventLoop(): Promise<void> {
   });
 }
 
-const PROGRESS_AFTER_MS = 1000;
+const PROGRESS_AFTER_SECONDS = 1;
 const BAR_COLUMNS = 30;
 /** Number of terminal columns reserved for the text next to the progress bar. */
 const TEXT_COLUMNS = 45;
@@ -177,7 +177,7 @@ const TEXT_COLUMNS = 45;
  * `stop`, even after an error, because the bar's timer keeps the process alive.
  */
 export class Progress {
-  private readonly startedAt = performance.now();
+  private readonly startedAt = process.uptime();
   private bar: import('cli-progress').SingleBar | undefined;
   private readonly timeLeft: TimeLeft;
 
@@ -191,10 +191,10 @@ export class Progress {
 
   async update(done: number): Promise<void> {
     if (!this.isEnabled || !process.stderr.isTTY) return;
-    const passed = performance.now() - this.startedAt;
-    const left = this.timeLeft.estimate(done, passed / 1000);
+    const passed = process.uptime() - this.startedAt;
+    const left = this.timeLeft.estimate(done, passed);
     const toGo = left === undefined ? '' : `, about ${formatRoughDuration(left)} left`;
-    if (this.bar === undefined && passed > PROGRESS_AFTER_MS) {
+    if (this.bar === undefined && passed > PROGRESS_AFTER_SECONDS) {
       const { SingleBar, Presets } = await import('cli-progress');
       this.bar = new SingleBar(this.barOptions(), Presets.rect);
       this.bar.start(this.total, done, { toGo });

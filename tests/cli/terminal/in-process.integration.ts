@@ -94,7 +94,7 @@ function onTerminal(): Terminal {
   let now = 0;
   jest.spyOn(process, 'stdout', 'get').mockReturnValue(terminal as never);
   jest.spyOn(process, 'stderr', 'get').mockReturnValue(terminal as never);
-  jest.spyOn(performance, 'now').mockImplementation(() => (now += 1001));
+  jest.spyOn(process, 'uptime').mockImplementation(() => (now += 1.001));
   return terminal;
 }
 

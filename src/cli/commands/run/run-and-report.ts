@@ -190,7 +190,8 @@ async function record(
   saver: RunSaver | undefined,
   isShown: boolean,
 ): Promise<RunResults> {
-  const startedAt = performance.now();
+  // The `performance` global would take a millisecond to load.
+  const startedAt = process.uptime();
   const operations = new OperationCounter();
   const measuring = new MeasureCollector(scenario);
   const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
@@ -235,7 +236,7 @@ async function record(
     measures: measuring.finish(application.sentByKind()),
     idleSteps: application.idleSteps(),
     evaluation: evaluator.finish(run),
-    wallSeconds: (performance.now() - startedAt) / 1000,
+    wallSeconds: process.uptime() - startedAt,
   };
 }
 
