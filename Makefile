@@ -49,7 +49,7 @@ NOT_IN_COURSE := formats/yaml/read programs/compile-program load-plugin
 # Cached code cannot use import().
 dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/course-main.ts $(CLI) $(patsubst %,--external:'*/%',$(NOT_IN_COURSE)) \
-	  --supported:dynamic-import=false $(METAFILE) --outfile=$@
+	  --minify --supported:dynamic-import=false $(METAFILE) --outfile=$@
 
 dist/course.js.cache: dist/course.js entry/code-cache.js scripts/course-cache.js
 	node scripts/course-cache.js > /dev/null
