@@ -56,13 +56,22 @@ export interface HeartbeatOptions {
  */
 export const MIN_MESSAGE_BYTES = bytesForRows(2);
 
+/**
+ * Buffers that all nodes use, because a set for each node of a large cluster would not fit in the
+ * CPU cache. They carry no state from one handler call to the next.
+ */
+const SHARED = {
+  /**
+   * The live peers that `checkTimeouts` has just found, each as its packed row or else as the
+   * complement (`~`) of its row number.
+   */
+  peers: new Int32Array(0),
+  packedWriter: new RowWriter(),
+};
+
 export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   private readonly table = new MemberTable();
-  /**
-   * The peers that were alive at the last timeout check, each as its packed row or else as the
-   * complement (`~`) of its row number. Only the first `peerCount` elements are valid.
-   */
-  private peers = new Int32Array(0);
+  /** The number of valid elements in `SHARED.peers`. */
   private peerCount = 0;
   private areAllPeersPacked = true;
   /** The member table row numbers of the peers that were suspected at the last timeout check. */
@@ -160,14 +169,14 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
     const { table, failPeriods, removePeriods } = this;
     const { heartbeat, heardAt, size } = table;
     const now = heartbeat[OWN_ROW]!;
-    if (this.peers.length < size) this.peers = new Int32Array(table.address.length);
+    if (SHARED.peers.length < size) SHARED.peers = new Int32Array(table.address.length);
     this.peerCount = 0;
     this.areAllPeersPacked = true;
     this.suspects = [];
     const timeout = Math.ceil(Math.min(failPeriods, removePeriods));
     for (let row = 1; row < size; row++) {
       const first = row;
-      row = table.packLivePeers(first, timeout, this.peers, this.peerCount);
+      row = table.packLivePeers(first, timeout, SHARED.peers, this.peerCount);
       this.peerCount += row - first;
       if (row === size) break;
       if (table.stateOf(row) === REMOVED) continue;
@@ -175,7 +184,7 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
       const silence = now - heardAt[row]!;
       if (silence >= removePeriods) this.removeNode(row);
       else if (silence < failPeriods) {
-        this.peers[this.peerCount++] = ~row;
+        SHARED.peers[this.peerCount++] = ~row;
         this.areAllPeersPacked = false;
       } else {
         this.suspects.push(row);
@@ -190,7 +199,8 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
    */
   private gossip(): void {
     const fanOut = this.fanOut();
-    const { peers, peerCount } = this;
+    const { peers } = SHARED;
+    const { peerCount } = this;
     // The chunks are copies, so `peers` can be shuffled in place.
     for (const rows of this.encodeChunks()) {
       const message: HeartbeatMessage = { kind: 'gossip', rows };
@@ -259,11 +269,12 @@ export class Heartbeat extends HeartbeatBase<HeartbeatOptions> {
   }
 
   private encodeRows(first: number, length: number, mayPack: boolean): Rows {
-    const { writer, peers } = this;
+    const { writer } = this;
+    const { peers, packedWriter } = SHARED;
     const { address, incarnation, heartbeat } = this.table;
     const end = Math.min(first + length, this.peerCount);
     const own = packRow(this.host.self, incarnation[OWN_ROW]!, heartbeat[OWN_ROW]!);
-    if (mayPack && own >= 0) return writer.writePacked(own, peers.subarray(first, end));
+    if (mayPack && own >= 0) return packedWriter.writePacked(own, peers.subarray(first, end));
     writer.begin(1 + end - first);
     writer.add(this.host.self, incarnation[OWN_ROW]!, heartbeat[OWN_ROW]!);
     for (let peer = first; peer < end; peer++) {

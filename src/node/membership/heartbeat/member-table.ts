@@ -16,10 +16,13 @@ const NO_ROW = -1;
 const UNTRACKED = -1;
 const FIRST_CAPACITY = 16;
 
-/** The maximum of two non-negative integers. A branch would often be mispredicted. */
-function branchlessMax(a: number, b: number): number {
-  const lead = (a - b) | 0;
-  return (a - (lead & (lead >> 31))) | 0;
+/**
+ * Returns a heartbeat and the period in which it arrived as one word, or UNTRACKED if they do not
+ * fit. The greater of two words has the newer heartbeat, or else the earlier arrival.
+ */
+function receipt(heartbeat: number, heardAt: number): number {
+  const fits = ((heartbeat >>> 15) | (heardAt >>> 16)) === 0;
+  return fits ? (heartbeat << 16) | (0xffff - heardAt) : UNTRACKED;
 }
 
 export class MemberTable {
@@ -39,9 +42,9 @@ export class MemberTable {
    */
   private index = new Int32Array(2 * FIRST_CAPACITY).fill(NO_ROW);
   /**
-   * By address, the newest heartbeat of each live peer in incarnation 0, and otherwise UNTRACKED.
-   * Merging gossip is the hottest loop in a large cluster and is limited by cache misses, so it
-   * touches only this array. `refresh` updates `heartbeat` and `heardAt` from it later.
+   * By address, the newest `receipt` of each live peer in incarnation 0, and otherwise UNTRACKED.
+   * Gossip in a large cluster is limited by cache misses, so it updates only this array. `refresh`
+   * copies a receipt to `heartbeat` and `heardAt`.
    */
   private received = new Int32Array(2 * FIRST_CAPACITY).fill(UNTRACKED);
 
@@ -75,45 +78,38 @@ export class MemberTable {
     for (let i = start; i < end; i++) {
       i = this.mergeTrackedFours(packed, i, end);
       if (i === end) break;
-      const address = packedAddress(packed[i]!);
-      const heartbeat = packedHeartbeat(packed[i]!);
-      const known = address < this.received.length ? this.received[address]! : UNTRACKED;
-      if (known >= 0) this.received[address] = branchlessMax(known, heartbeat);
-      else if (!this.mergeHeartbeat(address, 0, heartbeat)) return i;
+      if (!this.mergeHeartbeat(packedAddress(packed[i]!), 0, packedHeartbeat(packed[i]!))) return i;
     }
     return end;
   }
 
   /**
-   * Refreshes the rows from `first` on, and packs them into `packed` from offset `at`. Stops at the
+   * Packs the rows from `first` on into `packed` from offset `at`. Stops at the
    * first row that is not a tracked peer, does not fit in a word or has been silent for `timeout`
    * periods. Returns that row, or `size` if there is none. For speed, `packRow` is inlined.
    */
   packLivePeers(first: number, timeout: number, packed: Int32Array, at: number): number {
-    const { address, heartbeat, heardAt, received } = this;
+    const { address, received } = this;
     const size = this.size | 0;
-    const length = received.length | 0;
-    const limit = Math.min(timeout, 0x7fffffff) | 0;
-    const now = heartbeat[OWN_ROW]!;
+    const length = Math.min(received.length, 0x8000) | 0;
+    const expired = Math.max(-1, this.heartbeat[OWN_ROW]! - timeout) | 0;
     const offset = (at - first) | 0;
     for (let row = first | 0; row < size; row = (row + 1) | 0) {
       const member = address[row]!;
       if (member >= length) return row;
-      const newest = received[member]!;
-      // The mask is zero if the heartbeat has advanced. A branch would often be mispredicted.
-      const silence = (now - heardAt[row]!) & ~((heartbeat[row]! - newest) >> 31);
-      if (((member >>> 15) | (newest >>> 16)) !== 0 || silence >= limit) return row;
-      heartbeat[row] = newest;
-      heardAt[row] = (now - silence) | 0;
-      packed[(row + offset) | 0] = (member << 16) | newest;
+      const known = received[member]!;
+      if (known < 0 || (~known & 0xffff) <= expired) return row;
+      packed[(row + offset) | 0] = (member << 16) | (known >> 16);
     }
     return size;
   }
 
-  /** Applies merged heartbeats to a row, before it is read or the local heartbeat changes. */
+  /** Applies merged heartbeats to a row, before it is read or changed. */
   refresh(row: number): void {
-    const address = this.address[row]!;
-    if (address < this.received.length) this.advance(row, this.received[address]!);
+    const known = this.receiptOf(this.address[row]!);
+    if (known === UNTRACKED) return;
+    this.heartbeat[row] = known >> 16;
+    this.heardAt[row] = ~known & 0xffff;
   }
 
   /** Adds an address that is not in the table; returns its row. */
@@ -134,22 +130,33 @@ export class MemberTable {
     const address = this.address[row]!;
     if (address >= this.received.length) return;
     const isTracked = this.isLivePeer(row) && this.incarnation[row] === 0;
-    this.received[address] = isTracked ? this.heartbeat[row]! : UNTRACKED;
+    this.received[address] = isTracked
+      ? receipt(this.heartbeat[row]!, this.heardAt[row]!)
+      : UNTRACKED;
   }
 
   private isLivePeer(row: number): boolean {
     return this.state[row] === ALIVE && row !== OWN_ROW;
   }
 
-  /** Like `mergeHeartbeats`, but stops at the first member that `received` does not track. */
+  private receiptOf(address: Address): number {
+    return address < this.received.length ? this.received[address]! : UNTRACKED;
+  }
+
+  /** Like `mergeHeartbeats`, but stops at the first row that `received` cannot track. */
   private mergeTracked(words: Int32Array, start: number, end: number): number {
     const { received } = this;
+    const { length } = received;
+    const arrival = receipt(0, this.heartbeat[OWN_ROW]!) | 0;
     for (let i = start; i < end; i += ROW_WORDS) {
       const address = words[i]!;
-      if (address >= received.length || words[i + 1] !== 0) return i;
+      const heartbeat = words[i + 2]!;
+      if (address >= length || words[i + 1] !== 0 || heartbeat > 0x7fff) return i;
       const known = received[address]!;
-      if (known < 0) return i;
-      received[address] = branchlessMax(known, words[i + 2]!);
+      if ((known | arrival) < 0) return i;
+      // This stores the maximum. A branch would often be mispredicted.
+      const lead = (known - ((heartbeat << 16) | arrival)) | 0;
+      received[address] = known - (lead & (lead >> 31));
     }
     return end;
   }
@@ -158,12 +165,14 @@ export class MemberTable {
    * Merges packed rows in groups of four, and stops at the first group that is incomplete or has an
    * untracked member. The loop is unrolled because V8 checks both arrays again in each iteration.
    * It calls no helpers: while tables are small the loop rarely runs, so V8 would not inline them,
-   * and a large run would take twice as long.
+   * and a large run would take 50% longer.
    */
   private mergeTrackedFours(packed: Int32Array, start: number, end: number): number {
     const { received } = this;
     const length = received.length | 0;
     const last = (end - 4) | 0;
+    const arrival = receipt(0, this.heartbeat[OWN_ROW]!) | 0;
+    if (arrival === UNTRACKED) return start;
     let i = start | 0;
     for (; i <= last; i = (i + 4) | 0) {
       const a = packed[i]!;
@@ -177,10 +186,10 @@ export class MemberTable {
       const knownC = received[c >>> 16]!;
       const knownD = received[d >>> 16]!;
       if ((knownA | knownB | knownC | knownD) < 0) break;
-      const leadA = (knownA - (a & 0xffff)) | 0;
-      const leadB = (knownB - (b & 0xffff)) | 0;
-      const leadC = (knownC - (c & 0xffff)) | 0;
-      const leadD = (knownD - (d & 0xffff)) | 0;
+      const leadA = (knownA - ((a << 16) | arrival)) | 0;
+      const leadB = (knownB - ((b << 16) | arrival)) | 0;
+      const leadC = (knownC - ((c << 16) | arrival)) | 0;
+      const leadD = (knownD - ((d << 16) | arrival)) | 0;
       received[a >>> 16] = knownA - (leadA & (leadA >> 31));
       received[b >>> 16] = knownB - (leadB & (leadB >> 31));
       received[c >>> 16] = knownC - (leadC & (leadC >> 31));
@@ -189,18 +198,24 @@ export class MemberTable {
     return i;
   }
 
-  /** Merges a row that `received` does not track. Returns false unless it concerns a live peer. */
+  /** Merges one row. Returns false unless it concerns a live peer in the same incarnation. */
   private mergeHeartbeat(address: Address, incarnation: number, heartbeat: number): boolean {
+    const now = this.heartbeat[OWN_ROW]!;
+    const known = this.receiptOf(address);
+    const arrived = receipt(heartbeat, now);
+    if (incarnation === 0 && (known | arrived) >= 0) {
+      if (arrived > known) this.received[address] = arrived;
+      return true;
+    }
     const row = this.find(address);
     if (row < 0 || !this.isLivePeer(row) || this.incarnation[row] !== incarnation) return false;
-    this.advance(row, heartbeat);
+    this.refresh(row);
+    if (heartbeat > this.heartbeat[row]!) {
+      this.heartbeat[row] = heartbeat;
+      this.heardAt[row] = now;
+      this.setState(row, ALIVE);
+    }
     return true;
-  }
-
-  private advance(row: number, heartbeat: number): void {
-    if (heartbeat <= this.heartbeat[row]!) return;
-    this.heartbeat[row] = heartbeat;
-    this.heardAt[row] = this.heartbeat[OWN_ROW]!;
   }
 
   private addToIndex(row: number): void {

@@ -24,12 +24,11 @@ export interface PackedRows {
 export type Rows = WideRows | PackedRows;
 
 /**
- * Returns a row as one non-negative word. Returns -1 unless the address has at most 15 bits, the
- * incarnation is 0 and the heartbeat has at most 16 bits. The hot loops of `MemberTable` and `Digest`
- * repeat this layout.
+ * Returns a row as one non-negative word. Returns -1 unless the incarnation is 0, and the address
+ * and heartbeat have at most 15 bits. The hot loops of `MemberTable` and `Digest` repeat this layout.
  */
 export function packRow(address: number, incarnation: number, heartbeat: number): number {
-  const fits = ((address >>> 15) | incarnation | (heartbeat >>> 16)) === 0;
+  const fits = ((address >>> 15) | incarnation | (heartbeat >>> 15)) === 0;
   return fits ? (address << 16) | heartbeat : -1;
 }
 

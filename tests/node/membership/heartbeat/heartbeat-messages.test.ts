@@ -136,7 +136,7 @@ describe('rows in a shared buffer', () => {
 });
 
 describe('packed rows', () => {
-  const row = fc.tuple(fc.integer({ min: 1, max: 0x7fff }), fc.constant(0), fc.nat(0xffff));
+  const row = fc.tuple(fc.integer({ min: 1, max: 0x7fff }), fc.constant(0), fc.nat(0x7fff));
 
   test('have the same size, digest and encoding as wide rows', () => {
     fc.assert(

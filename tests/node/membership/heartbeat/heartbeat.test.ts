@@ -705,7 +705,8 @@ describe('packed rows', () => {
   }
 
   test.each([
-    [[21, 0, 0xffff], true],
+    [[21, 0, 0x7fff], true],
+    [[21, 0, 0x8000], false],
     [[21, 0, 0x1_0000], false],
     [[21, 0, 0x7fff_ffff], false],
     [[21, 1, 5], false],
@@ -720,19 +721,19 @@ describe('packed rows', () => {
   });
 
   test('addresses are packed only up to 15 bits', () => {
-    expect([packRow(0x7fff, 0, 0xffff), packRow(0x8000, 0, 0), packRow(0x1_0001, 0, 0)]).toEqual([
-      0x7fff_ffff, -1, -1,
+    expect([packRow(0x7fff, 0, 0x7fff), packRow(0x8000, 0, 0), packRow(0x1_0001, 0, 0)]).toEqual([
+      0x7fff_7fff, -1, -1,
     ]);
   });
 
-  test('a group keeps its views while its heartbeats outgrow 16 bits', () => {
+  test('a group keeps its views while its heartbeats outgrow 15 bits', () => {
     const group = chunked().start(...TWENTY);
     for (const node of TWENTY)
       (Reflect.get(group.program(node).heartbeat, 'table') as MemberTable).heartbeat[OWN_ROW] =
-        0xffff - 25 - node;
+        0x7fff - 25 - node;
     expect(nextGossip(group.run(20)).isPacked).toBe(true);
     const next = nextGossip(group.crash(20).run(2 * TREMOVE));
-    expect(next.rows.filter(([, , heartbeat]) => heartbeat! <= 0xffff)).toEqual([]);
+    expect(next.rows.filter(([, , heartbeat]) => heartbeat! <= 0x7fff)).toEqual([]);
     expect(group.disagreeing).toEqual([]);
     expect(
       TWENTY.flatMap((node) => group.toldOf(node)).filter((line) => line.startsWith('removed')),

@@ -6,6 +6,7 @@ import {
   MemberTable,
   OWN_ROW,
 } from '../../../../src/node/membership/heartbeat/member-table';
+import { packRow } from '../../../../src/node/membership/heartbeat/rows';
 
 /** Dense ids, ids that share their low bits, and arbitrary ids. */
 const anyAddress = fc.oneof(
@@ -61,18 +62,19 @@ describe('MemberTable', () => {
     }
   });
 
-  test('merges heartbeats like a table without a fast path', () => {
+  test.each([0, 0xffff - 5])('merges like a table without a fast path, from period %d', (first) => {
     const report = fc.tuple(
       fc.oneof(fc.integer({ min: 1, max: 70 }), fc.constant(ADDRESS_MAX)),
       fc.nat(1),
-      fc.oneof(fc.nat(50), fc.constant(0x7fffffff)),
+      fc.oneof(fc.nat(50), fc.constantFrom(0x7fff, 0x8000, 0x7fffffff)),
     );
     fc.assert(
       fc.property(fc.array(fc.array(report), { size: 'large', maxLength: 30 }), (periods) => {
         const table = new MemberTable();
         table.setState(table.add(1000), ALIVE);
         const model = new Map<number, [incarnation: number, heartbeat: number, heardAt: number]>();
-        for (const [now, reports] of periods.entries()) {
+        for (const [period, reports] of periods.entries()) {
+          const now = first + period;
           table.heartbeat[OWN_ROW] = now;
           for (const [address, incarnation, heartbeat] of reports) {
             const known = model.get(address);
@@ -99,6 +101,24 @@ describe('MemberTable', () => {
       { numRuns: 30 },
     );
   });
+
+  test.each([1, 0xffff, 0x1_0000])(
+    'a packed heartbeat keeps its first arrival, in period %d',
+    (now) => {
+      const table = new MemberTable();
+      const peers = [1, 2, 3, 4, 5];
+      for (const address of [9, ...peers]) table.setState(table.add(address), ALIVE);
+      const packed = Int32Array.from(peers, (address) => packRow(address, 0, 0x7fff));
+      for (const period of [now, now + 1]) {
+        table.heartbeat[OWN_ROW] = period;
+        expect(table.mergePacked(packed, 0, 5)).toBe(5);
+      }
+      for (const row of peers) {
+        table.refresh(row);
+        expect([table.heartbeat[row], table.heardAt[row]]).toEqual([0x7fff, now]);
+      }
+    },
+  );
 
   test('holds a million members', () => {
     const table = new MemberTable();
