@@ -6,7 +6,6 @@
 import type { Passes } from '../../analysis/explain/passes';
 import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
-import type { Scenario } from '../../scenario/model/scenario';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { EventSink } from '../../node/base/events';
 import { ProgramError } from '../../simulation/execution-context';
