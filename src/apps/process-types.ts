@@ -13,6 +13,16 @@ export function formatSite(site: SourceSite | undefined): string {
   return site === undefined ? '' : `${site.file}:${site.line}`;
 }
 
+/** The path of the file that takes the place of each module. */
+export type Replacements = Readonly<Record<string, string>>;
+
+export function mapReplacements(
+  replace: Replacements,
+  map: (path: string) => string,
+): Replacements {
+  return Object.fromEntries(Object.entries(replace).map(([name, path]) => [name, map(path)]));
+}
+
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
@@ -21,6 +31,10 @@ export interface CompiledProgram {
   readonly digest: string;
   /** The bundled program, which reports its position as an index into `sites`. */
   readonly code: string;
+  /** Whether the entry file is an ES module. */
+  readonly isModule: boolean;
+  /** The paths have the form of `SourceSite.file`. */
+  readonly replace: Replacements;
   readonly sites: readonly SourceSite[];
   /** The text of each file that has a site, for the viewer. */
   readonly sources: Readonly<Record<string, string>>;

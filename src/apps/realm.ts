@@ -2,6 +2,11 @@
 
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
 
+/** The name of `CompiledProgram.code` in stack traces. */
+export const PROGRAM_URL = 'ringsim-program';
+/** Starts a comment in that code which names the package of the lines that follow. */
+export const PACKAGE_MARKER = '//!ringsim-package:';
+
 /** What the runtime receives from outside, as the variable `$realm`. */
 export interface Realm {
   readonly host: ProcessHost;
@@ -48,6 +53,16 @@ export interface Probes {
   readonly require: (name: string) => unknown;
   readonly import: (name: string) => unknown;
   readonly importMeta: (file: string, isMain: boolean) => object;
-  /** The program sets the names of Node.js's modules, and of its imports that are not installed. */
-  readonly externals: { builtIn: readonly string[]; missing: readonly string[] };
+  /** Wraps the only method of `definition`, which evaluates a module. */
+  readonly module: (
+    definition: Record<string, (exports?: object, module?: object) => unknown>,
+    origin: { file: string; isEntry: boolean; isPackage: boolean },
+  ) => object;
+  readonly loading: { isPackage: boolean };
+  /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
+  readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;
+  readonly AsyncLoop: new () => object;
+  readonly asyncHelpers: object;
+  /** The program sets the names of Node.js's modules, unresolved imports and installed packages. */
+  readonly externals: Record<'builtIn' | 'missing' | 'installed', readonly string[]>;
 }

@@ -35,7 +35,7 @@ import {
   type Plugins,
   requirePluginsUsed,
 } from '../scenario/builder/plugins';
-import { mapApps } from '../scenario/builder/programs';
+import { mapApps, mapPaths } from '../scenario/builder/programs';
 
 const RUN_FORMAT = 'ringsim run';
 /** Maximum size of a saved run, for both writing and reading. */
@@ -102,7 +102,7 @@ function stepsOf({ operations, faults }: RunRecord['plan']): Map<string, string>
 
 function digestsOf({ scenario, seed, plan }: RunRecord): SavedRun['digests'] {
   // The paths of programs depend on the working directory, and their digests are compared apart.
-  const portable = mapApps(scenario, (app) => ({ ...app, run: '', digest: '' }));
+  const portable = mapApps(scenario, (app) => ({ ...mapPaths(app, () => ''), digest: '' }));
   return {
     world: digestOf({ scenario: withoutLegacyDefaults(portable), seed }),
     plan: digestOf(plan),

@@ -1,23 +1,25 @@
 /** Finds and compiles the programs of `apps`. In memory, their paths start at the working directory. */
 
 import { isAbsolute, join, relative, sep } from 'node:path';
-import { mapApps, type ProgramLoader } from '../scenario/builder/programs';
+import { mapApps, mapPaths, type ProgramLoader } from '../scenario/builder/programs';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** Returns a loader for paths that start at a directory. The compiler is loaded on first use. */
 export function programLoader(directory: string): ProgramLoader {
-  return (path) => {
+  return (app) => {
     const { compileProgram } =
       // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
       require('./programs/compile-program') as typeof import('./programs/compile-program');
-    return compileProgram(isAbsolute(path) ? path : join(directory, path), process.cwd());
+    const { run, replace } = mapPaths(app, (path) =>
+      isAbsolute(path) ? path : join(directory, path),
+    );
+    return compileProgram(run, process.cwd(), replace);
   };
 }
 
 /** Returns the scenario as a file in a directory must hold it, so that its paths resolve. */
 export function withPathsFrom(directory: string, scenario: Scenario): Scenario {
-  return mapApps(scenario, (app) => ({
-    ...app,
-    run: relative(directory, app.run).replaceAll(sep, '/'),
-  }));
+  return mapApps(scenario, (app) =>
+    mapPaths(app, (path) => relative(directory, path).replaceAll(sep, '/')),
+  );
 }

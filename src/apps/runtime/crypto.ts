@@ -70,7 +70,7 @@ class Hash {
   }
 }
 
-export const webCrypto = partialApi('crypto', { getRandomValues: fill, randomUUID });
+export const webCrypto = partialApi('webcrypto', { getRandomValues: fill, randomUUID });
 
 export const nodeCrypto = {
   webcrypto: webCrypto,

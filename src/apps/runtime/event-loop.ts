@@ -8,6 +8,7 @@ import { VirtualFunction } from './function';
 import { microtasks, ticks } from './jobs';
 import { unhandledRejections } from './promise';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
+import { stopIfFailedProbe } from './unsupported';
 import { format } from './util';
 
 /** The part of `process` that the event loop uses. */
@@ -90,12 +91,15 @@ export function awaitMain(main: PromiseLike<unknown>): void {
 
 export function exit(code: unknown = processEvents.exitCode): never {
   const site = currentSite();
-  processEvents.exitCode = code;
-  if (!isExiting) {
-    isExiting = true;
-    processEvents.emit('exit', Number(code ?? 0));
-  }
+  emitExit(code);
   stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
+}
+
+function emitExit(code: unknown): void {
+  processEvents.exitCode = code;
+  if (isExiting) return;
+  isExiting = true;
+  processEvents.emit('exit', Number(code ?? 0));
 }
 
 function finishTurn(): void {
@@ -156,11 +160,19 @@ function runJobs(): void {
 }
 
 function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {
+  stopIfFailedProbe(error);
   try {
+    processEvents.emit('uncaughtExceptionMonitor', error, origin);
     if (processEvents.emit('uncaughtException', error, origin)) return;
   } catch (second) {
     [error, site] = [second, originOf(second, execution.site)];
   }
   const message = error instanceof Error ? `${error.name}: ${error.message}` : format('%O', error);
+  try {
+    if (!isExiting) emitExit(1);
+  } catch {
+    // Neither an error nor `process.exit` in a listener may hide the uncaught error.
+    if (execution.stop?.kind === 'exit') execution.stop = undefined;
+  }
   stop({ kind: 'uncaught', message, site: program.sites[site] });
 }

@@ -1,7 +1,7 @@
 /** A `Function` constructor whose code sees the globals of the process. */
 
 import { realm } from './current-realm';
-import { unsupported } from './execution';
+import { refuseFeature } from './unsupported';
 
 /** The compiler never sees generated code, so these would create native promises. */
 const ASYNCHRONOUS = /\basync\s*(function\b|\*|\(|[\w$]+\s*(=>|\())|\bimport\s*\(/;
@@ -10,7 +10,7 @@ export function VirtualFunction(...parts: unknown[]): unknown {
   const body = String(parts.length === 0 ? '' : parts.pop());
   const code = `return function anonymous(${parts.join()}\n) {\n${body}\n}`;
   if (ASYNCHRONOUS.test(code)) {
-    unsupported(
+    refuseFeature(
       'asynchronous code in new Function() would create a native promise; move it to a file',
     );
   }

@@ -5,17 +5,18 @@ import { AbortController, AbortSignal, DOMException, Event, EventTarget } from '
 import { addBase64Url } from './base64url';
 import { virtualConsole } from './console';
 import { random, webCrypto } from './crypto';
-import { VirtualDate } from './date';
+import { DateTimeFormat, VirtualDate } from './date';
 import { VirtualFunction } from './function';
 import { queueMicrotask } from './jobs';
 import { requireModule } from './modules';
 import { performance, virtualProcess } from './process';
 import { VirtualPromise } from './promise';
+import { structuredClone } from './structured-clone';
 import { timerFunctions } from './timers';
-import { partialApi, unsupportedApi } from './unsupported';
+import { partialApi, unsupportedApi, withStandIns } from './unsupported';
 
 const UNSUPPORTED = `Atomics Blob BroadcastChannel CompressionStream DecompressionStream EventSource
-  File FormData Headers Intl MessageChannel PerformanceObserver ReadableStream Request Response
+  File FormData Headers MessageChannel PerformanceObserver ReadableStream Request Response
   TransformStream WebAssembly WebSocket WritableStream eval fetch`.split(/\s+/);
 
 const nativePow = Math.pow;
@@ -37,14 +38,6 @@ function integerPower<T extends number | bigint>(base: T, exponent: bigint, one:
   if (exponent === 0n) return one;
   const half = integerPower(base, exponent / 2n, one) as number;
   return (exponent % 2n === 0n ? half * half : half * half * (base as number)) as T;
-}
-
-function structuredClone(value: unknown): unknown {
-  const { serialize, deserialize } = require('@ungap/structured-clone') as Record<
-    'serialize' | 'deserialize',
-    (value: unknown) => unknown
-  >;
-  return deserialize(serialize(value));
 }
 
 /** Garbage collection is not deterministic, so nothing is ever collected. */
@@ -76,11 +69,14 @@ export function installGlobals(): void {
     SharedArrayBuffer: class SharedArrayBuffer extends ArrayBuffer {},
     Date: VirtualDate,
     Function: VirtualFunction,
+    Intl: withStandIns('Intl', { DateTimeFormat }),
     Promise: VirtualPromise,
     console: partialApi('console', virtualConsole),
     crypto: webCrypto,
-    navigator: { userAgent: 'Node.js' },
     performance: partialApi('performance', performance),
-    process: Object.assign(virtualProcess, { getBuiltinModule: requireModule }),
+    process: partialApi(
+      'process',
+      Object.assign(virtualProcess, { getBuiltinModule: requireModule }),
+    ),
   });
 }

@@ -5,6 +5,7 @@ import { program, realm } from './current-realm';
 import { awaitMain, endTurn, processEvents, turn, wake } from './event-loop';
 import { currentSite, execution, markStopped, stop } from './execution';
 import { installGlobals } from './globals';
+import { microtasks } from './jobs';
 import { probes } from './probes';
 
 installGlobals();
@@ -14,6 +15,8 @@ export const virtualProcess: VirtualProcess = {
     turn(() => {
       const main = realm.evaluate(program.code, '$sim', probes);
       if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
+      // Node.js evaluates an ES module in a promise job, so other jobs precede `nextTick` callbacks.
+      if (program.isModule) microtasks.drain();
     }, -1);
   },
   wake,

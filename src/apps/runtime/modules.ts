@@ -1,16 +1,17 @@
 /** The closed list of built-in modules. Each is evaluated when the program first imports it. */
 
 import type { ProcessLink } from '../process-types';
+import type { Probes } from '../realm';
 import { virtualConsole } from './console';
 import { nodeCrypto } from './crypto';
-import { host } from './current-realm';
+import { host, program } from './current-realm';
 import { handles, turn } from './event-loop';
 import { events } from './events';
 import { callHost, currentSite, execution, unsupported } from './execution';
-import { performance, virtualProcess } from './process';
+import { DIRECTORY, performance, virtualPath, virtualProcess } from './process';
 import { timerPromises } from './timer-promises';
 import { timerFunctions } from './timers';
-import { partialApi, rejectApi, unsupportedApi } from './unsupported';
+import { partialApi, refuseFeature, unsupportedApi, withStandIns } from './unsupported';
 import { util } from './util';
 
 type AnyFunction = (...args: unknown[]) => unknown;
@@ -35,11 +36,9 @@ const link: ProcessLink = {
   },
 };
 
-const BUFFER_LIMITS = { MAX_LENGTH: 0x7fffffff, MAX_STRING_LENGTH: 0x1fffffe8 };
-
 /** Nothing can subscribe, so clients skip their tracing. */
 const channel = () =>
-  partialApi('diagnostics_channel', { hasSubscribers: false, publish: () => undefined });
+  withStandIns('diagnostics_channel', { hasSubscribers: false, publish: () => undefined });
 
 /** There is no `AsyncLocalStorage`, so a resource has no context to restore. */
 class AsyncResource {
@@ -53,11 +52,19 @@ class AsyncResource {
 /** A simulated host's name is also its address. Connecting to an unknown one stops the run. */
 const dnsPromises = { lookup: (address: string) => Promise.resolve({ address, family: 4 }) };
 
-/** ioredis 5 reads its own version for CLIENT SETINFO, and has a fallback if that fails. */
-function readFile(path: unknown): Promise<never> {
-  if (!/\/ioredis[^/]*\/package\.json$/.test(String(path))) rejectApi('fs.promises.readFile');
-  return Promise.reject(new Error('ENOENT: no such file or directory'));
-}
+const os = {
+  arch: () => virtualProcess.arch,
+  availableParallelism: () => 1,
+  cpus: () => [{ model: 'simulated', speed: 0 }],
+  endianness: () => 'LE',
+  homedir: () => DIRECTORY,
+  hostname: () => host.hostname,
+  networkInterfaces: () => ({}),
+  platform: () => virtualProcess.platform,
+  release: () => '6.1.0',
+  tmpdir: () => '/tmp',
+  type: () => 'Linux',
+};
 
 /** Many libraries import `assert` and never call it, and it is slow to evaluate. */
 function lazyAssert(load: () => AnyFunction): unknown {
@@ -67,7 +74,8 @@ function lazyAssert(load: () => AnyFunction): unknown {
   });
 }
 
-const assert = () => require('assert') as AnyFunction & { strict: AnyFunction };
+const assert = () => (require('./assert') as typeof import('./assert')).assert;
+const files = () => require('./fs') as typeof import('./fs');
 const stream = () => require('stream') as { promises: object };
 
 /** Modules that have all members. */
@@ -75,11 +83,7 @@ const COMPLETE: Record<string, () => unknown> = {
   assert: () => lazyAssert(assert),
   'assert/strict': () => lazyAssert(() => assert().strict),
   console: () => virtualConsole,
-  events: () => events,
-  path: () => require('path-browserify') as unknown,
-  'path/posix': () => require('path-browserify') as unknown,
   process: () => virtualProcess,
-  stream,
   'stream/promises': () => stream().promises,
   string_decoder: () => require('string_decoder') as unknown,
   'ringsim:process': () => link,
@@ -88,16 +92,21 @@ const COMPLETE: Record<string, () => unknown> = {
 /** Modules whose other members stop the run. */
 const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ AsyncResource }),
-  buffer: () => ({ ...(require('buffer') as object), atob, btoa, constants: BUFFER_LIMITS }),
+  buffer: () => ({ ...(require('buffer') as object), atob, btoa }),
   crypto: () => nodeCrypto,
   diagnostics_channel: () => ({ channel, tracingChannel: channel }),
   dns: () => ({ promises: requireBuiltIn('dns/promises') }),
   'dns/promises': () => dnsPromises,
-  fs: () => ({ promises: partialApi('fs.promises', { readFile }) }),
+  events: () => events,
+  fs: () => ({ ...files().fs, promises: requireBuiltIn('fs/promises') }),
+  'fs/promises': () => files().fsPromises,
   module: () => ({ createRequire: () => requireModule }),
   net: () => (require('./net') as typeof import('./net')).net,
-  os: () => ({ EOL: '\n', hostname: () => host.hostname, platform: () => 'linux' }),
-  perf_hooks: () => ({ performance: partialApi('performance', performance) }),
+  os: () => os,
+  path: () => require('path-browserify') as object,
+  'path/posix': () => require('path-browserify') as object,
+  perf_hooks: () => ({ performance }),
+  stream,
   timers: () => ({ ...timerFunctions, promises: timerPromises }),
   'timers/promises': () => timerPromises,
   tty: () => ({ isatty: () => false }),
@@ -109,37 +118,60 @@ const PARTIAL: Record<string, () => object> = {
     pathToFileURL: (path: string) => new URL(path, `file://${virtualProcess.cwd()}/`),
   }),
   util: () => util,
+  'util/types': () => util.types,
 };
 
 const loaded = new Map<string, unknown>();
 
 function requireBuiltIn(name: string): unknown {
   if (!loaded.has(name)) {
-    const members = PARTIAL[name]?.();
-    loaded.set(
-      name,
-      members ? partialApi(name, members) : (COMPLETE[name]?.() ?? unsupportedApi(name)),
-    );
+    const module = COMPLETE[name]?.() ?? partialApi(name, PARTIAL[name]?.() ?? {});
+    // A module that is not listed, such as `node:test`, has no known members.
+    const isUnknown = typeof module === 'object' && Object.keys(module).length === 0;
+    loaded.set(name, isUnknown ? unsupportedApi(name) : module);
   }
   return loaded.get(name);
 }
 
 /** The imports that the compiler left out of the bundle. */
-export const externals = { builtIn: [] as readonly string[], missing: [] as readonly string[] };
+export const externals: Probes['externals'] = { builtIn: [], missing: [], installed: [] };
 
-export function requireModule(specifier: string): unknown {
-  const name = specifier.replace(/^node:/, '');
-  const isKnown = Object.hasOwn(COMPLETE, name) || Object.hasOwn(PARTIAL, name);
-  if (isKnown || name !== specifier || externals.builtIn.includes(name))
-    return requireBuiltIn(name);
-  if (externals.missing.includes(name)) {
-    throw Object.assign(new Error(`Cannot find module '${name}'`), { code: 'MODULE_NOT_FOUND' });
-  }
-  unsupported(`the module ${name} was not compiled into the program; import it by a literal name`);
+function isBuiltIn(name: string): boolean {
+  return /^(node|ringsim):/.test(name) || externals.builtIn.includes(name);
+}
+
+export function requireModule(name: string): unknown {
+  if (isBuiltIn(name)) return requireBuiltIn(name.replace(/^node:/, ''));
+  resolveModule(name);
+  refuseFeature(
+    `the module ${name} was not compiled into the program; import it by a literal name`,
+  );
+}
+
+function resolveModule(name: string, code = 'MODULE_NOT_FOUND'): string {
+  if (isBuiltIn(name)) return name;
+  const isPath = /^([./#]|file:)/.test(name);
+  const mayExist = isPath || externals.installed.some((each) => `${name}/`.startsWith(`${each}/`));
+  if (mayExist && !externals.missing.includes(name))
+    return isPath ? name : virtualPath(`node_modules/${name}`);
+  throw Object.assign(new Error(`Cannot find module '${name}'`), { code });
+}
+
+requireModule.resolve = (name: string) => resolveModule(name);
+requireModule.cache = {};
+requireModule.main = moduleFields(program.file);
+
+/** Returns the fields of a CommonJS `module` that the bundler omits. */
+export function moduleFields(file: string): object {
+  const filename = virtualPath(file);
+  const path = filename.slice(0, filename.lastIndexOf('/'));
+  const id = file === program.file ? '.' : filename;
+  return { id, filename, path, paths: [], children: [], require: requireModule };
 }
 
 /** Returns the namespace that `import` gives for a built-in module. */
 export function importModule(specifier: string): unknown {
+  if (!isBuiltIn(specifier)) resolveModule(specifier, 'ERR_MODULE_NOT_FOUND');
   const module = requireModule(specifier) as object;
   return new Proxy(module, {
     get: (_, key): unknown => (key === 'default' ? module : Reflect.get(module, key)),

@@ -6,13 +6,14 @@ import type { HostSocket, SocketEvents } from '../process-types';
 import { takeCommandSites } from './command-sites';
 import { host, program } from './current-realm';
 import { handles, turn } from './event-loop';
-import { callHost, currentSite, execution, unsupported } from './execution';
+import { callHost, currentSite, execution } from './execution';
 import { type Timeout, timerFunctions } from './timers';
-import { rejectApi } from './unsupported';
+import { refuse } from './unsupported';
 
 type Done = (error?: Error | null) => void;
 
 interface Target {
+  readonly allowHalfOpen?: boolean;
   readonly host?: string | undefined;
   readonly port?: unknown;
   readonly path?: string;
@@ -31,19 +32,19 @@ class Socket extends Duplex {
   /** The sites of each write that the stream has buffered. */
   readonly #sites: number[][] = [];
 
-  constructor({ signal }: Target = {}) {
-    super({ allowHalfOpen: false, emitClose: false, ...(signal && { signal }) });
+  constructor({ allowHalfOpen = false, signal }: Target = {}) {
+    super({ allowHalfOpen, emitClose: false, ...(signal && { signal }) });
   }
 
   connect(...args: unknown[]): this {
     const { host: name = 'localhost', port, path, timeout } = targetOf(args);
-    if (path !== undefined) rejectApi(`the Unix socket ${path}`);
+    if (path !== undefined) refuse(`the Unix socket ${path} is not available in the simulation`);
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
     const events = this.#events(`${name}:${String(port)}`);
     this.#connection = callHost(() => host.connect(name, Number(port), events, currentSite()));
     if (this.#connection === undefined) {
-      unsupported(
+      refuse(
         `${name}:${String(port)} is not an address in the simulation; pass $REDIS_URL to the program in env or args, and connect to that`,
       );
     }

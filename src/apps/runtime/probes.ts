@@ -1,13 +1,14 @@
 /** The functions that the compiler's instrumentation calls. */
 
 import type { Probes } from '../realm';
+import { asyncHelpers, AsyncLoop, tagAsync } from './async-iteration';
 import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
 import { commandSent } from './dropped-commands';
-import { execution, isObject, originOf, spend, unsupported } from './execution';
-import { externals, importModule, requireModule } from './modules';
+import { execution, isObject, originOf, spend } from './execution';
+import { externals, importModule, moduleFields, requireModule } from './modules';
 import { virtualPath } from './process';
-import { rejectApi } from './unsupported';
+import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
 
 export const probes: Probes = {
   at(site, value) {
@@ -37,7 +38,7 @@ export const probes: Probes = {
       Array.isArray(owner) ||
       ArrayBuffer.isView(owner);
     if (isBuiltIn)
-      unsupported(`${method} depends on the machine's locale; use a method that does not`);
+      refuseFeature(`${method} depends on the machine's locale; use a method that does not`);
     return owner;
   },
   growing(prototype) {
@@ -53,5 +54,20 @@ export const probes: Probes = {
     const dirname = filename.slice(0, filename.lastIndexOf('/'));
     return { url: new URL(`file://${filename}`).href, filename, dirname, main: isMain };
   },
-  externals,
+  module: (definition, { file, isEntry, isPackage }) => ({
+    evaluate(exports?: object, module = {}) {
+      const outer = loading.isPackage;
+      loading.isPackage = isPackage;
+      Object.assign(module, moduleFields(file), { parent: isEntry ? null : requireModule.main });
+      try {
+        return Object.values(definition)[0]!(exports, module);
+      } catch (error) {
+        if (!outer) stopIfFailedProbe(error);
+        throw error;
+      } finally {
+        loading.isPackage = outer;
+      }
+    },
+  }),
+  ...{ loading, tagAsync, AsyncLoop, asyncHelpers, externals },
 };

@@ -7,8 +7,6 @@ import { nextTick } from './jobs';
 import { monotonicMs } from './timers';
 import { unsupportedApi } from './unsupported';
 
-const UNSUPPORTED = `abort binding chdir cpuUsage dlopen kill loadEnvFile memoryUsage resourceUsage
-  stdin`.split(/\s+/);
 const VERSION = '20.19.0';
 
 /** The directory that the program appears to run in. */
@@ -33,31 +31,35 @@ export function virtualPath(file: string): string {
   return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
 }
 
-export const virtualProcess = Object.assign(
-  processEvents,
-  Object.fromEntries(UNSUPPORTED.map((name) => [name, unsupportedApi(`process.${name}`)])),
-  {
-    [Symbol.toStringTag]: 'process',
-    argv: ['node', virtualPath(program.file), ...host.args],
-    execArgv: [],
-    execPath: 'node',
-    env: { ...host.env },
-    pid: host.pid,
-    title: 'node',
-    platform: 'linux',
-    arch: 'x64',
-    version: `v${VERSION}`,
-    versions: { node: VERSION },
-    release: { name: 'node' },
-    stdout,
-    stderr,
-    exit,
-    nextTick,
-    hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
-    uptime: () => now() / 1000,
-    cwd: () => DIRECTORY,
-    emitWarning(warning: unknown): void {
-      virtualConsole.warn('Warning: %s', warning instanceof Error ? warning.message : warning);
-    },
+export const virtualProcess = Object.assign(processEvents, {
+  [Symbol.toStringTag]: 'process',
+  argv: ['node', virtualPath(program.file), ...host.args],
+  execArgv: [],
+  execPath: 'node',
+  env: new Proxy(
+    { ...host.env },
+    { set: (env, name, value) => Reflect.set(env, name, String(value)) },
+  ),
+  pid: host.pid,
+  ppid: 1,
+  argv0: 'node',
+  config: { variables: {} },
+  features: {},
+  title: 'node',
+  platform: 'linux',
+  arch: 'x64',
+  version: `v${VERSION}`,
+  versions: { node: VERSION },
+  release: { name: 'node' },
+  stdin: unsupportedApi('process.stdin'),
+  stdout,
+  stderr,
+  exit,
+  nextTick,
+  hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
+  uptime: () => now() / 1000,
+  cwd: () => DIRECTORY,
+  emitWarning(warning: unknown): void {
+    virtualConsole.warn('Warning: %s', warning instanceof Error ? warning.message : warning);
   },
-);
+});

@@ -5,8 +5,9 @@
  */
 
 import { realm } from './current-realm';
-import { execution, HEAVY_STEPS, isObject, originOf, spend, unsupported } from './execution';
+import { execution, HEAVY_STEPS, isObject, originOf, spend } from './execution';
 import { microtasks } from './jobs';
+import { refuse } from './unsupported';
 
 type Settle = (value?: unknown) => void;
 type Executor = (resolve: Settle, reject: Settle) => void;
@@ -110,7 +111,7 @@ export class VirtualPromise {
       return;
     }
     if (value instanceof realm.NativePromise) {
-      unsupported(
+      refuse(
         'a native promise never settles in simulated time; do not create async functions from strings',
       );
     }

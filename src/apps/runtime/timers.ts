@@ -77,9 +77,13 @@ class Timeout {
 
   fire(): void {
     this.#unschedule();
-    if (this.repeats) this.#schedule();
     execution.site = this.#site;
-    this.callback(...this.args);
+    try {
+      this.callback(...this.args);
+    } finally {
+      // As in Node.js, the next period follows the timers that the callback has started.
+      if (this.repeats) this.refresh();
+    }
   }
 
   #schedule(): void {

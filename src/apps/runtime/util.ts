@@ -67,7 +67,7 @@ export const util = {
   deprecate: (original: unknown) => original,
   debuglog: () => Object.assign(() => undefined, { enabled: false }),
   isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
-    const comparisons = require('assert/build/internal/util/comparisons') as typeof NodeUtil;
+    const { comparisons } = require('./assert') as typeof import('./assert');
     return comparisons.isDeepStrictEqual(actual, expected);
   },
   get types() {

@@ -42,7 +42,7 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
   const directory = dirname(file);
   const saved = readSavedRun(file, decodeText(file, readBytes(file)), plugins);
   const load = programLoader(directory);
-  const scenario = mapApps(saved.scenario, (app) => withProgram(app, load(app.run)));
+  const scenario = mapApps(saved.scenario, (app) => withProgram(app, load(app)));
   const changed = (scenario.apps ?? []).filter(
     ({ digest }, i) => digest !== saved.scenario.apps![i]!.digest,
   );

@@ -3,23 +3,29 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
-import { basename, dirname, relative, resolve, sep } from 'node:path';
-import type { BuildOptions, Metafile } from 'esbuild';
-import type { CompiledProgram, SourceSite } from '../../apps/process-types';
+import { relative, resolve, sep } from 'node:path';
+import type { Metafile } from 'esbuild';
+import {
+  type CompiledProgram,
+  mapReplacements,
+  type Replacements,
+  type SourceSite,
+} from '../../apps/process-types';
+import { PACKAGE_MARKER, PROGRAM_URL } from '../../apps/realm';
 import { InputError } from '../../common/input-error';
 import { compilerErrors, loadEsbuild } from '../compile-module';
 import { unreadable } from '../system-error';
-import { instrument, type Origin, REQUIRE_MAIN } from './instrument';
-import {
-  LOWERED,
-  OWN_DIRECTORY,
-  runtimeCode,
-  SIMULATED_MODULES,
-  simulatedModulePath,
-} from './runtime-bundles';
+import { bundleProgram, installedPackages } from './bundle-program';
+import { instrument, type Origin } from './instrument';
+import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 
 /** Matches the directory of the installed package that a path is in. */
-const PACKAGE = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
+const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+
+/** Matches a declaration that cannot be read before it runs. */
+const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;
+
+const REPLACEABLE = /^(?!ringsim([/:]|$))[@#]?\w[\w.:-]*(\/[\w.-]+)*$/;
 
 interface SourceMap {
   readonly sources: string[];
@@ -37,17 +43,29 @@ const compilations = new Map<string, Compilation>();
  * Compiles a JavaScript or TypeScript program without checking its types. The result is reused
  * until one of its files changes.
  * @param baseDirectory the directory that `path` and the reported source positions are relative to
- * @throws InputError if the file is missing or cannot be compiled
+ * @param replace the path of the file that replaces each module
+ * @throws InputError if a file is missing or cannot be compiled
  */
-export function compileProgram(path: string, baseDirectory: string): CompiledProgram {
+export function compileProgram(
+  path: string,
+  baseDirectory: string,
+  replace: Replacements = {},
+): CompiledProgram {
   const entry = findEntry(path, baseDirectory);
   const base = realpathSync(baseDirectory);
-  const key = `${base}\0${entry}`;
+  const invalid = Object.keys(replace).find((name) => !REPLACEABLE.test(name));
+  if (invalid !== undefined) {
+    const problem =
+      'is not a package or a built-in module that can be replaced, such as pino or http';
+    throw new InputError('replace', `"${invalid}" ${problem}`);
+  }
+  const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
+  const key = JSON.stringify([base, entry, replacements]);
   let known = compilations.get(key);
   if (known !== undefined && versionsOf(known.inputs) !== known.versions) known = undefined;
   if (known === undefined) {
     try {
-      known = compile(entry, base);
+      known = compile(entry, base, replacements);
     } catch (error) {
       throw compilerErrors(error, path, '');
     }
@@ -64,7 +82,7 @@ function findEntry(path: string, baseDirectory: string): string {
     throw unreadable(path, error);
   }
   if (statSync(entry).isFile()) return entry;
-  throw new InputError(path, "is not a file; name the program's entry file");
+  throw new InputError(path, 'is not a file; name a JavaScript or TypeScript file');
 }
 
 function versionsOf(files: readonly string[]): string {
@@ -72,18 +90,13 @@ function versionsOf(files: readonly string[]): string {
   return stats.map((stat) => `${stat?.mtimeMs ?? ''} ${stat?.size ?? ''}`).join();
 }
 
-function compile(entry: string, base: string): Compilation {
+function compile(entry: string, base: string, replacements: Replacements): Compilation {
   const esbuild = loadEsbuild();
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
-  const { outputFiles, metafile } = esbuild.buildSync({
-    ...bundleOptions(entry, base),
-    write: false,
-    metafile: true,
-  });
+  const { outputFiles, metafile } = bundleProgram(entry, base, replacements);
   const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
   const map = JSON.parse(mapText) as SourceMap;
-  const inputs = map.sources.map((source) => resolve(base, decodeURIComponent(source)));
   const sites: SourceSite[] = [];
   const [misplaced] = importersOf('ringsim', metafile);
   if (misplaced !== undefined)
@@ -92,27 +105,40 @@ function compile(entry: string, base: string): Compilation {
       'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
     );
   const checking = importersOf('ringsim/check', metafile);
+  const lines = bundle.split('\n');
+  const owners = bundledFiles(lines, metafile);
+  const marker = (name: string) =>
+    `$sim.loading.isPackage = ${String(name !== '')};${PACKAGE_MARKER}${name}\n`;
+  const marked = lines.map((line, i) =>
+    owners[i] === owners[i - 1] ? `${line}\n` : marker(packageOf(owners[i]!, entry)),
+  );
   const { script, assertions } = instrument(
-    bundle,
-    locator(map, inputs, entry, base, sites, checking),
+    marked.join('') + marker(''),
+    locator(map, owners, entry, base, sites, checking),
   );
   const { code } = esbuild.transformSync(script, {
     supported: LOWERED,
     minifyWhitespace: true,
+    legalComments: 'inline',
     logLevel: 'silent',
   });
   const missing = Object.values(metafile.outputs)
     .flatMap(({ imports }) => imports.map(({ path }) => path))
     .filter((name) => !isBuiltin(name));
-  const externals = JSON.stringify({ builtIn: builtinModules, missing });
   const files = Object.keys(metafile.inputs)
     .map((input) => resolve(input))
     .filter((file) => existsSync(file));
+  const installed = installedPackages(files.filter((file) => !isOwn(file)));
+  const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
   const program = {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
-    code: `Object.assign($sim.externals, ${externals});${code}return $main();`,
+    code: `Object.assign($sim.externals, ${externals});${code}
+var { __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
+return $main(); //# sourceURL=${PROGRAM_URL}`,
+    isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
+    replace: mapReplacements(replacements, (file) => displayPath(base, file)),
     sites,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
@@ -135,43 +161,27 @@ function importersOf(module: string, { inputs }: Metafile): string[] {
   );
 }
 
-function bundleOptions(entry: string, base: string): BuildOptions {
-  const modules = SIMULATED_MODULES.map(
-    (name) => [`ringsim/${name}`, simulatedModulePath(name)] as const,
+/** Returns the file that each line of a bundle came from. A comment precedes each file's code. */
+function bundledFiles(lines: readonly string[], { inputs }: Metafile): (string | undefined)[] {
+  let file: string | undefined;
+  return lines.map((line) =>
+    line.startsWith('// ') && Object.hasOwn(inputs, line.slice(3))
+      ? (file = resolve(line.slice(3)))
+      : file,
   );
-  return {
-    // Importing the entry file keeps its exports out of the bundle.
-    stdin: {
-      contents: `import ${JSON.stringify(`./${basename(entry)}`)}`,
-      resolveDir: dirname(entry),
-    },
-    absWorkingDir: process.cwd(),
-    // Nothing is written. The source map's paths are relative to this file.
-    outfile: resolve(base, 'ringsim-program.js'),
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'es2023',
-    alias: Object.fromEntries(modules),
-    external: ['ringsim:process'],
-    define: {
-      __filename: 'import.meta.filename',
-      __dirname: 'import.meta.dirname',
-      'require.main': REQUIRE_MAIN,
-    },
-    // `"sideEffects": false` in the user's package.json would drop the whole program.
-    ignoreAnnotations: true,
-    keepNames: true,
-    sourcemap: 'external',
-    sourcesContent: false,
-    logLevel: 'silent',
-  };
+}
+
+/** Returns the name of the package that a file is in, or an empty string for the user's files. */
+function packageOf(file: string, entry: string): string {
+  const [directory, name = ''] = PACKAGE.exec(file) ?? [];
+  // The entry file may itself be in a package, as ringsim's examples are.
+  return directory === PACKAGE.exec(entry)?.[0] ? '' : name.replace(sep, '/');
 }
 
 /** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
 function locator(
   map: SourceMap,
-  inputs: string[],
+  owners: readonly (string | undefined)[],
   entry: string,
   base: string,
   sites: SourceSite[],
@@ -181,26 +191,28 @@ function locator(
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
     require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
   const trace = new TraceMap(map as never);
-  const files = inputs.map((input) => {
-    // The entry file may itself be in a package, as ringsim's examples are.
-    const isLibrary = ![undefined, PACKAGE.exec(entry)?.[0]].includes(PACKAGE.exec(input)?.[0]);
+  const sources = map.sources.map((source) => {
+    const path = resolve(base, decodeURIComponent(source));
     // A library's own source map can name files that do not exist.
-    const isUsers = !isLibrary && !isOwn(input) && existsSync(input);
-    return {
-      file: displayPath(base, input),
-      isEntry: input === entry,
-      hasChecks: checking.includes(input),
-      isUsers,
-      ids: [] as number[],
-    };
+    if (packageOf(path, entry) !== '' || isOwn(path) || !existsSync(path)) return undefined;
+    const lines = readFileSync(path, 'utf8').split('\n');
+    return { file: displayPath(base, path), lines, ids: [] as number[] };
   });
+  const origins: Record<string, Origin> = {};
   return (line: number, column: number): Origin | undefined => {
-    const segment = traceSegment(trace, line - 1, column);
-    if (segment === null || segment.length === 1) return undefined;
-    const [, source, row] = segment;
-    const { file, isEntry, hasChecks, isUsers, ids } = files[source]!;
+    const owner = owners[line - 1];
+    if (owner === undefined) return undefined;
+    const origin = (origins[owner] ??= {
+      file: displayPath(base, owner),
+      isEntry: owner === entry,
+      isPackage: packageOf(owner, entry) !== '',
+      hasChecks: checking.includes(owner),
+    });
+    const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];
+    if (sources[source] === undefined) return origin;
+    const { file, lines, ids } = sources[source];
     const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
-    return { file, isEntry, hasChecks, site: isUsers ? site : undefined };
+    return { ...origin, site, isLexical: LEXICAL.test(lines[row]?.slice(offset) ?? '') };
   };
 }
 

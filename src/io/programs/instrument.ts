@@ -6,27 +6,35 @@
 
 import type {
   AnyNode,
+  BlockStatement,
   CallExpression,
   Function as FunctionNode,
   ImportDeclaration,
   NewExpression,
 } from 'acorn';
+import { type Editor, rewriteAsync } from './async-syntax';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
   /** In the form of `SourceSite.file`. */
   readonly file: string;
   readonly isEntry: boolean;
+  readonly isPackage: boolean;
   /** Whether the file imports `ringsim/check`. */
   readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
-  readonly site: (() => number) | undefined;
+  readonly site?: () => number;
+  /** Whether the user's file has `const`, `let` or `class` at the position. */
+  readonly isLexical?: boolean;
 }
 
 type Locate = (line: number, column: number) => Origin | undefined;
 
 /** What the bundler must replace `require.main` with. */
 export const REQUIRE_MAIN = '$requireMain';
+
+/** The variables that inserted code refers to, which the program must not declare. */
+export const RESERVED_NAMES = '$at, $caller, $changing, $error, $loop, $sim, $step, Promise';
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
@@ -48,7 +56,7 @@ const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
 ]);
 
 /** The globals that are used most become local variables, which are faster to read. */
-const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = {};
+const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = require.main;
 const { Promise, Buffer } = globalThis;`;
 
 /**
@@ -66,11 +74,11 @@ export function instrument(code: string, locate: Locate): { script: string; asse
   return { script: [PROLOGUE, main, ...imports, body, '}'].join('\n'), assertions };
 }
 
-class Rewriter {
+class Rewriter implements Editor {
   readonly imports: string[] = [];
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
-  private functionDepth = 0;
+  private readonly functions: FunctionNode[] = [];
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
   private readonly edits: { start: number; end: number; text: string }[] = [];
 
@@ -92,17 +100,19 @@ class Rewriter {
     const editsBefore = this.edits.length;
     const isFunction = node.type.includes('Function');
     if (parent !== undefined) this.markStatement(node, parent);
+    const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
     const close = this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
     if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
       return;
-    if (isFunction) this.functionDepth++;
+    if (isFunction) this.functions.push(node as FunctionNode);
     for (const value of Object.values(node) as unknown[]) {
       if (Array.isArray(value)) for (const each of value) this.visitChild(each, node);
       else this.visitChild(value, node);
     }
-    if (isFunction) this.functionDepth--;
+    if (isFunction) this.functions.pop();
     close?.();
+    for (const each of closers) each();
   }
 
   private visitChild(value: unknown, parent: AnyNode): void {
@@ -122,6 +132,12 @@ class Rewriter {
     switch (node.type) {
       case 'CallExpression':
       case 'NewExpression': {
+        if (node.callee.type === 'Identifier' && this.isModuleWrapper(node.callee.name, node)) {
+          const { start, end } = node.arguments[0]!;
+          const { file, isEntry, isPackage } = this.originOf(node)!;
+          const module = JSON.stringify({ file, isEntry, isPackage });
+          return this.wrap(start, end, '$sim.module(', `, ${module})`);
+        }
         // The site is set after the arguments are evaluated, because they may contain calls.
         const { callee } = node;
         const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
@@ -134,12 +150,17 @@ class Rewriter {
         const { start, end } = last.type === 'SpreadElement' ? last.argument : last;
         return this.wrap(start, end, `$at(${site}, (`, '))');
       }
+      case 'VariableDeclaration':
+        // The bundler declares all top-level variables with `var`, which can be read too early.
+        if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
+          this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
+        return undefined;
       case 'AwaitExpression': {
-        if (this.functionDepth === 0) this.hasTopLevelAwait = true;
+        if (this.functions.length === 0) this.hasTopLevelAwait = true;
         const site = this.siteOf(node);
         if (site === undefined) return undefined;
         // The caller continues while this function waits, so it gets its site back.
-        const caller = this.functionDepth === 0 ? site : '$caller';
+        const caller = this.functions.length === 0 ? site : '$caller';
         this.insert(node.start, `$at(${site}, `);
         return this.wrap(node.start + 'await'.length, node.end, ` $at(${caller}, `, '))');
       }
@@ -148,7 +169,8 @@ class Rewriter {
       case 'ForStatement':
       case 'WhileStatement':
       case 'DoWhileStatement': {
-        if ('await' in node && node.await && this.functionDepth === 0) this.hasTopLevelAwait = true;
+        if ('await' in node && node.await && this.functions.length === 0)
+          this.hasTopLevelAwait = true;
         const site = this.siteOf(node);
         const step = site === undefined ? '$step()' : `$at(${site})`;
         return this.wrap(node.body.start, node.body.end, `{${step};`, '}');
@@ -190,7 +212,7 @@ class Rewriter {
       const leave =
         '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
       if (body.type === 'BlockStatement')
-        return this.wrap(body.start + 1, body.end - 1, enter, leave);
+        return this.wrap(body.start + 1, body.end - 1, enter + this.hoistRedeclared(body), leave);
       const start = this.code.lastIndexOf('=>', body.start) + '=>'.length;
       return this.wrap(start, node.end, `{${enter} $at(${site}); return (`, `) ${leave}}`);
     }
@@ -201,6 +223,25 @@ class Rewriter {
       this.insert(body.start + 1, `$sim.${probe.replace('$1', first)};`);
     }
     return undefined;
+  }
+
+  /** Unlike a function's body, a `try` block cannot declare the name of a function twice. */
+  private hoistRedeclared({ body, start, end }: BlockStatement): string {
+    const ids = body.flatMap((each) => (each.type === 'FunctionDeclaration' ? each.id : []));
+    let hoisted = '';
+    for (const id of ids) {
+      const isRepeated = ids.some((other) => other !== id && other.name === id.name);
+      if (!isRepeated && !this.code.slice(start, end).includes(`var ${id.name}`)) continue;
+      this.insert(id.end, `$${id.start}`);
+      hoisted += `var ${id.name} = ${id.name}$${id.start};`;
+    }
+    return hoisted;
+  }
+
+  /** Recognizes the calls with which the bundler defines a module that is evaluated on demand. */
+  private isModuleWrapper(callee: string, call: CallExpression | NewExpression): boolean {
+    const hasBody = call.arguments[0]?.type === 'ObjectExpression';
+    return this.functions.length === 0 && hasBody && /^__(commonJS|esm)$/.test(callee);
   }
 
   private rewriteModuleSyntax(node: AnyNode): void {
@@ -229,16 +270,16 @@ class Rewriter {
     return this.originOf(node)?.site?.();
   }
 
-  private insert(position: number, text: string): void {
+  insert(position: number, text: string): void {
     this.edits.push({ start: position, end: position, text });
   }
 
-  private replace({ start, end }: AnyNode, text: string): void {
+  replace({ start, end }: { start: number; end: number }, text: string): void {
     this.edits.push({ start, end, text });
   }
 
   /** Inserts the opening text, and returns a function that inserts the closing text. */
-  private wrap(start: number, end: number, open: string, close: string): () => void {
+  wrap(start: number, end: number, open: string, close: string): () => void {
     this.insert(start, open);
     return () => {
       this.insert(end, close);

@@ -30,7 +30,8 @@ export const RUNTIME_BUILD: BuildOptions = {
   entryPoints: ['src/apps/runtime/index.ts'],
   // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
   platform: 'browser',
-  alias: { stream: 'readable-stream' },
+  // The main file of readable-stream exports `Readable` where Node.js exports `Stream`.
+  alias: { stream: 'readable-stream/lib/stream' },
   define: { 'process.env.NODE_ENV': '"production"' },
   // readable-stream must use the virtual `process`, not the npm package.
   external: ['process/'],

@@ -127,9 +127,11 @@ export function pluginsOf(scenario: Scenario): Plugins {
   const custom = customProtocolOf(membership);
   const protocols =
     custom === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, custom]]);
-  const loadProgram = (path: string) => {
-    const app = scenario.apps?.find(({ run }) => run === path);
-    if (app === undefined) throw new InputError(path, 'is not a program of the scenario');
+  const loadProgram: ProgramLoader = ({ run, replace }) => {
+    const app = scenario.apps?.find(
+      (each) => each.run === run && JSON.stringify(each.replace) === JSON.stringify(replace),
+    );
+    if (app === undefined) throw new InputError(run, 'is not a program of the scenario');
     return programOf(app);
   };
   return { protocols, store: storeBehind(customStore), loadProgram };

@@ -1,6 +1,6 @@
 /** Attaches compiled programs to the entries of `apps`, under a symbol key that JSON omits. */
 
-import type { CompiledProgram } from '../../apps/process-types';
+import { type CompiledProgram, mapReplacements } from '../../apps/process-types';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
 import type { AppOptions } from '../parts/apps';
@@ -8,12 +8,18 @@ import type { AppOptions } from '../parts/apps';
 /** The registered symbol lets the library and the matchers, which are separate bundles, agree. */
 const PROGRAM = Symbol.for('ringsim.program');
 
-/** Compiles the program at a path. Throws an InputError if it cannot. */
-export type ProgramLoader = (path: string) => CompiledProgram;
+/** Compiles the program of an entry. Throws an InputError if it cannot. */
+export type ProgramLoader = (app: AppOptions) => CompiledProgram;
 
 export function withProgram(app: AppOptions, program: CompiledProgram): AppOptions {
   const attached = { ...app, run: program.file, digest: program.digest, [PROGRAM]: program };
-  return attached;
+  return app.replace === undefined ? attached : { ...attached, replace: program.replace };
+}
+
+/** Changes the path of an entry's program and those of its replacements. */
+export function mapPaths(app: AppOptions, map: (path: string) => string): AppOptions {
+  const { run, replace } = app;
+  return { ...app, run: map(run), ...(replace && { replace: mapReplacements(replace, map) }) };
 }
 
 /** @throws InputError if the entry has lost its program, as it does in JSON */

@@ -415,6 +415,11 @@ export interface AppWords {
   /** Environment variables, with the same substitutions as `args`. */
   readonly env?: Readonly<Record<string, string>>;
   /**
+   * Files that take the place of packages or built-in modules, such as `{ pino: ./logger.js }`.
+   * Paths are relative to the scenario file.
+   */
+  readonly replace?: Readonly<Record<string, string>>;
+  /**
    * Delay before a process that crashed, exited with a nonzero code or was terminated by
    * `interrupt` starts again. Default: never.
    */

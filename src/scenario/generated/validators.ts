@@ -133,6 +133,7 @@ export const app: FieldsOf<Omit<AppOptions, 'digest'>> = {
   copies: whole(1, 1000),
   args: optional(list(text)),
   env: optional(table(text)),
+  replace: optional(table(text)),
   restartAfter: optional(whole(1)),
   allowedExitCodes: optional(list(whole(1, 255))),
   at: optional(natural),

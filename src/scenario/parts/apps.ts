@@ -10,6 +10,8 @@ export interface AppOptions {
   readonly copies: number;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** The path of the file that takes the place of each module, in the form of `run`. */
+  readonly replace?: Readonly<Record<string, string>>;
   /** Delay before a process that crashed or failed starts again. Default: it stays down. */
   readonly restartAfter?: number;
   /** Nonzero exit codes that do not fail `appsPass`. */

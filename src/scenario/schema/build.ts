@@ -101,7 +101,7 @@ function compileApp(
   { loadProgram }: Plugins,
 ): AppOptions {
   try {
-    return loadProgram === undefined ? app : withProgram(app, loadProgram(app.run));
+    return loadProgram === undefined ? app : withProgram(app, loadProgram(app));
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     for (const line of error.message.split('\n')) values.report(['apps', index, 'run'], line);

@@ -6,21 +6,21 @@ test.each([
   [`Function('return this')().fetch()`, 'fetch is not available'],
   [`(() => {}).constructor('fetch()')()`, 'fetch is not available'],
   [`new WebSocket('ws://service.invalid')`, 'WebSocket is not available'],
-  [`require('fs').readFileSync('config.json')`, 'fs.readFileSync is not available'],
-  [`(await import('node:fs')).promises.readFile('a')`, 'fs.promises.readFile is not available'],
+  [`require('fs').watch('.')`, 'fs.watch is not available'],
+  [`(async () => {}).constructor('')`, 'AsyncFunction is not available'],
   [`process.getBuiltinModule('http').get()`, 'http.get is not available'],
   [`require('net').createServer()`, 'net.createServer is not available'],
   [`require('tls').connect(6379, 'redis')`, 'tls.connect is not available'],
   [`require('net').connect('redis.sock')`, 'Unix socket redis.sock is not available'],
   [`require('net').connect(80, 'service.invalid')`, 'service.invalid:80 is not an address'],
   [`require('crypto').createHash('sha3-256')`, 'sha3-256 is not available'],
-  [`require(process.argv[2])`, 'module first was not compiled into the program'],
+  [`require(['io', 'redis'].join(''))`, 'module ioredis was not compiled into the program'],
   [`eval('1')`, 'eval is not available'],
   [`new Function('return async () => 1')`, 'native promise'],
   [`await Array.fromAsync([])`, 'Array.fromAsync is not available'],
   [`(1000).toLocaleString()`, "toLocaleString depends on the machine's locale"],
   [`process.argv?.[0].localeCompare('b')`, "localeCompare depends on the machine's locale"],
-  [`new Intl.DateTimeFormat()`, 'Intl.DateTimeFormat is not available'],
+  [`new Intl.DateTimeFormat('de').format()`, 'Intl.DateTimeFormat is not available'],
   [`for (;;) try { while (true); } catch {}`, 'endless loop'],
   [`const end = Date.now() + 1; while (Date.now() < end);`, 'endless loop'],
   [`for (;;) await null`, 'endless chain'],
@@ -43,6 +43,45 @@ test("a library cannot swallow the error, which has the user's line", () => {
     'node_modules/spinner/index.js': `exports.spin = () => { do try { for (;;); } catch {} while (true); };`,
   });
   expect(end).toMatchObject({ kind: 'unsupported', site: { file: 'main.js', line: 2 } });
+});
+
+describe.each(['exports.use =', 'export const use ='])('a package with %s', (declaration) => {
+  const load = (topLevel: string, use = '') =>
+    run({
+      'main.mjs': `import { use } from '@scope/outer'; console.log('loaded'); try { use() } catch {}`,
+      'node_modules/@scope/outer/index.js': `import * as inner from 'inner'; export const use = () => inner.use();`,
+      'node_modules/inner/index.js': `${topLevel};\n${declaration} () => { ${use} };`,
+    });
+  const refusal = (pattern: RegExp) => ({
+    kind: 'unsupported',
+    message: expect.stringMatching(pattern) as unknown,
+  });
+
+  test('can try out features and create objects while it loads, but cannot use them later', () => {
+    expect(
+      load(`try { eval?.('1') } catch {} const s = new Intl.Segmenter()`, 's.segment()'),
+    ).toMatchObject({
+      output: ['loaded'],
+      end: refusal(
+        /Segmenter.segment is not .* package inner, called by @scope\/outer\. .*`replace`/,
+      ),
+    });
+  });
+
+  test.each([
+    `try { require('https').get('https://service.invalid') } catch {}`,
+    `WebAssembly.validate()`,
+  ])('stops the run with %s', (code) => {
+    expect(load(code)).toMatchObject({ output: [], end: refusal(/package inner\b.*`replace`/) });
+  });
+});
+
+test('the file system is empty and read-only, and later versions of Node.js add nothing', () => {
+  expect(
+    outputOf(`import fs from 'node:fs/promises';
+      console.log(await fs.readdir('.'), await fs.writeFile('a', '').catch((error) => error.code));
+      console.log(fs.glob, require('util').getCallSites, typeof navigator);`),
+  ).toEqual(['[] EROFS', 'undefined undefined undefined']);
 });
 
 test('a native promise that reaches the program stops the run', () => {

@@ -1,8 +1,15 @@
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileProgram } from '../../../src/io/programs/compile-program';
-import { EXITED, compile, outputOf, run, START_MS, TestMachine, writeFiles } from './test-machine';
+import {
+  compile,
+  expectSameAsNode,
+  outputOf,
+  run,
+  START_MS,
+  TestMachine,
+  writeFiles,
+} from './test-machine';
 
 describe('the output is the same as under Node.js', () => {
   test.each(
@@ -65,12 +72,7 @@ describe('the output is the same as under Node.js', () => {
       (async () => console.log(await (async () => ({ b: await 1 + await (0, 2) }))()))();`,
     }),
   )('%s', (_, source) => {
-    const directory = writeFiles({ 'main.cjs': source });
-    const options = { cwd: directory, env: { TZ: 'UTC' }, encoding: 'utf8' } as const;
-    const expected = execFileSync(process.execPath, ['main.cjs'], options);
-    const { output, end } = new TestMachine(compileProgram('main.cjs', directory)).run();
-    expect(end).toEqual(EXITED);
-    expect(output.join('\n')).toBe(expected.trimEnd());
+    expectSameAsNode({ 'main.cjs': source });
   });
 });
 
@@ -108,6 +110,8 @@ test('TypeScript and ES modules', () => {
       'src/main.ts': `import { name } from './other.js';
         import { pathToFileURL } from 'node:url';
         export enum Kind { Lazy = 'lazy' }
+        const enum Flag { On }
+        Object.keys(Flag);
         const lazy: { value: number } = await import('./lazy.mjs');
         console.log(name, Kind.Lazy, lazy.value, import.meta.url === pathToFileURL(process.argv[1]).href);
         console.log(process.argv[2], process.env.REDIS_URL);`,
@@ -181,7 +185,7 @@ describe('compileProgram', () => {
     expect(() => compileProgram('none.js', writeFiles({}))).toThrow(/none\.js: cannot be read/);
     expect(() => compileProgram('.', writeFiles({}))).toThrow('is not a file');
     expect(() => compile(`\nimport 'not-installed'`)).toThrow(
-      /main\.mjs:2:8: Could not resolve "not-installed"/,
+      /main\.mjs:2:8: Could not resolve "not-installed".*`replace`/,
     );
   });
 });

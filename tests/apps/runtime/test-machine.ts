@@ -1,5 +1,6 @@
 /** A minimal host for one virtual process, with a scripted Redis server at redis:6379. */
 
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -160,6 +161,16 @@ function commandsIn(bytes: Uint8Array): string[][] {
 
 export function run(source: Parameters<typeof compile>[0], respond?: Responder): TestMachine {
   return new TestMachine(compile(source), respond).run();
+}
+
+/** Runs a program, whose entry is the first file, under Node.js and as a virtual process. */
+export function expectSameAsNode(files: Readonly<Record<string, string>>, exitCode = 0): void {
+  const [entry, cwd] = [Object.keys(files)[0]!, writeFiles(files)];
+  const real = spawnSync(process.execPath, [entry], { cwd, env: { TZ: 'UTC' }, encoding: 'utf8' });
+  expect(real).toMatchObject({ status: exitCode });
+  const { output, end } = new TestMachine(compileProgram(entry, cwd)).run();
+  expect(end).toEqual(exitCode === 0 ? EXITED : expect.objectContaining({ kind: 'uncaught' }));
+  expect(output.join('\n')).toBe(real.stdout.trimEnd());
 }
 
 /** Returns the output of a program that must exit with code 0. */

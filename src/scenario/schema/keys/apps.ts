@@ -18,6 +18,9 @@ export const app = map(
       text('An argument.'),
     ),
     env: dictionary('Environment variables, with the same substitutions as `args`.'),
+    replace: dictionary(
+      'Files that take the place of packages or built-in modules, such as `{ pino: ./logger.js }`. Paths are relative to the scenario file.',
+    ),
     restartAfter: duration(
       'Delay before a process that crashed, exited with a nonzero code or was terminated by `interrupt` starts again.',
       {
