@@ -80,7 +80,7 @@ dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 # The code that runs inside a simulated application's process.
-dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/app-runtime.ts
+dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/app-runtime.ts src/apps/runtime/node-api.json
 	$(BUNDLE) scripts/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
 	node dist/app-runtime.js
 
@@ -146,8 +146,14 @@ test: V8_FLAGS += --no-turbo-inlining --initial-old-space-size=512
 test: build
 	$(JEST)
 
+# Packages that only an integration test imports, which would slow down every other installation.
+TEST_PACKAGES := tests/apps/packages
+$(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
+	npm ci --prefix $(TEST_PACKAGES) --ignore-scripts --no-audit --no-fund
+	@touch $@
+
 # Suites that need a browser, a shell, packaging, whole commands or many runs.
-test-integration: build types
+test-integration: build types $(TEST_PACKAGES)/$(DEPENDENCIES)
 	$(JEST) --testMatch '**/*.integration.ts'
 
 # Tests `lsm` storage with RocksDB. Needs Node.js 22.18 or later; npm skips the binding on older ones.
@@ -231,4 +237,4 @@ clean:
 	rm -rf dist types docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
 
 distclean: clean
-	rm -rf node_modules
+	rm -rf node_modules $(TEST_PACKAGES)/node_modules
