@@ -56,12 +56,14 @@ export class SeedTally {
 
   /**
    * Formats the failed and undecided checks for printing.
-   * @param isBrief true for `--quiet`: lists only undecided checks and omits the suggested commands
+   * @param isBrief true for `--quiet`: omits the course's tests and the suggested commands
    */
   lines(isBrief: boolean): string[] {
-    const all = [...this.shortfalls.values()];
+    const all = [...this.shortfalls.values()].filter(
+      ({ first }) => !isBrief || first.evaluation.grade === undefined,
+    );
     const open = all.filter(({ shortfall }) => shortfall.isUndecided);
-    const printed = isBrief ? open : [...all.filter((one) => !open.includes(one)), ...open];
+    const printed = [...all.filter((one) => !open.includes(one)), ...open];
     const more = printed.length - PRINTED_MAX;
     return [
       ...printed.slice(0, PRINTED_MAX).flatMap((tallied) => this.formatTally(tallied, isBrief)),

@@ -49,4 +49,6 @@ test('run --quiet names a failed check before an undecided one', async () => {
   a.here.write('x.yaml', `${QUIET}expect: [failedRemoved]\nexpectFailure: [noFalseRemovals]`);
   const { stdout } = await runCli(a.here, 'run', 'x.yaml', '--quiet', '--no-logs');
   expect(stdout).toMatch(/^noFalseRemovals: .*\nfailedRemoved: undecided/);
+  const sweep = await runCli(a.here, 'run', 'x.yaml', '--quiet', '--seeds', '2');
+  expect(sweep.stdout).toMatch(/^noFalseRemovals .*\nfailedRemoved is undecided/);
 });
