@@ -38,6 +38,11 @@ export function settingsOf(scenario: Scenario) {
   return { said: paths, without };
 }
 
+/** Resets the membership settings. The short intervals of a search can double a run's events. */
+export function withDefaultMembership(scenario: Scenario): Scenario {
+  return read(withoutPaths(toFileObject(scenario), [['cluster', 'membership']], []), scenario);
+}
+
 function isSetting(path: Path): boolean {
   const [part, key] = path;
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);

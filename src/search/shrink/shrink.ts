@@ -3,14 +3,16 @@
  */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
+import { isClient } from '../../node/base/address';
 import { InputError } from '../../common/input-error';
-import { allNodes, type Scenario } from '../../scenario/model/scenario';
+import { allNodes, type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
+import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
 import type { FailureSignature } from '../failure-signature';
 import { minimize, bisect } from '../../common/delta-debugging';
-import { settingsOf } from './default-settings';
+import { settingsOf, withDefaultMembership } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
@@ -33,35 +35,28 @@ export function* shrink(
   failure: FailureSignature,
   effortMax = Infinity,
 ): Generator<Scenario, boolean> {
-  const alone = isolateFailingCheck(scenario, seed, failure);
-  if (alone === undefined) return true;
-  const trials = new Trials(alone, seed, failure, effortMax);
+  const trials = isolateFailingCheck(scenario, failure)
+    .map((alone) => new Trials(alone, seed, failure, effortMax))
+    .find(({ isReproduced }) => isReproduced);
+  if (trials === undefined) return true;
   for (const smaller of runPasses(trials)) {
     yield { ...smaller, expect: [], expectFailure: smaller.expect };
   }
   return !trials.isExhausted;
 }
 
-/**
- * Returns the scenario with every check removed except the failing one, or undefined if it then no
- * longer reproduces the failure.
- */
-function isolateFailingCheck(
-  scenario: Scenario,
-  seed: string,
-  failure: FailureSignature,
-): Scenario | undefined {
-  const { check, reason } = failure;
+/** Returns a scenario for each check that may be the failing one, without the other checks. */
+function isolateFailingCheck(scenario: Scenario, { check }: FailureSignature): Scenario[] {
   const named = [...scenario.expect, ...scenario.expectFailure].filter(
     (each) => each.check === check,
   );
   const candidates = check === 'crash' ? [[]] : named.map((each) => [each]);
-  return candidates
-    .map((expect) => ({ ...scenario, rubric: undefined, expect, expectFailure: [] }))
-    .find((alone) => {
-      const found = runAndCheck(alone, seed).failure;
-      return found?.check === check && found.reason === reason;
-    });
+  return candidates.map((expect) => ({
+    ...scenario,
+    rubric: undefined,
+    expect,
+    expectFailure: [],
+  }));
 }
 
 function* runPasses(trials: Trials): ShrinkStep<void> {
@@ -71,6 +66,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield* shorter(trials);
   const { run } = trials;
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
+  yield* cheaperRuns(trials);
   yield* fewerSteps(trials);
   yield* namedCalls(trials);
   yield* oneLongPause(trials, durationTicks);
@@ -108,10 +104,36 @@ function* shorter(trials: Trials): ShrinkStep<void> {
   // In a shorter run, such a program could fail for lack of time alone.
   if (apps.some(({ mustFinish }) => mustFinish)) return;
   const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
-  yield* trials.search(bisect(0, Math.ceil(durationTicks / grain)), (grains) =>
-    endingAt(whole, Math.min(grains * grain, durationTicks)),
-  );
+  const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
+  let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];
+  // The run can usually end at the violation, which two trials confirm.
+  const likely = Math.floor((trials.violationTick ?? Infinity) / grain) + 1;
+  for (const grains of [likely, likely - 1]) {
+    if (grains <= tooShort || grains >= enough) continue;
+    if (yield* trials.attempt(() => cutAt(grains))) enough = grains;
+    else tooShort = grains;
+  }
+  yield* trials.search(bisect(tooShort, enough), cutAt);
   yield* trials.attempt(() => withoutLateEnds(trials.smallest));
+}
+
+/** Runs with the preset are slow, so whole groups go before single steps are tried. */
+function* cheaperRuns(trials: Trials): ShrinkStep<void> {
+  const { smallest } = trials;
+  if (smallest.cluster.preset === undefined || workloadClientsOf(smallest) === undefined) return;
+  for (const pass of [fewerActions, fewerClients, shorter]) {
+    yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+    yield* pass(trials);
+  }
+}
+
+/** Tries to drop all steps of one kind at a time, because a bug usually needs few kinds. */
+function* fewerActions(trials: Trials): ShrinkStep<void> {
+  const kindOf = (step: FaultStep) => Object.keys(actionOf(step))[0];
+  for (const kind of new Set(trials.smallest.faults.map(kindOf))) {
+    const faults = trials.smallest.faults.filter((step) => kindOf(step) !== kind);
+    yield* trials.attempt(() => ({ ...trials.smallest, faults }));
+  }
 }
 
 function* fewerSteps(trials: Trials): ShrinkStep<void> {
@@ -131,11 +153,24 @@ function* asOperations(trials: Trials): ShrinkStep<void> {
   runAndCheck(whole, trials.seed, [asked]);
   const all = [...workload.operations, ...asked.operations];
   const { announcements } = workload;
+  const hasOtherClients = whole.apps !== undefined || whole.cluster.coordinator === 'client';
+  const faults = hasOtherClients ? whole.faults : whole.faults.flatMap(withoutClients);
   for (const wanted of [undefined, ...new Set(all.map(({ key }) => key))]) {
     const operations = all.filter(({ key }) => key === (wanted ?? key));
-    const make = () => ({ ...whole, workload: { announcements, operations } });
+    const make = () => ({ ...whole, faults, workload: { announcements, operations } });
     if (yield* trials.attempt(make)) return;
   }
+}
+
+/** Removes the clients from a partition, which would be invalid without them. */
+function withoutClients(step: FaultStep): FaultStep[] {
+  if (!('partition' in step)) return [step];
+  const partition = step.partition
+    .map((group) =>
+      'nodes' in group ? { nodes: group.nodes.filter((node) => !isClient(node)) } : group,
+    )
+    .filter((group) => !('nodes' in group) || group.nodes.length > 0);
+  return partition.length < 2 ? [] : [{ ...step, partition }];
 }
 
 /**

@@ -17,24 +17,29 @@ import { guaranteesLess, trivialCauses } from './trivial-causes';
 const RUNS_MAX = 3000;
 /** Building and starting a candidate costs about as much as this many events. */
 const SETUP_EVENTS = 2000;
+/** How many times more an event costs with the production preset. */
+const PRESET_COST = 3;
 
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
 
 export class Trials {
+  /** Whether the initial scenario reproduces the failure. */
+  readonly isReproduced: boolean;
   smallest: Scenario;
   /**
    * The result of running the smallest failing scenario found so far; undefined if that run threw
    * an exception.
    */
   run: RunRecord | undefined;
+  /** When that run threw, or when the last operation that its check cites ended. */
+  violationTick: number | undefined;
   private runs = 0;
   /** The work of the runs so far, in events. */
   private effort = 0;
   /** Digests of candidates that did not reproduce the failure. */
   private readonly rejected = new Set<string>();
 
-  /** @param scenario must reproduce the failure */
   constructor(
     scenario: Scenario,
     readonly seed: string,
@@ -42,7 +47,10 @@ export class Trials {
     private readonly effortMax = Infinity,
   ) {
     this.smallest = scenario;
-    this.run = runAndCheck(scenario, seed).run;
+    const first = runAndCheck(scenario, seed);
+    this.run = first.run;
+    this.violationTick = first.tick;
+    this.isReproduced = isSame(first.failure, failure);
   }
 
   /** Whether a limit has been reached, so that no more candidates run. */
@@ -62,11 +70,12 @@ export class Trials {
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const { run, failure, events } = runCandidate(scenario, this.seed);
-    this.effort += events + SETUP_EVENTS;
+    const { run, failure, events, tick } = runCandidate(scenario, this.seed);
+    this.effort +=
+      (events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
     const reproduces =
       isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
-    if (reproduces) [this.smallest, this.run] = [scenario, run];
+    if (reproduces) [this.smallest, this.run, this.violationTick] = [scenario, run, tick];
     else this.rejected.add(digest);
     yield this.smallest;
     return reproduces;
@@ -97,19 +106,28 @@ export function runAndCheck(
 ): {
   readonly run?: RunRecord;
   readonly events: number;
+  readonly tick?: number | undefined;
   readonly failure: FailureSignature | undefined;
 } {
   const evaluator = new RunEvaluator(scenario);
+  const times = new Map<number, number>();
+  const ends: EventSink = {
+    kinds: ['completed', 'answered'],
+    on: ({ id, time }) => times.set(id, time),
+  };
   let application: Application | undefined;
   try {
     const options = { hasFingerprint: false };
-    application = new Application(scenario, seed, [...evaluator.sinks, ...sinks], options);
+    application = new Application(scenario, seed, [...evaluator.sinks, ends, ...sinks], options);
     application.advance();
     const run = application.run();
-    return { run, events: run.counts.events, failure: failureSignature(evaluator.finish(run)) };
+    const evaluation = evaluator.finish(run);
+    const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
+    return { run, events: run.counts.events, tick, failure: failureSignature(evaluation) };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
-    return { events: application?.simulation.log.count ?? 0, failure: crashSignature(error) };
+    const events = application?.simulation.log.count ?? 0;
+    return { events, tick: application?.now, failure: crashSignature(error) };
   }
 }
 
