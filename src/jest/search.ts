@@ -48,7 +48,7 @@ export interface SearchingTest {
  * @param running returns the currently running test
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
-  return (given, options) => {
+  return function addSearch(given, options) {
     requireOptions(options, ['seeds', 'faults', 'beyond', 'shrink', 'maxTime']);
     const { shrink = true } = options;
     if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
@@ -64,6 +64,14 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
         `test.search requires a scenario with checks, but ${name} has no expect or expectFailure`,
       );
     }
+    const site = { stack: '' };
+    Error.captureStackTrace(site, addSearch);
+    // The test runner shows the source at the top of the stack, which must be the user's call.
+    const fail = (lines: readonly string[]) => {
+      const error = new Error(lines.join('\n'));
+      error.stack = site.stack.replace(/.*/, () => String(error));
+      throw error;
+    };
     const search = () => {
       const results = new ResultAccumulator();
       // Unlike the other clocks, `uptime` keeps running under fake timers.
@@ -71,26 +79,26 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
       for (const [index, seed] of list.entries()) {
         const runSeed = () => {
           const run = runSeedSync({ scenario: scenarioFor({ seed }), seed }, mode);
-          requireNoFailure(run, seed, shrink, running());
+          if (run.result.failure !== undefined) fail(failureLines(run, seed, shrink, running()));
           results.add(index, run.result);
         };
         withReplay(runSeed, seed, running);
         if (process.uptime() >= deadline) break;
       }
-      requirePass(name, results.results(), list, running());
+      const problems = problemLines(name, results.results(), list, running());
+      if (problems.length > 0) fail(problems);
     };
     add(`${name}: meets its expectations with every seed`, search, NO_TIMEOUT_MS);
   };
 }
 
-function requireNoFailure(
+function failureLines(
   { scenario, result }: SeedRun,
   seed: string,
   shrinks: boolean,
   { testPath }: RunningTest,
-): void {
-  const { failure } = result;
-  if (failure === undefined) return;
+): string[] {
+  const failure = result.failure!;
   const { check, example } = failure;
   const isNamed = (each: Expectation) => each.check === check;
   const hasPassed = scenario.expectFailure.some(isNamed) && !scenario.expect.some(isNamed);
@@ -99,24 +107,24 @@ function requireNoFailure(
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
   const load = () => require('./shrink-failure') as typeof import('./shrink-failure');
   const report = shrinks ? load().shrinkFailure({ scenario, seed }, failure, testPath) : [];
-  throw new Error([escapeControlCharacters(title), ...report].join('\n'));
+  return [...wrapLine(escapeControlCharacters(title)), ...report];
 }
 
 /** @param found the results of runs of which none failed, with indexes in place of the seeds */
-function requirePass(
+function problemLines(
   name: string,
   found: SearchResults,
   seeds: readonly string[],
   running: RunningTest,
-): void {
+): string[] {
   // One seed, as in a replay, need not reach a `sometimes` condition.
   const ifMissed = seeds.length === 1 ? 'good' : found.runs < seeds.length ? 'unknown' : 'short';
   const { result, goalLines, problems, faults } = verdictOf(found, ifMissed);
-  if (result === 'good') return;
+  if (result === 'good') return [];
   const undecided = found.undecided.flatMap(({ check, example = '', seed }) => [
     `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${example}`,
     `Replay: ${replayCommand(seeds[seed]!, running)}`,
   ]);
   const lines = [...undecided, ...goalLines, ...wrapLine([...problems, ...faults].join(' '))];
-  throw new Error(lines.map(escapeControlCharacters).join('\n'));
+  return lines.map(escapeControlCharacters);
 }

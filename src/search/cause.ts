@@ -7,10 +7,11 @@ import { runScenario } from '../experiment/application';
 import { runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
 
-const LINES_MAX = 40;
+/** After this many lines, only a paragraph that gives the reason is added. */
+const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
-/** Starts the details that end an explanation, which the viewer shows better. */
-const DETAILS = /^(Causal chain|Related events?:|time {2})/;
+/** Matches the paragraphs that the viewer shows better. */
+const DETAILS = /^(Causal chain|Latest results|Related events?:|time {2})/;
 
 /** @param seeded a scenario that lists its failure under `expectFailure`, or else throws */
 export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
@@ -18,9 +19,12 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
   if (expected === undefined) return exceptionOf({ scenario, seed }).map(escapeControlCharacters);
   const found = runPasses(seed, scenario, explainCheck(scenario, expected.check));
   const { lines = [] } = 'names' in found ? {} : found[0]!;
-  const end = lines.findIndex((line) => DETAILS.test(line));
-  const cause = end < 1 ? lines : lines.slice(0, end - 1);
-  return cause.length <= LINES_MAX ? cause : [...cause.slice(0, LINES_MAX), '  ...'];
+  const cause: string[] = [];
+  for (const paragraph of lines.join('\n').split('\n\n')) {
+    const fits = cause.length < ENOUGH_LINES || paragraph.startsWith('Why ');
+    if (fits && !DETAILS.test(paragraph)) cause.push('', ...paragraph.split('\n'));
+  }
+  return cause.slice(1);
 }
 
 function exceptionOf({ scenario, seed }: SeededScenario): readonly string[] {

@@ -49,7 +49,7 @@ test('test.search fails with a minimal scenario and a replay command', () => {
   const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S01'))!;
   const { message } = messageOf(({ seed }) => scenarioOf(fault, seed), 5);
   expect(message).toMatch(
-    /^a read of one replica misses a write, seed 1: acknowledgedWritesSurvive: failed: /,
+    /^a read of one replica misses a write, seed 1: acknowledgedWritesSurvive:\s+failed:/,
   );
   expect(message).toContain('\n  cluster: { nodes: 3, replication: { w: 1 } }\n  workload:\n');
   expect(message).toContain('\n  expectFailure: [ acknowledgedWritesSurvive ]\n');
@@ -91,9 +91,9 @@ expect: [acknowledgedWritesSurvive]`,
   expect(run.json()).toMatchObject({ run: { fingerprint } });
   const found = await runCli(a.here, 'search', 'x.yaml', '--fail-fast', '--no-shrink', ...flags);
   const [, seed = '', reason = ''] = /\(first seed: (\d+)\): (.*)/.exec(found.stdout)!;
-  expect(messageOf(scenario, 1000, { ...options, shrink: false }).message).toContain(
-    `x, seed ${seed}: acknowledgedWritesSurvive: failed: ${reason}\n\nReplay: `,
-  );
+  expect(
+    messageOf(scenario, 1000, { ...options, shrink: false }).message?.replaceAll('\n  ', ' '),
+  ).toContain(`x, seed ${seed}: acknowledgedWritesSurvive: failed: ${reason}\n\nReplay: `);
 });
 
 test('a search that injects no fault is undecided', () => {

@@ -31,6 +31,7 @@ export class JestProject {
     const config = {
       testEnvironment: 'node',
       setupFilesAfterEnv: [join(ROOT, 'dist', 'jest.js')],
+      moduleNameMapper: { '^ringsim$': join(ROOT, 'dist', 'index.js') },
       transform: {},
     };
     this.write('package.json', '{ "name": "a-project" }');
