@@ -112,5 +112,5 @@ test.each(failing)('$document: $name fails with the output shown', ({ name, outp
   expect(jestRun!.stderr).toMatch(new RegExp(`^FAIL \\./${name}`, 'm'));
   const printed = jestRun!.stderr.split('\n').map((line) => line.trim());
   const shown = output!.split('\n').map((line) => line.trim());
-  expect(shown.filter((line) => !printed.includes(line))).toEqual([]);
+  expect(shown.filter((line) => line !== '...' && !printed.includes(line))).toEqual([]);
 });

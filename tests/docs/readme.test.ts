@@ -1,5 +1,4 @@
-import { stripVTControlCharacters } from 'node:util';
-import { runCliOnTerminal } from '../support/run-cli';
+import { runCliCommand } from '../support/run-cli';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
   codeBlocksOf,
@@ -10,28 +9,23 @@ import {
 } from '../support/documents';
 
 const BLOCKS = codeBlocksOf('README.md');
-/** The first example. `readme.integration.ts` runs the second. */
+/** `examples.integration.ts` runs the Jest test. */
 const TRANSCRIPTS = transcriptsOf(BLOCKS.find(({ info }) => info === 'console')!.content);
 
 const a = tempDirectoryPerTest();
 
-test('the README shows a failure and its explanation', () => {
-  expect(TRANSCRIPTS.map(({ command }) => command.split(' ')[1])).toEqual(['run', 'explain']);
+test('the README has fewer than 900 words', () => {
+  expect(readDocument('README.md').match(/\S*\w\S*/g)!.length).toBeLessThan(900);
 });
 
 test.each(TRANSCRIPTS)(
   'the README shows the real output of $command',
   async ({ command, output }) => {
-    const { stdout } = await runCliOnTerminal(80, a.here, ...command.split(' ').slice(1));
+    const { stdout } = await runCliCommand(a.here, command);
     expect(output).toMatch(/\w/);
-    expect(missingExcerpts(output, stripVTControlCharacters(stdout))).toEqual([]);
+    expect(missingExcerpts(output, stdout)).toEqual([]);
   },
 );
-
-test('the README shows the scenario that it runs', () => {
-  const file = readDocument(TRANSCRIPTS[0]!.command.split(' ')[2]!);
-  expect(file.replace(/^#.*\n/gm, '')).toBe(BLOCKS.find(({ info }) => info === 'yaml')!.content);
-});
 
 test('the README shows the program that it searches', () => {
   const { content } = BLOCKS.find(({ info }) => info === 'js')!;
