@@ -128,7 +128,7 @@ test('--faults and --beyond generate faults for each seed', async () => {
 
 test('--out with a directory writes the results and a minimal scenario for each failure', async () => {
   const stale = 'testcases/anomalies/S01-stale-read.fault.yaml';
-  const { code, stdout } = await search(stale, '--seeds', '2', '--out', 'found');
+  const { code, stdout } = await runCli(a.here, 'search', stale, '--seeds', '2', '--out', 'found');
   expect(code).toBe(1);
   expect(a.here.list('found')).toEqual(['1-acknowledgedWritesSurvive', 'search.json']);
   const [, least = ''] = /^ {2}Shrink: (.+)$/m.exec(stdout) ?? [];
