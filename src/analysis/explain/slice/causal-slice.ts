@@ -8,7 +8,7 @@ import type { EventView } from '../../../node/base/events';
 import type { Operation } from '../../../node/messages/store-messages';
 import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
-import { type Call, CallGraph } from './call-graph';
+import { CallGraph } from './call-graph';
 import { ThreadDescriber } from './describe-thread';
 import { type Hazard, repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
 import { isSameOperation, relatedTo, type Thread, threadOf } from './threads';
@@ -52,9 +52,13 @@ export class CausalSlice implements Explainer {
       threads.flatMap((thread) => repeatedWrite(thread, context)),
       this.event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context) : [],
     ].flatMap((found) => found.slice(0, 1));
+    const suspects = hazards.flatMap((hazard) => hazard.calls);
+    // A search prints only the start of an explanation, so the likeliest thread comes first.
+    const rank = (thread: Thread) =>
+      suspects.some((call) => thread.calls.has(call)) ? 0 : thread.subject === this.event ? 1 : 2;
+    threads.sort((a, b) => rank(a) - rank(b) || a.subject.id - b.subject.id);
     const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
     const messages = calls.flatMap(({ outputs }) => outputs);
-    const suspects = hazards.flatMap((hazard) => hazard.calls);
     const marks = messages.flatMap((message) => {
       const { sender, receivers } = message;
       const isSuspect = [sender, ...receivers].some((call) => suspects.includes(call));
@@ -83,7 +87,6 @@ export class CausalSlice implements Explainer {
     };
   }
 
-  /** Returns the threads in the order of their subjects. */
   private selectThreads(unsynced: readonly Hazard[]): Thread[] {
     const { event, origin, graph } = this;
     const threads = [threadOf(event, graph)];
@@ -108,6 +111,6 @@ export class CausalSlice implements Explainer {
       });
       if (!isShown) threads.push(threadOf(subject, graph));
     }
-    return threads.sort((a, b) => a.subject.id - b.subject.id);
+    return threads;
   }
 }

@@ -79,6 +79,7 @@ test('does not blame a handler that waited for its sync', () => {
   const text = explain(register(true), putAndRead('wipe: true'), 'linearizable');
   expect(text).toContain('n3 on access from n1: appended to disk; synced; sent done');
   expect(text).not.toContain('without waiting');
+  expect(text).toMatch(/Steps of the read.*Steps of the put/s);
 });
 
 test('says nothing about the effects of a call that the replay did not reach', () => {
