@@ -50,7 +50,9 @@ const STATEMENTS = {
   A: [...PLAIN, ...ASYNC, ...ASYNC],
   G: [...PLAIN, ...ASYNC, ...YIELDING, ...YIELDING, ...YIELDING],
 };
-const REQUESTS = ['next(#)', 'next(#)', 'next(#)', 'return(E)', 'throw(#)'];
+/** Node.js 24 differs from Node.js 20 if `return` receives a rejected promise during a `yield*`. */
+const RETURN = process.version.startsWith('v20.') ? 'return(E)' : 'return(sleep(#))';
+const REQUESTS = ['next(#)', 'next(#)', 'next(#)', RETURN, 'throw(#)'];
 
 /**
  * Node.js orders timeouts of different lengths and immediates by real time, so each program uses
