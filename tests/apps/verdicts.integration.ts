@@ -135,6 +135,15 @@ describe('SIGTERM', () => {
     expect(verdictOf(run)).not.toContain('exited');
   });
 
+  test('can be raised again by its handler', () => {
+    const code = `process.once('SIGTERM', () => process.kill(process.pid)), redis.get('k')`;
+    const faults = [{ at: '0s', interrupt: { with: 'terminate' } }] as const;
+    const { events } = runApps([program(code)], { ...SHORT, faults });
+    expect([...events.where({ kind: 'appExited' })]).toMatchObject([
+      { code: 143, isFailure: false },
+    ]);
+  });
+
   test('is generated for a program that handles it', () => {
     const scenario = cluster({ nodes: 3, preset: 'production', ...SHORT, apps: [worker] });
     const fails = (seed: string) =>

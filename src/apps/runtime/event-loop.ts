@@ -102,6 +102,10 @@ function emitExit(code: unknown): void {
   processEvents.emit('exit', Number(code ?? 0));
 }
 
+export function raise(signal: string): void {
+  if (!processEvents.emit(signal, signal)) stop({ kind: 'signal', signal, site: currentSite() });
+}
+
 function finishTurn(): void {
   for (;;) {
     if (!isAlive())

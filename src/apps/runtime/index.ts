@@ -2,8 +2,8 @@
 
 import type { VirtualProcess } from '../process-types';
 import { program, realm } from './current-realm';
-import { awaitMain, endTurn, processEvents, turn, wake } from './event-loop';
-import { currentSite, execution, markStopped, stop } from './execution';
+import { awaitMain, endTurn, raise, turn, wake } from './event-loop';
+import { currentSite, execution, markStopped } from './execution';
 import { installGlobals } from './globals';
 import { microtasks } from './jobs';
 import { probes } from './probes';
@@ -24,8 +24,7 @@ export const virtualProcess: VirtualProcess = {
   site: currentSite,
   signal(signal) {
     turn(() => {
-      if (!processEvents.emit(signal, signal))
-        stop({ kind: 'signal', signal, site: currentSite() });
+      raise(signal);
     }, execution.site);
   },
   kill() {

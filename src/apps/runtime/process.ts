@@ -2,10 +2,10 @@
 
 import { stderr, stdout, virtualConsole } from './console';
 import { host, program } from './current-realm';
-import { exit, processEvents } from './event-loop';
+import { exit, processEvents, raise } from './event-loop';
 import { nextTick } from './jobs';
-import { monotonicMs } from './timers';
-import { unsupportedApi } from './unsupported';
+import { monotonicMs, timerFunctions } from './timers';
+import { rejectApi, unsupportedApi } from './unsupported';
 
 const VERSION = '20.19.0';
 
@@ -24,6 +24,14 @@ function nanoseconds(): bigint {
 function hrtime([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] {
   const elapsed = nanoseconds() - BigInt(seconds) * 1_000_000_000n - BigInt(nanos);
   return [Number(elapsed / 1_000_000_000n), Number(elapsed % 1_000_000_000n)];
+}
+
+/** A shutdown handler often ends by removing itself and raising its signal again. */
+function kill(pid: unknown, signal: unknown = 'SIGTERM'): true {
+  if (pid !== host.pid || signal !== 'SIGTERM') rejectApi('process.kill');
+  if (processEvents.listenerCount('SIGTERM') === 0) raise('SIGTERM');
+  timerFunctions.setImmediate(raise.bind(undefined, 'SIGTERM')).unref();
+  return true;
 }
 
 /** Returns the path that a bundled file has in the process. */
@@ -55,6 +63,7 @@ export const virtualProcess = Object.assign(processEvents, {
   stdout,
   stderr,
   exit,
+  kill,
   nextTick,
   hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
   uptime: () => now() / 1000,
