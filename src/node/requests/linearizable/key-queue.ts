@@ -78,6 +78,8 @@ export class KeyQueue {
   private needsRound = false;
   /** The highest version that has made a ballot stale. */
   private conflict = NO_VERSION;
+  /** The newest version that the last failed step found. See `KeyState.mayBuildOnRecord`. */
+  private found = NO_VERSION;
   private failures = 0;
   private lastChosen = NO_VERSION;
   /** When the queue was created or last completed a round. */
@@ -223,6 +225,7 @@ export class KeyQueue {
     return (response) => {
       if (this.step !== step) return;
       if (needsRound(response.reason)) {
+        this.found = response.version;
         this.fallBack(step.batch, response.outcome !== 'fail');
         return;
       }
@@ -278,6 +281,8 @@ export class KeyQueue {
       held,
     );
     const { key, ballot } = prepare;
+    const own = context.replica.stateOf(key)?.version ?? NO_VERSION;
+    const seen = [own, this.found, ...batch.map(({ command }) => command.stamp)];
     let output: BatchOutput | undefined;
     const round: Round = new Round(context, prepare, {
       propose: (promises, mayWait) => {
@@ -285,6 +290,10 @@ export class KeyQueue {
         const { quorum } = round;
         const isRecent = (version: Version) => context.histories.isRecent(version);
         const state = new KeyState({ promises, quorum, replicas, held, lastChosen, isRecent });
+        if (!state.mayBuildOnRecord(seen)) {
+          this.found = state.record!.version;
+          return 'contended';
+        }
         output = this.execute(prepare, batch, promises, state);
         // A replica that has not restarted may remember what these do not.
         if (mayWait && (output.lacksEvidence || state.losesEvidence)) return undefined;
@@ -305,6 +314,7 @@ export class KeyQueue {
         context.rounds.delete(ballot.counter);
         this.record({ kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
+        else if (reason === 'contended') this.fallBack(batch, false);
         else if (reason === 'stale' || reason === 'wrong epoch') this.retry(batch, conflict);
         else this.abandon(batch, reason);
       },

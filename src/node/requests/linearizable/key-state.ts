@@ -114,6 +114,20 @@ export class KeyState {
     this.spans.push({ base, ballot: input.promises[0]!.promise.ballot });
   }
 
+  /**
+   * Whether the round may build on `record`. If a later put replaces the round, the round and its base
+   * count as overwritten. That is wrong if the base is a put that began after the later one had
+   * completed, so a quorum must have promised after the base began.
+   * @param seen the versions that the coordinator had seen before it sent the prepare
+   */
+  mayBuildOnRecord(seen: readonly Version[]): boolean {
+    const base = this.record?.version ?? NO_VERSION;
+    const isBase = (version = NO_VERSION) => isSameVersion(version, base);
+    if (isBallot(base) || isBase(NO_VERSION) || seen.some(isBase)) return true;
+    const holders = this.reports.filter(({ promise }) => isBase(promise.record?.version));
+    return this.input.quorum.isMetBy(holders.map(({ from }) => from));
+  }
+
   find(command: KeyCommand): Finding {
     const { type, stamp } = command;
     const receipt = this.receipts.get(nameOf(command));

@@ -16,10 +16,13 @@ export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'lineage'>;
 
 export interface RoundListener {
   /**
-   * Returns the state to propose, given the promises of a quorum.
+   * Returns the state to propose, given the promises of a quorum, or the reason to end the round.
    * @param mayWait whether it may return undefined to wait for the promise of another replica
    */
-  propose(promises: readonly ReceivedPromise[], mayWait: boolean): ProposedState | undefined;
+  propose(
+    promises: readonly ReceivedPromise[],
+    mayWait: boolean,
+  ): ProposedState | 'contended' | undefined;
   /**
    * Called once. The reason is empty if a quorum accepted the record.
    * @param conflict for a `stale` ballot, the version that the next ballot must exceed
@@ -124,7 +127,8 @@ export class Round {
   private propose(mayWait: boolean): void {
     const { key, ring } = this.prepare;
     const state = this.listener.propose(this.promises, mayWait);
-    if (state === undefined) return;
+    if (state === 'contended') this.listener.ended(state, NO_VERSION);
+    if (typeof state !== 'object') return;
     const { record, receipts, lineage } = state;
     this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental: true, lineage };
     this.agreed = [];
