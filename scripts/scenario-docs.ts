@@ -40,6 +40,7 @@ network:
   loss: 1%
 workload:
   clients: 3 # named c1 to c3
+  ratePerClient: 50/s
   keys: 20
 faults: # --faults adds generated ones
   - { at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]], for: 15s } }
