@@ -33,4 +33,12 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     right: '(version) => this.purgeMark.covers(version)',
     wrong: '() => false',
   },
+  {
+    name: 'purge mark ignored by copies',
+    effect: 'A replica stores an old copy that it did not request, which resurrects a purged key.',
+    scenario: 'tests/search/planted/late-hints.yaml',
+    file: 'store/store.ts',
+    right: 'this.repairs.exchange.mayResurrect(from, copy)',
+    wrong: 'false',
+  },
 ];
