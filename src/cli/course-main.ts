@@ -6,7 +6,7 @@
 
 import { DEFAULT_SEED } from '../io/default-seed';
 import { BaseApplication } from '../experiment/base-application';
-import { CourseEvaluator } from '../experiment/run-evaluator';
+import { CourseEvaluator } from '../experiment/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';
 import { runAndReport, type Runner } from './commands/run/run-and-report';
 import { readScenarios } from './files/scenario-file';

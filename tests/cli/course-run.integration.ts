@@ -152,7 +152,9 @@ test('the course bundle omits the code that a .conf file cannot use', () => {
   const files = Object.entries(outputs['dist/course.js']!.inputs)
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
     .map(([file]) => file);
-  const unused = /\/(apps|lua|production|redis|search|server)\/|checks\/expectations/;
+  // The scenario builder uses the data types of apps.
+  const unused =
+    /\/(apps|lua|production|redis|search|server)\/(?!process-types)|checks\/expectations/;
   expect(files).toContain('src/simulation/kernel.ts');
   expect(files.filter((file) => unused.test(file))).toEqual([]);
 });

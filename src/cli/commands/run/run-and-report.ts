@@ -22,10 +22,10 @@ import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
 import { formatJson } from '../../terminal/json';
 import {
   exitCodeOf,
-  type RunEvaluator,
   type RunEvaluation,
   pickCheckToExplain,
-} from '../../../experiment/run-evaluator';
+} from '../../../experiment/run-evaluation';
+import type { RunEvaluator } from '../../../experiment/run-evaluator';
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';

@@ -1,0 +1,53 @@
+/** The result of grading a run or evaluating its expectations. */
+
+import type { Grade } from '../course/grade/grade';
+import type { ExpectationResult } from '../history/verdict';
+
+/** A course test that lost points, or a check that did not have the expected result. */
+export interface UnmetExpectation {
+  readonly name: string;
+  /** The words printed after the name of the check or test, such as `failed` or `lost points`. */
+  readonly verb: string;
+  readonly reason: string;
+  /** The full message to print when only one seed was run. */
+  readonly line: string;
+  /** True if the check is undecided: the run was too short, or there was nothing to check. */
+  readonly isUndecided: boolean;
+  /** Whether the `explain` command can give more detail. */
+  readonly isExplainable: boolean;
+  /** Index of the check or test in the scenario. */
+  readonly index: number;
+}
+
+export interface RunEvaluation {
+  /** The grade, if the scenario is a course scenario. */
+  readonly grade?: Grade;
+  /**
+   * The results of the scenario's expectations; absent if the scenario is graded by the course
+   * rubric.
+   */
+  readonly expected?: readonly ExpectationResult[];
+  /**
+   * The overall result: `short` if anything failed or lost points, otherwise `unknown` if any check
+   * is undecided, and otherwise `good`.
+   */
+  readonly result: 'good' | 'short' | 'unknown';
+  /** A phrase such as `earned all 3 points` or `met all 3 expectations`. */
+  readonly summary: string;
+  readonly unmet: readonly UnmetExpectation[];
+}
+
+/**
+ * Picks the check to explain: the first explainable failure, or else the first explainable
+ * undecided check.
+ */
+export function pickCheckToExplain({ unmet }: RunEvaluation): UnmetExpectation | undefined {
+  const explained = unmet.filter(({ isExplainable: isExplained }) => isExplained);
+  return explained.find(({ isUndecided }) => !isUndecided) ?? explained[0];
+}
+
+/** Returns 1 if any run failed, otherwise 3 if any run is undecided, otherwise 0. */
+export function exitCodeOf(results: readonly RunEvaluation['result'][]): number {
+  if (results.includes('short')) return 1;
+  return results.includes('unknown') ? 3 : 0;
+}
