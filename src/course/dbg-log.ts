@@ -60,6 +60,8 @@ export class DbgLog implements EventSink {
   ];
   private readonly names: string[] = [];
   private readonly failed: string;
+  /** The latest join text of each member. Many nodes log the same one, so they share the string. */
+  private readonly joins: { readonly time: number; readonly text: string }[] = [];
 
   /** @param onEntry receives each entry */
   constructor(
@@ -92,6 +94,7 @@ export class DbgLog implements EventSink {
       case 'joinTried':
         return 'Trying to join...';
       case 'joined':
+        return this.joinText(payload.member, time);
       case 'removed':
       case 'left':
         return `Node ${this.nameOf(payload.member)} ${payload.kind} at time ${time}`;
@@ -104,6 +107,14 @@ export class DbgLog implements EventSink {
       default:
         throw new Error(`no dbg.log line for ${payload.kind}`);
     }
+  }
+
+  private joinText(member: Address, time: number): string {
+    const latest = this.joins[member];
+    if (latest?.time === time) return latest.text;
+    const text = `Node ${this.nameOf(member)} joined at time ${time}`;
+    this.joins[member] = { time, text };
+    return text;
   }
 
   private nameOf(address: Address): string {

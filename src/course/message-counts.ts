@@ -28,7 +28,8 @@ export class MessageCounts implements EventSink {
   }
 
   on({ kind, node, time, b }: EventView): void {
-    const cell = (node - 1) * this.ticks + time;
+    // The counts of one tick are adjacent, so that they stay in the CPU cache.
+    const cell = time * this.nodes + node - 1;
     if (kind === 'sent') this.sent[cell]!++;
     else if (kind === 'delivered') this.received[cell]!++;
     else if (kind === 'lost') this.sent[cell]!--;
@@ -43,14 +44,14 @@ export class MessageCounts implements EventSink {
   }
 
   private textOf(node: number): string {
-    const first = (node - 1) * this.ticks;
     const name = `node ${pad(node, 3)}`;
     let text = `${name} `;
     let sentTotal = 0;
     let receivedTotal = 0;
     for (let tick = 0; tick < this.ticks; tick++) {
-      const sent = this.sent[first + tick]!;
-      const received = this.received[first + tick]!;
+      const cell = tick * this.nodes + node - 1;
+      const sent = this.sent[cell]!;
+      const received = this.received[cell]!;
       sentTotal += sent;
       receivedTotal += received;
       text += (this.cells[sent] ??= [])[received] ??= ` (${pad(sent, 4)}, ${pad(received, 4)})`;

@@ -36,6 +36,16 @@ interface Observer {
   readonly others: NumberSet;
 }
 
+interface JoinText {
+  readonly fields: readonly string[];
+  /** Undefined if the log has too many distinct texts. */
+  readonly number: number | undefined;
+  /** The node that joined, or undefined if the text is malformed. */
+  readonly member: string | undefined;
+}
+
+const CACHED_TEXTS_MAX = 4096;
+
 export class Joins {
   /** Number of lines discarded because the log has too many distinct names. */
   discarded = 0;
@@ -46,6 +56,8 @@ export class Joins {
    * fields 4 to 7 of a log line.
    */
   private readonly texts = new Map<string, number>();
+  /** Recently parsed texts. In a large cluster, hundreds of nodes log each one. */
+  private readonly parsed = new Map<string, JoinText>();
   private readonly observers = new Map<string, Observer>();
 
   constructor(
@@ -55,8 +67,7 @@ export class Joins {
 
   add(entry: LogEntry): void {
     const { address, text } = entry;
-    const fields = text.split(' ', 4);
-    const number = this.numberOf(fields.join(' '));
+    const { fields, number, member } = this.parsed.get(text) ?? this.parse(entry);
     const observer = this.observerAt(address);
     if (number === undefined || observer === undefined) {
       this.discarded++;
@@ -64,7 +75,8 @@ export class Joins {
     }
     const isNew = observer.texts.add(number);
     if (!fields.includes(address)) observer.others.add(number);
-    if (isNew && !this.isValidJoin(address, fields)) this.unexpected.addEntry(entry);
+    const isValid = member !== undefined && this.names.has(member) && this.names.has(address);
+    if (isNew && !isValid) this.unexpected.addEntry(entry);
   }
 
   /** Counts the distinct (observer, joined node) pairs and the distinct observers. */
@@ -101,14 +113,16 @@ export class Joins {
     }
   }
 
-  /**
-   * Whether a join line is well formed, and both the logging node and the joining node belong to
-   * the cluster.
-   */
-  private isValidJoin(address: string, fields: readonly string[]): boolean {
-    const [, member = ''] = fields;
-    const isAboutNode = this.names.has(member) && fields.join(' ') === textOf(member);
-    return isAboutNode && this.names.has(address);
+  private parse({ text, line }: LogEntry): JoinText {
+    const fields = text.split(' ', 4);
+    const [, name = ''] = fields;
+    const compared = fields.join(' ');
+    const member = compared === textOf(name) ? name : undefined;
+    const parsed = { fields, number: this.numberOf(compared), member };
+    if (this.parsed.size === CACHED_TEXTS_MAX) this.parsed.clear();
+    // A text from a file is a slice, which would keep a whole block of the file in memory.
+    if (line === undefined) this.parsed.set(text, parsed);
+    return parsed;
   }
 
   private numberOf(text: string): number | undefined {

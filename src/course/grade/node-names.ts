@@ -10,6 +10,8 @@ export class NodeNames {
   private readonly written: Map<string, string | undefined>;
   /** The port assumed for nodes that log nothing. */
   private port = ':0';
+  /** The logged addresses in `written`, for lookups that need not extract the host. */
+  private readonly logged = new Set<string>();
 
   constructor(nodes: number) {
     const hosts = Array.from({ length: nodes }, (_, i) => hostOf(formatDottedAddress(i + 1)));
@@ -20,13 +22,16 @@ export class NodeNames {
    * Records a node's address, including its port, the first time that the node appears in the log.
    */
   record(address: string): void {
+    if (this.logged.has(address)) return;
     const host = hostOf(address);
     if (!this.written.has(host) || this.written.get(host) !== undefined) return;
     this.written.set(host, address);
+    this.logged.add(address);
     this.port = address.slice(host.length);
   }
 
   has(address: string): boolean {
+    if (this.logged.has(address)) return true;
     const host = hostOf(address);
     return this.written.has(host) && this.nameOf(host) === address;
   }
