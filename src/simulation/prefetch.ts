@@ -39,11 +39,13 @@ export class Prefetcher {
    */
   step(): void {
     if (--this.untilNext > 0 || this.scheduler.pending < PENDING_MIN) return;
-    this.untilNext = EVENTS;
     const { scheduler, hosts, entries } = this;
     const { programs, boots } = this.world;
     const count = scheduler.peek(entries);
-    let seen = 0;
+    // A short batch ends a list, such as one node's deliveries. The next list needs its own batch.
+    this.untilNext = count < EVENTS ? count + 1 : EVENTS;
+    // An event that is alone in its list is usually a timer, which may send many messages.
+    let seen = count === 0 ? scheduler.prefetchFree(EVENTS) : 0;
     for (let i = 0; i < count; i++) {
       const entry = entries[i]!;
       const node = scheduler.node(entry);

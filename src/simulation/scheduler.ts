@@ -235,6 +235,15 @@ export class Scheduler {
     return this.firstList === this.nearLists ? 0 : this.lists.peek(this.firstList, entries);
   }
 
+  /** Reads the records that the next `count` calls of `schedule` will reuse, to cache them. */
+  prefetchFree(count: number): number {
+    const { free, freed } = this;
+    let seen = 0;
+    for (let i = freed > count ? freed - count : 0; i < freed; i++)
+      seen ^= this.generation(free[i]!);
+    return seen;
+  }
+
   /** All queued entries, in no particular order. */
   *queued(): Generator<number> {
     for (let entry = 0; entry < this.allocated; entry++) {

@@ -15,6 +15,7 @@ export const OWN_ROW = 0;
 const NO_ROW = -1;
 const UNTRACKED = -1;
 const FIRST_CAPACITY = 16;
+const CACHE_LINE_WORDS = 16;
 
 /**
  * Returns a heartbeat and the period in which it arrived as one word, or UNTRACKED if they do not
@@ -30,6 +31,8 @@ export class MemberTable {
    * The number of members in the table. They are stored in the order in which they were discovered.
    */
   size = 0;
+  /** The result of `prefetch`. It exists only so that the compiler cannot remove the reads. */
+  prefetched = 0;
   address = new Int32Array(FIRST_CAPACITY);
   incarnation = new Int32Array(FIRST_CAPACITY);
   heartbeat = new Int32Array(FIRST_CAPACITY);
@@ -75,6 +78,7 @@ export class MemberTable {
 
   /** Like `mergeHeartbeats`, for packed rows. Their addresses must be distinct. */
   mergePacked(packed: Int32Array, start: number, end: number): number {
+    this.prefetch(packed, start, end);
     for (let i = start; i < end; i++) {
       i = this.mergeTrackedFours(packed, i, end);
       if (i === end) break;
@@ -94,6 +98,10 @@ export class MemberTable {
     const length = Math.min(received.length, 0x8000) | 0;
     const expired = Math.max(-1, this.heartbeat[OWN_ROW]! - timeout) | 0;
     const offset = (at - first) | 0;
+    if (first === OWN_ROW + 1 && size > CACHE_LINE_WORDS) {
+      this.prefetch(address, 0, size);
+      this.prefetch(received, 0, size);
+    }
     for (let row = first | 0; row < size; row = (row + 1) | 0) {
       const member = address[row]!;
       if (member >= length) return row;
@@ -137,6 +145,13 @@ export class MemberTable {
 
   private isLivePeer(row: number): boolean {
     return this.state[row] === ALIVE && row !== OWN_ROW;
+  }
+
+  /** Reads one word of each cache line, so that the cache misses overlap. */
+  private prefetch(words: Int32Array, start: number, end: number): void {
+    let seen = 0;
+    for (let i = start; i < end; i += CACHE_LINE_WORDS) seen ^= words[i]!;
+    this.prefetched = seen & 1;
   }
 
   private receiptOf(address: Address): number {
