@@ -136,13 +136,15 @@ site: build
 run: build
 	./Application testcases/create.conf
 
-# Simulations make many short-lived objects, so a larger young generation saves time. Suites share
-# bytecode, and no core is free for the garbage collector's threads. Workers inherit these flags.
-V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64 --no-flush-bytecode --single-threaded-gc
+# Simulations make many short-lived objects, so a larger young generation saves time. Workers inherit it.
+V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64
 JEST = node $(V8_FLAGS) node_modules/jest/bin/jest.js --ci
 
-# These suites end before inlining repays its compile time.
-test: V8_FLAGS += --no-turbo-inlining --initial-old-space-size=512
+# Short suites end before eager optimization repays its cost. Only Node.js 20 has the second flag.
+test: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(shell node -v)),--interrupt-budget=400000)
+# Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
+# keep the defaults, because they measure the heap.
+test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
 test: build
 	$(JEST)
 

@@ -1,13 +1,8 @@
 /** Jest's Node.js environment, changed only in speed. */
 
 const { AsyncLocalStorage } = require('node:async_hooks');
-const { setFlagsFromString } = require('node:v8');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
-
-// Optimized code is discarded with each suite's context, so optimizing early wastes CPU time. Later
-// versions of Node.js lack this flag.
-if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=400000');
 
 // Jest enables one storage per suite and never disables it. Each one slows every later promise.
 /** @type {Set<AsyncLocalStorage<unknown>>} */
