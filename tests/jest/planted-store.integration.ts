@@ -12,10 +12,12 @@ const storeWith = (acks) => keyValueStore({
   name: 'write-all',
   messages: { write: { fields: { id, key: text, value: text } }, ack: { fields: { id } } },
   tolerates: ['partition'],
+  invariants: { holds: () => true },
   create(host, { nodes }) {
     const values = new Map();
     const writes = [];
     return {
+      inspect: () => ({}),
       onOperation({ type, key, value }, respond) {
         if (type === 'read') return values.has(key) ? respond('ok', values.get(key)) : respond('notFound');
         for (const node of nodes) host.send(node, { kind: 'write', id: writes.length, key, value });
@@ -69,11 +71,11 @@ test('the report shows the handler that acknowledges too early', () => {
 test('the saved file alone reproduces the failure from another directory', async () => {
   const [, file = ''] = /^View: npx ringsim view (.+)$/m.exec(messageOf('planted')!)!;
   const { stdout } = await runCli(a.here, 'run', join(project.path, file));
-  expect(stdout).toMatch(/custom store write-all.*failed as expected/s);
+  expect(stdout).toMatch(/custom store write-all.* met both expectations; \w+ failed as expected/s);
 });
 
 test('an exception shows its line, and a module that exports another store is not named', () => {
-  expect(messageOf('variant')).toMatch(/in Object\.onMessage \(.*store\.js:17:/);
+  expect(messageOf('variant')).toMatch(/in Object\.onMessage \(.*store\.js:19:/);
   expect(messageOf('variant')).toContain('store: MODULE');
   expect(messageOf('variant')).not.toContain('View:');
 });

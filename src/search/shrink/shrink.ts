@@ -40,7 +40,9 @@ export function* shrink(
     .find(({ isReproduced }) => isReproduced);
   if (trials === undefined) return true;
   for (const smaller of runPasses(trials)) {
-    yield { ...smaller, expect: [], expectFailure: smaller.expect };
+    // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
+    const expectFailure = smaller.expect.filter(({ check }) => check === failure.check);
+    yield { ...smaller, expect: [], expectFailure };
   }
   return !trials.isExhausted;
 }

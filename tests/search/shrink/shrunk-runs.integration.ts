@@ -1,3 +1,6 @@
+import { loadScenario } from '../../../src/io/load-scenario';
+import { shrink } from '../../../src/search/shrink/shrink';
+import { failureIn } from '../../../src/search/shrink/trials';
 import { cluster, membershipProtocol } from '../../../src/index';
 import { ANOMALIES } from '../../support/anomalies';
 import { shrinkFailure, removableParts, withGeneratedFaults } from '../../support/shrink-helpers';
@@ -49,4 +52,11 @@ test('shrinks a run in which a node throws', () => {
   const { smallest, failure } = shrinkFailure(scenario, '1');
   expect(failure).toEqual({ check: 'crash', reason: 'Error: no hello is expected' });
   expect(smallest).toMatchObject({ cluster: { nodes: 3 }, faults: [], durationTicks: 10 });
+});
+
+test('shrinking stops at its effort limit, and says that it did not finish', () => {
+  const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml');
+  const trials = shrink(scenario, '1', failureIn(scenario, '1')!, 1);
+  expect([trials.next().done, trials.next().done]).toEqual([false, false]);
+  expect(trials.next()).toEqual({ done: true, value: false });
 });
