@@ -61,6 +61,13 @@ export class Digest {
    * 16 bits.
    */
   addPackedTriples(packed: Int32Array, start: number, end: number): void {
+    // The loop inlines `mix` and uses only locals, because V8 checks a bundle's top-level variables
+    // on every use.
+    const multiply = imul;
+    const factorA = FACTOR_A | 0;
+    const factorB = FACTOR_B | 0;
+    const factorC = FACTOR_C | 0;
+    const factorD = FACTOR_D | 0;
     let a = (3 * (end - start)) | 0;
     let b = 0;
     let c = 0;
@@ -71,10 +78,22 @@ export class Digest {
       const second = packed[(i + 1) | 0]!;
       const third = packed[(i + 2) | 0]!;
       const fourth = packed[(i + 3) | 0]!;
-      a = mix(mix(mix(a, first >>> 16, FACTOR_A), 0, FACTOR_A), third & 0xffff, FACTOR_A);
-      b = mix(mix(mix(b, 0, FACTOR_B), second & 0xffff, FACTOR_B), fourth >>> 16, FACTOR_B);
-      c = mix(mix(mix(c, first & 0xffff, FACTOR_C), third >>> 16, FACTOR_C), 0, FACTOR_C);
-      d = mix(mix(mix(d, second >>> 16, FACTOR_D), 0, FACTOR_D), fourth & 0xffff, FACTOR_D);
+      a = multiply(a ^ (first >>> 16), factorA);
+      a = multiply(a ^ (a >>> 15), factorA);
+      a = multiply(a ^ (a >>> 15) ^ (third & 0xffff), factorA);
+      a ^= a >>> 15;
+      b = multiply(b, factorB);
+      b = multiply(b ^ (b >>> 15) ^ (second & 0xffff), factorB);
+      b = multiply(b ^ (b >>> 15) ^ (fourth >>> 16), factorB);
+      b ^= b >>> 15;
+      c = multiply(c ^ (first & 0xffff), factorC);
+      c = multiply(c ^ (c >>> 15) ^ (third >>> 16), factorC);
+      c = multiply(c ^ (c >>> 15), factorC);
+      c ^= c >>> 15;
+      d = multiply(d ^ (second >>> 16), factorD);
+      d = multiply(d ^ (d >>> 15), factorD);
+      d = multiply(d ^ (d >>> 15) ^ (fourth & 0xffff), factorD);
+      d ^= d >>> 15;
     }
     for (let i = whole, at = 0; i < end; i++, at += 3) {
       LAST_TRIPLES[at] = packed[i]! >>> 16;

@@ -102,7 +102,28 @@ export class MemberTable {
       this.prefetch(address, 0, size);
       this.prefetch(received, 0, size);
     }
-    for (let row = first | 0; row < size; row = (row + 1) | 0) {
+    let row = first | 0;
+    // Unrolled like `mergeTrackedFours`. The second loop finds the exact row at which to stop.
+    for (const last = (size - 4) | 0; row <= last; row = (row + 4) | 0) {
+      const a = address[row]!;
+      const b = address[(row + 1) | 0]!;
+      const c = address[(row + 2) | 0]!;
+      const d = address[(row + 3) | 0]!;
+      if ((a | b | c | d) >= length) break;
+      const knownA = received[a]!;
+      const knownB = received[b]!;
+      const knownC = received[c]!;
+      const knownD = received[d]!;
+      if ((knownA | knownB | knownC | knownD) < 0) break;
+      if ((~knownA & 0xffff) <= expired || (~knownB & 0xffff) <= expired) break;
+      if ((~knownC & 0xffff) <= expired || (~knownD & 0xffff) <= expired) break;
+      const to = (row + offset) | 0;
+      packed[to] = (a << 16) | (knownA >> 16);
+      packed[(to + 1) | 0] = (b << 16) | (knownB >> 16);
+      packed[(to + 2) | 0] = (c << 16) | (knownC >> 16);
+      packed[(to + 3) | 0] = (d << 16) | (knownD >> 16);
+    }
+    for (; row < size; row = (row + 1) | 0) {
       const member = address[row]!;
       if (member >= length) return row;
       const known = received[member]!;
