@@ -381,6 +381,11 @@ describe('throws an InputError for', () => {
       'create: the scenario has no store; set store: true',
     ],
     [
+      'a file name in place of a scenario',
+      () => simulation('a.yaml' as never),
+      'scenario: must not be a file name; pass loadScenario(file)',
+    ],
+    [
       'a seed that is not a string',
       () => simulation(STORE, { seed: 7 as never }),
       "seed: must be a string, such as '7'",

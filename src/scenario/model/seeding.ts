@@ -1,5 +1,6 @@
 /** Lets a test give its seed once, either when it builds a scenario or when it runs it. */
 
+import { InputError } from '../../common/input-error';
 import type { Scenario } from './scenario';
 
 /** A scenario and a seed, which together determine a run. */
@@ -25,6 +26,8 @@ export function withSeeding<T extends Scenario>(scenario: T, seeding: Seeding): 
 
 /** Returns the scenario and the seed to run. A scenario that was built with a seed keeps its values. */
 export function resolveSeed(scenario: Scenario, given: string | undefined) {
+  if (typeof scenario === 'string')
+    throw new InputError('scenario', 'must not be a file name; pass loadScenario(file)');
   const { seed, sample } = (scenario as { readonly [SEEDING]?: Seeding })[SEEDING] ?? {};
   const isSampled = sample !== undefined && typeof given === 'string';
   // A null seed must reach the caller's validation.
