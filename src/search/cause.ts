@@ -7,7 +7,7 @@ import { runScenario } from '../experiment/application';
 import { runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
 
-/** After this many lines, only the reason and the steps of the last operation are added. */
+/** After this many lines, only the reason and the causal slice are added. */
 const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
 /** Matches the paragraphs that the viewer shows better. */
@@ -21,10 +21,8 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
   const { lines = [] } = 'names' in found ? {} : found[0]!;
   const cause: string[] = [];
   const paragraphs = lines.join('\n').split('\n\n');
-  const lastSteps = paragraphs.findLast((paragraph) => paragraph.startsWith('Steps '));
   for (const paragraph of paragraphs) {
-    const fits =
-      cause.length < ENOUGH_LINES || paragraph === lastSteps || paragraph.startsWith('Why ');
+    const fits = cause.length < ENOUGH_LINES || /^(Steps|Why) /.test(paragraph);
     if (fits && !DETAILS.test(paragraph)) cause.push('', ...paragraph.split('\n'));
   }
   return cause.slice(1);

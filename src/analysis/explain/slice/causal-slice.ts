@@ -11,7 +11,7 @@ import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { CallGraph } from './call-graph';
 import { ThreadDescriber } from './describe-thread';
 import { type Hazard, repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
-import { isSameOperation, relatedTo, type Thread, threadOf } from './threads';
+import { isSameOperation, operationsBefore, relatedTo, type Thread, threadOf } from './threads';
 
 const THREADS_MAX = 4;
 const ANCHORS_MAX = 8;
@@ -57,6 +57,15 @@ export class CausalSlice implements Explainer {
     const rank = (thread: Thread) =>
       suspects.some((call) => thread.calls.has(call)) ? 0 : thread.subject === this.event ? 1 : 2;
     threads.sort((a, b) => rank(a) - rank(b) || a.subject.id - b.subject.id);
+    const uncited =
+      context.scenario.cluster.customStore && this.others.length > 0
+        ? operationsBefore(this.event, graph)
+        : [];
+    for (const start of uncited) {
+      if (threads.length === THREADS_MAX) break;
+      if (!threads.some(({ subject }) => isSameOperation(start, subject)))
+        threads.push(threadOf(start, graph, this.event.id));
+    }
     const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
     const messages = calls.flatMap(({ outputs }) => outputs);
     const marks = messages.flatMap((message) => {

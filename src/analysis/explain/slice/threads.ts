@@ -26,8 +26,11 @@ export function isOfOtherOperation(effect: object, subject: object): boolean {
   return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
 }
 
-/** For an event of an operation, the thread covers all attempts of that operation. */
-export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
+/**
+ * For an event of an operation, the thread covers all attempts of that operation.
+ * @param until ID of the event after which the late messages of a read no longer matter
+ */
+export function threadOf(subject: SimulationEvent, graph: CallGraph, until = subject.id): Thread {
   const own = graph.calls.flatMap(({ effects }) =>
     effects.filter((each) => isSameOperation(each, subject)),
   );
@@ -43,8 +46,7 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph): Thread {
   const isRead = 'operation' in subject && subject.operation === 'read';
   const isRelevant = ({ trigger, effects }: Call) =>
     isUnfinished ||
-    (effects.some((each) => !isOfOtherOperation(each, subject)) &&
-      !(isRead && trigger.id > subject.id));
+    (effects.some((each) => !isOfOtherOperation(each, subject)) && !(isRead && trigger.id > until));
   for (const [call, distance] of calls) {
     if (distance === (isUnfinished ? HOPS_MAX : 1)) break;
     if (subject.kind === 'storeEvent' && call === ends[0]) continue;
@@ -92,6 +94,18 @@ export function relatedTo({ subject, calls }: Thread, graph: CallGraph): Simulat
     });
     return rival?.trigger ?? [];
   });
+}
+
+/**
+ * Returns the starts of the earlier operations on an event's key, latest first. A check cites only
+ * the results that conflict, but another operation, even a read, may have damaged the key.
+ */
+export function operationsBefore(event: SimulationEvent, graph: CallGraph): SimulationEvent[] {
+  if (!('key' in event)) return [];
+  return graph.calls
+    .flatMap(({ effects }) => effects)
+    .filter((each) => each.kind === 'invoked' && each.key === event.key && each.id < event.id)
+    .reverse();
 }
 
 /** Returns the last message that a node got from a member, and the last one sent each way. */

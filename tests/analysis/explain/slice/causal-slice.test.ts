@@ -82,6 +82,36 @@ test('does not blame a handler that waited for its sync', () => {
   expect(text).toMatch(/Steps of the read.*Steps of the put/s);
 });
 
+test('shows an operation that damaged the key, although the check does not cite it', () => {
+  const store = keyValueStore({
+    name: 'write-back',
+    messages: { access: cell, done: cell },
+    create(host) {
+      let current = '';
+      return {
+        onOperation({ type, value }, respond) {
+          if (type === 'read') host.send(1, { kind: 'access', op: 0, value: current });
+          else current = value;
+          respond(current === '' ? 'notFound' : 'ok', current);
+        },
+        onMessage(from, message) {
+          if (message.kind === 'done') return;
+          current = message.value;
+          host.send(from, { ...message, kind: 'done' });
+        },
+      };
+    },
+  });
+  const yaml = `${CLUSTER}network: { latency: 50ms }
+workload:
+  operations:
+    - { at: 990ms, operation: read, key: k, coordinator: n2 }
+    - { at: 1s, operation: put, key: k, value: v, coordinator: n1 }
+    - { at: 3s, operation: read, key: k, coordinator: n1 }
+expect: [linearizable]`;
+  expect(explain({ store }, yaml, 'linearizable')).toContain('1.04 s n1 on access from n2');
+});
+
 test('says nothing about the effects of a call that the replay did not reach', () => {
   const scenario = scenarioWith(register(true), putAndRead('wipe: true'));
   const history = new History('messages');
