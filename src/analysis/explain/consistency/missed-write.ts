@@ -97,7 +97,7 @@ export class MissedWrite {
   }
 
   private describeRequest(node: string, before: number, context: ExplainContext): string {
-    const { attempts, served } = this.operationTrace;
+    const { attempts } = this.operationTrace;
     const requests = attempts.flatMap(({ exchanges }) => exchanges.map(({ request }) => request));
     const own = requests.filter(({ to }) => to === node);
     if (own.length === 0) {
@@ -108,7 +108,7 @@ export class MissedWrite {
       const asked = joinWithAnd([...new Set(requests.map(({ to }) => to))]);
       return `${node} was not sent the write, which went to ${asked || 'no replica'}`;
     }
-    const replicaResult = served.get(node);
+    const replicaResult = this.operationTrace.resultAt(node);
     if (replicaResult?.outcome === 'ok')
       return `${node} applied the write at ${timeOf(replicaResult.time, context)}, after the read`;
     if (replicaResult !== undefined)

@@ -93,7 +93,8 @@ export class StaleReadExplainer implements Explainer {
     if (!isAcknowledged || newer.id > (this.read.asked ?? used ?? this.event).id)
       return this.describeIncompleteWrite(what, heard, context);
     const when = `was acknowledged at ${eventTimeOf(newer, context)}`;
-    const [instead] = heard.map((node) => write.operationTrace.supersedingWrite(node));
+    const trace = write.operationTrace;
+    const [instead] = heard.map((node) => trace.supersedingWrite(trace.resultAt(node)));
     if (instead === undefined) return `The read is stale: it missed ${what}, which ${when}.`;
     return `The read is stale: ${what} ${when} but lost to ${describeSupersedingWrite(instead)}.`;
   }
@@ -109,11 +110,11 @@ export class StaleReadExplainer implements Explainer {
       newer.kind === 'served' || newer.id > event.id || newer.outcome === 'ok'
         ? 'had not completed when this read began'
         : `had ended with outcome ${newer.outcome} at ${eventTimeOf(newer, context)} and was not rolled back`;
-    const applied = [...write.operationTrace.served].filter(([, { outcome }]) => outcome === 'ok');
+    const applied = write.operationTrace.served.filter(({ outcome }) => outcome === 'ok');
     const holders =
       applied.length === 0
         ? ''
-        : ` The write had reached ${joinWithAnd(applied.map(([node]) => node))}.`;
+        : ` The write had reached ${joinWithAnd([...new Set(applied.map(({ node }) => node))])}.`;
     return `The newer version came from ${what}, which ${state}.${holders} This read used the replies of ${joinWithAnd(heard)}.`;
   }
 
@@ -136,12 +137,13 @@ export class StaleReadExplainer implements Explainer {
    */
   private missedWriteSection(used: Attempt | undefined, context: ExplainContext): Section {
     const lines = repliesUsedBy(used).flatMap((node) => {
-      const readAt = this.read.served.get(node)?.id ?? Infinity;
-      const stored = this.write.operationTrace.served.get(node);
-      const hadIt = stored?.outcome === 'ok' && stored.id < readAt;
+      const exchange = used!.exchanges.find(({ request }) => request.to === node)!;
+      const readAt = this.read.resultOf(exchange)?.id ?? Infinity;
+      const stored = this.write.operationTrace.resultAt(node, readAt);
+      const hadIt = stored?.outcome === 'ok';
       // Skip a replica that kept a newer value instead of this write, because the "Write path"
       // section already reports that.
-      if (hadIt && this.write.operationTrace.supersedingWrite(node) !== undefined) return [];
+      if (hadIt && this.write.operationTrace.supersedingWrite(stored) !== undefined) return [];
       if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
       return [this.write.explainMissingWrite(node, readAt, context)];
     });

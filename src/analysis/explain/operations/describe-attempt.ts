@@ -44,7 +44,7 @@ export function explainAttemptOutcome(
     const reason = attempt.end?.reason ?? '';
     return `The coordinator contacted no replica${reason === '' ? '' : ` and reported "${reason}"`}.`;
   }
-  const served = (part: ReplicaExchange) => operationTrace.served.get(part.request.to);
+  const served = (part: ReplicaExchange) => operationTrace.resultOf(part);
   const answered = exchanges.filter((part) => hasAnswered(part, attempt));
   // A replica on a different ring epoch rejects the request without executing it, so infer that
   // rejection from the missing result and the attempt's failure reason.
@@ -105,7 +105,7 @@ function describePause(part: ReplicaExchange, attempt: Attempt, context: Explain
 function isIgnored(part: ReplicaExchange, operationTrace: OperationTrace): boolean {
   const { request, reply } = part;
   if (request.fate !== 'arrived' || reply !== undefined) return false;
-  return !operationTrace.served.has(request.to) && operationTrace.hintAt(part) === undefined;
+  return !operationTrace.resultOf(part) && operationTrace.hintAt(part) === undefined;
 }
 
 /** If a replica ignored a request because of its own state, describes that state. */
@@ -156,7 +156,7 @@ export function describeReplicaExchange(
   const label = note === undefined ? to : `${to} (${note})`;
   if (request.fate !== 'arrived') return `${label}: the request ${describeFate(request, context)}.`;
   const received = `${label}: received the request at ${timeOf(request.fateAt, context)}`;
-  const served = operationTrace.served.get(to);
+  const served = operationTrace.resultOf(part);
   const hint = operationTrace.hintAt(part);
   if (isIgnored(part, operationTrace)) {
     const why = explainIgnoredRequest(part, operationTrace, context).join(' ');
@@ -189,7 +189,7 @@ function describeReplicaResult(
     return `found ${outcome === 'ok' ? quoteValue(value) : 'no value'}${when}`;
   }
   if (outcome !== 'ok') return `rejected it${when} (${describeRejection(served)})`;
-  const instead = operationTrace.supersedingWrite(request.to);
+  const instead = operationTrace.supersedingWrite(served);
   return instead === undefined
     ? `applied it${when}`
     : `ignored it${when} in favor of ${describeSupersedingWrite(instead)}`;
@@ -245,8 +245,9 @@ export function marksOfOperation(
         ? []
         : [{ time: end.time, node, text: end.outcome, weight: 3 } as const]),
     ]),
-    ...[...served].map(([node, { time, outcome }]): DiagramMark => {
-      const done = operationTrace.supersedingWrite(node) === undefined ? okLabel : 'kept newer';
+    ...served.map((result): DiagramMark => {
+      const { node, time, outcome } = result;
+      const done = operationTrace.supersedingWrite(result) === undefined ? okLabel : 'kept newer';
       return { time, node, text: outcome === 'ok' ? done : failLabel, weight: 2 };
     }),
     ...marksOfHints(operationTrace.hints(), context),

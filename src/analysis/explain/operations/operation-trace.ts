@@ -30,11 +30,9 @@ export interface OperationId extends RequestId {
   readonly key: string;
 }
 
-/**
- * The result of executing the operation on one replica. One result is kept per replica, not per
- * attempt.
- */
+/** The result of executing the operation on one replica. A retry can produce another. */
 export interface ReplicaResult {
+  readonly node: string;
   readonly id: number;
   readonly time: number;
   readonly outcome: Outcome;
@@ -91,8 +89,8 @@ export class OperationTrace {
    * to a node, or if the client acts as its own coordinator.
    */
   readonly clientExchanges: ClientExchange[] = [];
-  /** The result of the operation on each replica, by node name. */
-  readonly served = new Map<string, ReplicaResult>();
+  /** The results of the operation on all replicas, oldest first. */
+  readonly served: ReplicaResult[] = [];
   /** The event in which the client issued the operation. */
   asked: { readonly id: number; readonly time: number; readonly node: string } | undefined;
   readonly messages = new MessageTracker();
@@ -139,18 +137,27 @@ export class OperationTrace {
    * node held when the request arrived.
    */
   hintAt({ request: { to, fate, fateId }, isFallback }: ReplicaExchange): TrackedHint | undefined {
-    if (!isFallback || fate !== 'arrived' || this.served.has(to)) return undefined;
+    if (!isFallback || fate !== 'arrived' || this.resultAt(to)) return undefined;
     if (this.of.operation === 'read') return this.hintTracker?.heldAt(to, fateId);
     return this.hints().find(({ node, end }) => node === to && (end?.id ?? Infinity) > fateId);
+  }
+
+  /** Returns a replica's latest result before an event. */
+  resultAt(node: string, before = Infinity): ReplicaResult | undefined {
+    return this.served.findLast((result) => result.node === node && result.id < before);
+  }
+
+  /** Returns the result that a replica reported in one attempt. */
+  resultOf({ request, reply }: ReplicaExchange): ReplicaResult | undefined {
+    return this.resultAt(request.to, reply?.id);
   }
 
   /**
    * Returns the newer write that a replica kept instead of the traced write. Returns undefined if
    * the replica applied the traced write.
    */
-  supersedingWrite(node: string): OperationResultEvent | undefined {
-    const { of, served, writes } = this;
-    const replicaResult = served.get(node);
+  supersedingWrite(replicaResult: ReplicaResult | undefined): OperationResultEvent | undefined {
+    const { of, writes } = this;
     if (replicaResult?.outcome !== 'ok' || of.operation === 'read') return undefined;
     // With vector clocks, a replica merges the write with newer ones.
     if (replicaResult.version.vector !== undefined) return undefined;
@@ -215,7 +222,7 @@ export class OperationTrace {
       if (attempt !== undefined) attempt.cause = cause;
     } else if (kind === 'served') {
       const { outcome, value, reason, version } = data as StoreServedEvent;
-      this.served.set(node, { id, time, outcome, value, reason, version });
+      this.served.push({ node, id, time, outcome, value, reason, version });
       this.causes.add(cause);
     } else {
       const attempt = this.latestOf(node);

@@ -35,7 +35,7 @@ function reason(
     const node = `n${i + 1}` as const;
     const outcome = each === '' ? 'ok' : 'fail';
     if (each !== undefined) {
-      story.served.set(node, { id: 6, time: 6, value: '', outcome, reason: each, version });
+      story.served.push({ node, id: 6, time: 6, value: '', outcome, reason: each, version });
     }
     return {
       request: { ...base, id: i, from: 'n1', to: node, type: 'replicaRequest' },
@@ -62,7 +62,15 @@ test.each([
   ['full', 'disk full'],
   ['stale', 'a newer version exists'],
 ] as const)('the rejection reason "%s" is described as %j', (why, words) => {
-  const served = { id: 1, time: 1, outcome: 'fail', value: '', reason: why, version } as const;
+  const served = {
+    node: 'n1',
+    id: 1,
+    time: 1,
+    outcome: 'fail',
+    value: '',
+    reason: why,
+    version,
+  } as const;
   expect(describeRejection(served)).toBe(words);
 });
 
