@@ -378,6 +378,8 @@ export interface StreamKeys {
    */
   readonly whole: boolean;
   readonly lists: readonly StreamList[];
+  /** The timestamp of the sender's purge mark, if it has one. */
+  readonly purgeMark?: number | undefined;
 }
 
 /** The keys in a token range. If they do not fit in one message, several lists share the range. */
@@ -595,6 +597,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
       stream: word,
       whole: flag,
       lists: listOf(streamList, LIST_MAX),
+      purgeMark: optional(counter),
     },
   },
 });

@@ -41,10 +41,13 @@ export class PurgeMark {
   onPurging(purged: Version): void {
     if (covers(this.version, purged) && this.isStored) return;
     // Advancing by half of the grace period makes writes rare, and keeps the mark in the past.
-    const timestamp = Math.max(
-      this.version.timestamp,
-      purged.timestamp + 1 + Math.floor(this.graceTicks / 2),
-    );
+    this.raise(purged.timestamp + 1 + Math.floor(this.graceTicks / 2));
+  }
+
+  /** Stores a mark of at least this timestamp. */
+  raise(least: number): void {
+    if (least <= this.version.timestamp && this.isStored) return;
+    const timestamp = Math.max(this.version.timestamp, least);
     this.version = versionAt({ timestamp }, 0, 0);
     this.isStored = true;
     this.systemRecords.put(

@@ -19,6 +19,7 @@ import type { VersionClock } from '../clock/hybrid-clock';
 import type { TokenIndex } from '../index/token-index';
 import { hasShortDefaultGrace, LONG_GRACE_TICKS } from '../replica/default-grace';
 import type { Promises } from '../replica/promises';
+import type { PurgeMark } from '../replica/purge-mark';
 import type { Replica } from '../replica/replica';
 import type { SystemRecords } from '../storage/system-records';
 import type { Recovery } from './recovery';
@@ -32,6 +33,7 @@ interface RepairedStore {
   readonly index: TokenIndex;
   readonly systemRecords: SystemRecords;
   readonly promises: Promises | undefined;
+  readonly purgeMark: PurgeMark;
   readonly clock: VersionClock;
   readonly guard: RingGuard;
   /** It is created after the repairs, so only callbacks may use it. */
@@ -74,6 +76,7 @@ export class Repairs {
       replica,
       () => store.isAtomic,
       lacksPurgeGuard,
+      () => store.recovery.isRebuilding || this.streams.isReceiving,
     );
     this.exchange = exchange;
     const listed = { replica, index, exchange };
@@ -122,6 +125,7 @@ export class Repairs {
       compareWith: (node) => dependencies.onRingMismatch?.(node),
       promises: () => store.promises,
       marksTombstones: () => store.isAtomic,
+      purgeMarkFor: (peer) => (lacksPurgeGuard(peer) ? undefined : store.purgeMark),
       isIntact: (ranges) => store.recovery.areRangesIntact(ranges),
     });
     this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {

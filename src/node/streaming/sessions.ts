@@ -7,6 +7,7 @@
 
 import type { Address } from '../base/address';
 import type { Host, TimerId, TimerKind } from '../host/host';
+import { counter } from '../base/fields';
 import { invariant } from '../base/invariant';
 import {
   type TokenRange,
@@ -15,6 +16,7 @@ import {
   mergeRanges,
 } from '../ring/placement/token-range';
 import { promisedKeyOf, type Promises } from '../replica/promises';
+import type { PurgeMark } from '../replica/purge-mark';
 import {
   bytesOfEntries,
   entriesIn,
@@ -23,7 +25,13 @@ import {
   checksumKeys,
   type TokenEntry,
 } from '../repair/key-lists';
-import { covers, coversTombstone, INTERNAL_KEY_PREFIX, type Version } from '../data/record';
+import {
+  covers,
+  coversTombstone,
+  INTERNAL_KEY_PREFIX,
+  NO_VERSION,
+  type Version,
+} from '../data/record';
 import {
   STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,
@@ -90,6 +98,8 @@ export interface StreamsView {
    * place, because a read may already have reported the expiry.
    */
   marksTombstones?(): boolean;
+  /** This node's purge mark, if the peer supports marks. It stands for the keys that no list has. */
+  purgeMarkFor?(peer: Address): PurgeMark | undefined;
 }
 
 type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled'>;
@@ -139,6 +149,10 @@ export class StreamSessions {
     private readonly view: StreamsView,
   ) {
     this.opened = (host.boot % STREAMS_PER_BOOT) * STREAMS_PER_BOOT;
+  }
+
+  get isReceiving(): boolean {
+    return this.open.size > 0;
   }
 
   /** Starts streaming ranges of ring positions from a source. */
@@ -196,15 +210,19 @@ export class StreamSessions {
     }
     const whole = this.view.isIntact(arcs);
     if (replica.recovering || !(whole || partial)) return;
-    const lists = this.listPage(arcs);
+    const mark = this.view.purgeMarkFor?.(from)?.version ?? NO_VERSION;
+    const purgeMark = mark === NO_VERSION ? undefined : mark.timestamp;
+    const headerBytes =
+      STREAM_HEADER_BYTES + (purgeMark === undefined ? 0 : counter.size(purgeMark));
+    const lists = this.listPage(arcs, headerBytes + STREAM_LIST_BYTES);
     const bytesOf = ({ entries }: StreamList) => STREAM_LIST_BYTES + bytesOfEntries(entries);
-    for (const some of exchange.splitIntoMessages(lists, bytesOf, STREAM_HEADER_BYTES)) {
-      this.send(from, { kind: 'streamKeys', epoch: now, stream, whole, lists: some });
+    for (const some of exchange.splitIntoMessages(lists, bytesOf, headerBytes)) {
+      this.send(from, { kind: 'streamKeys', epoch: now, stream, whole, lists: some, purgeMark });
     }
   }
 
   /** Handles a source's key lists, and requests the records that are missing or stale locally. */
-  onKeys(from: Address, { epoch, stream: number, whole, lists }: StreamKeys): void {
+  onKeys(from: Address, { epoch, stream: number, whole, lists, purgeMark }: StreamKeys): void {
     const stream = this.open.get(number);
     if (this.state.replica.recovering || stream?.source !== from) return;
     if (epoch > this.view.epoch()) {
@@ -215,6 +233,7 @@ export class StreamSessions {
     }
     stream.hasProgressed = true;
     stream.isSourceIntact &&= whole;
+    if (purgeMark !== undefined) this.view.purgeMarkFor?.(from)?.raise(purgeMark);
     for (const list of lists) {
       // The response to a repeated request must not cause a request of its own. Otherwise each
       // retry would make a slow source list every later page once more.
@@ -298,14 +317,14 @@ export class StreamSessions {
   }
 
   /** Lists the local keys in the token ranges, stopping after about `KEYS_PER_PAGE` keys. */
-  private listPage(ranges: readonly TokenRange[]): StreamList[] {
+  private listPage(ranges: readonly TokenRange[], headerBytes: number): StreamList[] {
     const lists: StreamList[] = [];
     const promised = this.view.promises?.()?.list() ?? [];
     const promises = promised.map((entry) => ({ point: this.tokenOf(entry.key), entry }));
     let room = KEYS_PER_PAGE;
     for (let left = ranges; left.length > 0 && room > 0;) {
       const { first, rest } = this.state.index.splitRanges(left, room);
-      for (const list of first.flatMap((range) => this.listsOf(range, promises))) {
+      for (const list of first.flatMap((range) => this.listsOf(range, promises, headerBytes))) {
         lists.push(list);
         room -= list.entries.length;
       }
@@ -314,8 +333,11 @@ export class StreamSessions {
     return lists;
   }
 
-  private listsOf(range: TokenRange, promises: readonly TokenEntry[]): StreamList[] {
-    const headerBytes = STREAM_HEADER_BYTES + STREAM_LIST_BYTES;
+  private listsOf(
+    range: TokenRange,
+    promises: readonly TokenEntry[],
+    headerBytes: number,
+  ): StreamList[] {
     const mark = this.view.marksTombstones?.() === true ? TOMBSTONE_MARK : '';
     const listed = [
       ...entriesIn(this.state, range, mark),

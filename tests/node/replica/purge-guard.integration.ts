@@ -92,6 +92,16 @@ test.each([false, true])('a restarted replica ignores an old hint (old release: 
   expect(deliver(sim, { kind: 'copy', key: 'k', record })).toBeUndefined();
 });
 
+test.each([
+  ['during', 3, true],
+  ['after', 20, false],
+])('a replica ignores an old hint %s its rebuild', (_, seconds, isRebuilding) => {
+  const { sim, record } = purgedEarly();
+  sim.inject({ crash: { nodes: [1] }, wipe: true, restartAfter: 10 }).wait(seconds);
+  expect(statusOf(sim)).toMatchObject({ isRebuilding });
+  expect(deliver(sim, { kind: 'copy', key: 'k', record })).toBeUndefined();
+});
+
 test('a requested copy is stored only while the replica remembers all purges since its request', () => {
   const { sim, record } = purgedEarly();
   const { purged } = storeOf(sim, 1).replica;

@@ -1,6 +1,5 @@
 # Hints for n3 get through only after their keys have been purged. The search must add the restart
-# that leaves n3 with nothing but its purge mark to reject them. A seed in which n3 loses its disk
-# can fail even without the bug, because the mark is lost too; see docs/reference/limits.md.
+# that leaves n3 with nothing but its purge mark to reject them.
 name: late hints
 duration: 8s
 cluster:
