@@ -9,7 +9,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted model clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
@@ -234,6 +234,10 @@ test-cluster: build
 search-planted: $(DEPENDENCIES)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
 	node dist/search-planted.js
+
+# Checks the model of consensus with Spin. QUICK=1 checks only the small configurations.
+model:
+	tests/model/check.sh
 
 clean:
 	rm -rf dist types docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
