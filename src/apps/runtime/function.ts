@@ -1,5 +1,8 @@
 /** A `Function` constructor whose code sees the globals of the process. */
 
+import type { AnyNode } from 'acorn';
+import { changedObjects } from '../changed-objects';
+import { changing } from './built-in-changes';
 import { realm } from './current-realm';
 import { refuseFeature } from './unsupported';
 
@@ -14,11 +17,28 @@ export function VirtualFunction(...parts: unknown[]): unknown {
       'asynchronous code in new Function() would create a native promise; move it to a file',
     );
   }
-  const generated = realm.evaluate(code, '$unused', undefined) as (...args: unknown[]) => unknown;
+  const generated = realm.evaluate(reportChanges(code), '$changing', changing) as (...args: unknown[]) => unknown;
   // `Function('return this')()` is a common way to find the global object.
   return new Proxy(generated, {
     apply: (target, self: unknown, args: unknown[]) => target.apply(self ?? globalThis, args),
   });
+}
+
+/** Passes each object that the code changes through `$changing`, as the compiler does. */
+function reportChanges(code: string): string {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- few boots need the parser
+  const { parse } = require('acorn') as typeof import('acorn');
+  const characters = code.split('');
+  const visit = (node: unknown) => {
+    if (typeof node !== 'object' || node === null) return;
+    for (const { start, end } of changedObjects(node as AnyNode)) {
+      characters[start] = ` $changing((${characters[start]!}`;
+      characters[end - 1] = `${characters[end - 1]!}))`;
+    }
+    Object.values(node).forEach(visit);
+  };
+  visit(parse(code, { ecmaVersion: 'latest', allowReturnOutsideFunction: true }));
+  return characters.join('');
 }
 
 VirtualFunction.prototype = Object.getPrototypeOf(VirtualFunction) as object;

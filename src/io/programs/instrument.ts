@@ -12,6 +12,7 @@ import type {
   ImportDeclaration,
   NewExpression,
 } from 'acorn';
+import { changedObjects } from '../../apps/changed-objects';
 import { type Editor, rewriteAsync } from './async-syntax';
 
 /** Where a node of the bundle came from. */
@@ -79,6 +80,7 @@ class Rewriter implements Editor {
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
+  private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
   private readonly edits: { start: number; end: number; text: string }[] = [];
 
@@ -100,6 +102,7 @@ class Rewriter implements Editor {
     const editsBefore = this.edits.length;
     const isFunction = node.type.includes('Function');
     if (parent !== undefined) this.markStatement(node, parent);
+    for (const object of changedObjects(node)) this.changed.add(object);
     const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
     const close = this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
@@ -185,9 +188,7 @@ class Rewriter implements Editor {
         if (isAssigned && node.computed && this.code.endsWith('.prototype', object.end)) {
           return this.wrap(object.start, object.end, '$sim.growing((', '))');
         }
-        const isDeleted = parent?.type === 'UnaryExpression' && parent.operator === 'delete';
-        const isChanged = isAssigned || isDeleted || parent?.type === 'UpdateExpression';
-        if (isChanged && object.type !== 'ThisExpression' && object.type !== 'Super')
+        if (this.changed.has(object))
           return this.wrap(object.start, object.end, '$changing((', '))');
         if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
         if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;

@@ -31,3 +31,19 @@ test('a change that cannot be undone stops the run', () => {
   expect(end).toMatchObject({ kind: 'unsupported', site: { line: 2 } });
   expect(Object.isFrozen(WeakSet.prototype)).toBe(false);
 });
+
+const CHANGES = `(function () { this.a = 1 }).call(JSON);
+  [Map.a, Set.a = 1, ...WeakMap.a] = [1, , 1];
+  ({ a: Number.a } = { a: 1 });
+  for (Symbol.a of [1]);
+  Boolean.__defineGetter__('a', () => 1);`;
+
+test.each([
+  ['a file', CHANGES],
+  ['new Function', `new Function(${JSON.stringify(`return () => {${CHANGES}}`)})()()`],
+])('changes through this or a pattern in %s are private', (_, source) => {
+  const { output } = run(`${source}
+    setTimeout(() => console.log([JSON, Map, Set, WeakMap, Number, Symbol, Boolean].map((o) => o.a).join('')), 1)`);
+  expect(output).toEqual(['1111111']);
+  expect([JSON, Map, Set, WeakMap, Number, Symbol, Boolean].filter((o) => 'a' in o)).toEqual([]);
+});

@@ -1,0 +1,33 @@
+/** Finds the objects that code changes, for the compiler and for `new Function`. */
+
+import type { AnyNode } from 'acorn';
+
+/** Returns the expressions whose properties a node assigns, defines or deletes. */
+export function changedObjects(node: AnyNode): AnyNode[] {
+  return targetsOf(node).flatMap((target) =>
+    target?.type === 'MemberExpression' && target.object.type !== 'Super' ? target.object : [],
+  );
+}
+
+function targetsOf(node: AnyNode): (AnyNode | null)[] {
+  switch (node.type) {
+    case 'AssignmentExpression':
+    case 'AssignmentPattern':
+    case 'ForInStatement':
+    case 'ForOfStatement':
+      return [node.left];
+    case 'UnaryExpression':
+      return node.operator === 'delete' ? [node.argument] : [];
+    case 'UpdateExpression':
+    case 'RestElement':
+      return [node.argument];
+    case 'ArrayPattern':
+      return node.elements;
+    case 'ObjectPattern':
+      return node.properties.map((each) => ('value' in each ? each.value : null));
+    case 'MemberExpression':
+      return 'name' in node.property && /^__define[GS]etter__$/.test(node.property.name) ? [node] : [];
+    default:
+      return [];
+  }
+}
