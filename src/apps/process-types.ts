@@ -86,6 +86,8 @@ export interface ProcessHost {
     events: SocketEvents,
     site?: SourceSite,
   ): HostSocket | undefined;
+  /** Whether a socket is connecting, closing or waiting for a reply. */
+  expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */
   print(stream: 'stdout' | 'stderr', text: string, site?: SourceSite): void;
   /** Called once, as the last action of a turn, so it may throw. The host closes open sockets. */

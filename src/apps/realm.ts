@@ -44,6 +44,8 @@ export interface Probes {
   readonly commandEncoded: (command: unknown) => void;
   /** ioredis is about to write or queue a command. */
   readonly commandSent: (client: never, command: never) => void;
+  /** Wraps the argument of `new Promise`. */
+  readonly watchPromise: (executor: never) => unknown;
   /** Returns an object whose property is about to be assigned or deleted. */
   readonly changing: (target: unknown) => unknown;
   /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */

@@ -20,6 +20,6 @@ export interface Services {
   /** Reports a call of `ringsim/client`, before any of its messages is sent. */
   called(request: number, call: CallDescription, site: SourceSite | undefined): void;
   replied(request: number, reply: string, isError: boolean): void;
-  /** Reports a command that its Redis client will never settle. */
+  /** Reports a call that will never settle. See `AppDropped`. */
   dropped(command: string, site: SourceSite | undefined): void;
 }

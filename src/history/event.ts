@@ -637,7 +637,7 @@ export interface AppConnectedEvent extends NodeEvent, Omit<App.AppConnected, 'to
 /** A connection ended or could not be opened. */
 export interface AppDisconnectedEvent extends NodeEvent, App.AppDisconnected {}
 
-/** A Redis client reconnected without resending or rejecting a command, which never settles. */
+/** A call never settles: ioredis dropped it on reconnecting, or the promise around it is stuck. */
 export interface AppDroppedEvent extends NodeEvent, App.AppDropped {}
 
 /** An `interrupt` step hit a call. */

@@ -10,6 +10,8 @@ const SHARED =
   app(`${IOREDIS}const code = new Function('redis', 'assert', 'return ' + process.argv[2]);
   await Promise.resolve(code(redis, always)).catch(() => {});
   redis.disconnect();`);
+const PROMISE = app(`${IOREDIS}await redis.get('k');
+  await new Promise((done) => new Function('redis', 'done', process.argv[2])(redis, done));`);
 const program = (code: string) => ({ ...SHARED, args: [code] });
 const audit = (code: string) => ({ ...program(code), at: '1.5s', mustFinish: true }) as const;
 const SHORT = { duration: '2s' } as const;
@@ -150,4 +152,15 @@ describe('SIGTERM', () => {
       runGenerated(scenario, seed).unmet.some(({ reason }) => reason.includes('finishes its work'));
     expect(['1', '2', '3', '4', '5', '6'].some(fails)).toBe(true);
   });
+});
+
+test.each([
+  ['redis.incr("k", (error) => error && done())', /^fail: c1 never settles .* \(app.mjs:6\)/],
+  ['redis.incr("k", done)', /^pass/],
+  ['redis.incr("k", () => setTimeout(done, 60_000))', /^pass/],
+  ['redis.incr("k"), process.on("SIGTERM", done)', /^pass/],
+  ['redis.incr("k", () => redis.on("end", done).quit())', /^pass/],
+  ['redis.on("end", done)', /^pass/],
+])('a promise that runs %s', (code, verdict) => {
+  expect(verdictOf(runApps([{ ...PROMISE, args: [code] }], SHORT))).toMatch(verdict);
 });

@@ -111,6 +111,10 @@ export class AppsPass implements EventSink {
         what,
         `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`,
       );
+    } else if (event.kind === 'appDropped' && event.command === '') {
+      const what = `never settles the promise around a call${inParentheses(event.source)}`;
+      const why = `no reply or timer is left at tick ${time}; resolve or reject it on every path`;
+      this.fail(id, 'stuck', `${nodeName(node)} ${what}: ${why}`);
     } else if (event.kind === 'appDropped') {
       const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
       const why = `ioredis reconnected at tick ${time} without resending or rejecting it`;

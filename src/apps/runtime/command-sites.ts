@@ -7,9 +7,12 @@ import { execution, isObject } from './execution';
 
 const created = new WeakMap<object, number>();
 const encoded: number[] = [];
+export let commandCount = 0;
 
 export function commandCreated(command: unknown): void {
-  if (isObject(command)) created.set(command, execution.site);
+  if (!isObject(command)) return;
+  commandCount++;
+  created.set(command, execution.site);
 }
 
 export function siteOfCommand(command: unknown): number {

@@ -7,6 +7,7 @@ import { currentSite, execution, markStopped, originOf, resetSteps, stop } from 
 import { VirtualFunction } from './function';
 import { microtasks, ticks } from './jobs';
 import { unhandledRejections } from './promise';
+import { reportStuckPromises } from './stuck-promises';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
 import { format } from './util';
@@ -112,7 +113,11 @@ function finishTurn(): void {
       runCallback(() => processEvents.emit('beforeExit', processEvents.exitCode ?? 0));
     if (!isAlive()) runCallback(exitWhenIdle);
     const timer = nextTimer();
-    if (timer === undefined) return;
+    if (timer === undefined) {
+      if (!processEvents.eventNames().some((name) => String(name).startsWith('SIG')))
+        reportStuckPromises();
+      return;
+    }
     const nowMs = monotonicMs();
     if (timer.dueMs > nowMs) {
       if (timer.dueMs < wakeMs) host.wakeAfter(Math.ceil(timer.dueMs - nowMs));

@@ -8,6 +8,7 @@ import { commandSent } from './dropped-commands';
 import { execution, isObject, originOf, spend } from './execution';
 import { externals, importModule, moduleFields, requireModule } from './modules';
 import { virtualPath } from './process';
+import { watchPromise } from './stuck-promises';
 import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
 
 export const probes: Probes = {
@@ -30,6 +31,7 @@ export const probes: Probes = {
   commandCreated,
   commandEncoded,
   commandSent,
+  watchPromise,
   changing,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;

@@ -221,6 +221,7 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
         }, delayMs);
       },
       connect: this.connect.bind(this),
+      expectsInput: () => [...this.sockets].some((socket) => socket.expectsInput()),
       print: (stream, text, site) => {
         this.record({
           kind: 'appLogged',

@@ -58,6 +58,7 @@ export interface SocketOwner {
 
 export class AppSocket implements HostSocket {
   private isConnected = false;
+  private isClosing = false;
   private isClosed = false;
   /** Whether a fault has reset the connection, even if the process does not know yet. */
   private isReset = false;
@@ -90,6 +91,7 @@ export class AppSocket implements HostSocket {
       // The server does not reply to an empty request.
       if (name === undefined) continue;
       const command = name.toUpperCase();
+      this.isClosing ||= command === 'QUIT';
       this.carriesLibrary ||= command === LIBRARY_COMMAND;
       const site = sites[Math.min(i, sites.length - 1)];
       const call = HOUSEKEEPING.includes(command)
@@ -114,7 +116,12 @@ export class AppSocket implements HostSocket {
     process.whenRunning(endpoint.write.bind(endpoint, batch));
   }
 
+  expectsInput(): boolean {
+    return !this.isConnected || this.isClosing || this.isReset || this.unanswered.length > 0;
+  }
+
   end(): void {
+    this.isClosing = true;
     this.process.whenRunning(this.endpoint.send.bind(this.endpoint, 'fin', ''));
   }
 

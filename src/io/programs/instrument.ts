@@ -103,6 +103,9 @@ class Rewriter implements Editor {
     const isFunction = node.type.includes('Function');
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
+    const isExecutor =
+      isFunction && parent?.type === 'NewExpression' && 'name' in parent.callee && parent.callee.name === 'Promise';
+    if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
     const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
     const close = this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
@@ -116,6 +119,7 @@ class Rewriter implements Editor {
     if (isFunction) this.functions.pop();
     close?.();
     for (const each of closers) each();
+    if (isExecutor) this.insert(node.end, ')');
   }
 
   private visitChild(value: unknown, parent: AnyNode): void {

@@ -67,9 +67,10 @@ export interface AppReplied extends ReplyFields {
   readonly kind: 'appReplied';
 }
 
-/** A Redis client reconnected without resending or rejecting a command, which never settles. */
+/** A call never settles: ioredis dropped it on reconnecting, or the promise around it is stuck. */
 export interface AppDropped {
   readonly kind: 'appDropped';
+  /** Empty for a stuck promise. */
   readonly command: string;
   /** The line that made the call, as `file:line`; empty if unknown. */
   readonly source: string;

@@ -98,6 +98,7 @@ export class TestMachine implements ProcessHost {
 
   wallMs = () => START_MS + this.nowMs;
   monotonicMs = () => this.nowMs;
+  expectsInput = () => true;
   random = () => this.stream.between(0, 1);
 
   wakeAfter(delayMs: number): void {

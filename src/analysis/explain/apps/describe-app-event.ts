@@ -37,6 +37,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
     case 'appReplied':
       return `received the reply to ${name}: ${shorten(event.reply)}`;
     case 'appDropped':
+      if (event.command === '') return 'was left with a promise that nothing can settle';
       return `was left waiting forever for ${event.command}, which its client did not resend`;
     case 'appConnected':
       return `connected to ${event.to}`;
