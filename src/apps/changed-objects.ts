@@ -26,7 +26,9 @@ function targetsOf(node: AnyNode): (AnyNode | null)[] {
     case 'ObjectPattern':
       return node.properties.map((each) => ('value' in each ? each.value : null));
     case 'MemberExpression':
-      return 'name' in node.property && /^__define[GS]etter__$/.test(node.property.name) ? [node] : [];
+      return 'name' in node.property && /^__define[GS]etter__$/.test(node.property.name)
+        ? [node]
+        : [];
     default:
       return [];
   }

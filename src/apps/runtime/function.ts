@@ -17,7 +17,9 @@ export function VirtualFunction(...parts: unknown[]): unknown {
       'asynchronous code in new Function() would create a native promise; move it to a file',
     );
   }
-  const generated = realm.evaluate(reportChanges(code), '$changing', changing) as (...args: unknown[]) => unknown;
+  const generated = realm.evaluate(reportChanges(code), '$changing', changing) as (
+    ...args: unknown[]
+  ) => unknown;
   // `Function('return this')()` is a common way to find the global object.
   return new Proxy(generated, {
     apply: (target, self: unknown, args: unknown[]) => target.apply(self ?? globalThis, args),

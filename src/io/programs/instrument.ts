@@ -104,7 +104,10 @@ class Rewriter implements Editor {
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
     const isExecutor =
-      isFunction && parent?.type === 'NewExpression' && 'name' in parent.callee && parent.callee.name === 'Promise';
+      isFunction &&
+      parent?.type === 'NewExpression' &&
+      'name' in parent.callee &&
+      parent.callee.name === 'Promise';
     if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
     const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
     const close = this.rewrite(node, parent);
