@@ -66,6 +66,12 @@ test.each(['run', 'search', 'shrink'])(
   },
 );
 
+test('a pass lists what each program reached', async () => {
+  writeProject(`import { always } from 'ringsim/check'; always(true, 'a');`);
+  const { stdout } = await runCli(temp.here, 'run', SCENARIO);
+  expect(stdout).toMatch(/^appsPass: passed: app.mjs .*: 0 calls, \d assertion/m);
+});
+
 test('a program that exceeds the time limit is reported with its line', () => {
   writeProject(`\n/^(a+)+$/.test('a'.repeat(60) + 'b');`);
   const { code, stderr } = temp.here.run('run', SCENARIO, '--no-logs');
