@@ -5,6 +5,10 @@
  * @packageDocumentation
  */
 
+import { limitAppTime } from './io/app-time-limit';
+
+limitAppTime();
+
 export { InputError } from './common/input-error';
 export { type BuildOptions, cluster, type Without } from './io/cluster';
 export { loadScenario, type LoadOptions } from './io/load-scenario';

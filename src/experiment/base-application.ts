@@ -190,7 +190,7 @@ export class BaseApplication {
 
   /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */
   advance(maxEvents = Infinity, endTick = this.scenario.durationTicks): boolean {
-    return this.simulation.advance(endTick - 1, maxEvents);
+    return (this.apps ?? this.simulation).advance(endTick - 1, maxEvents);
   }
 
   /** Starts tracking the latest handler call, unless it is already tracked. */
@@ -204,7 +204,7 @@ export class BaseApplication {
 
   /** Processes all events before `tick`. */
   advanceTo(tick: number): void {
-    this.simulation.advance(tick - 1);
+    this.advance(Infinity, tick);
   }
 
   /** Schedules a fault step. Its tick must not have been processed yet. */

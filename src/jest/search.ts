@@ -2,6 +2,7 @@
 
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
+import { limitAppTime } from '../io/app-time-limit';
 import type { Expectation } from '../scenario/model/expectation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
@@ -13,6 +14,9 @@ import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
 import { type AddTest, replayCommand, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
+
+// The matchers' bundle has its own copy of the simulator.
+limitAppTime();
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
 const NO_TIMEOUT_MS = 0x7fff_ffff;

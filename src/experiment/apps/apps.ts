@@ -11,6 +11,7 @@ import {
 } from '../../scenario/model/scenario';
 import { APPS_EPOCH_MS, type AppOptions } from '../../scenario/parts/apps';
 import type { Kernel } from '../../simulation/kernel';
+import { withLeakGuard } from '../../simulation/leak-guard';
 import type { Deployment } from '../production/deployment';
 import { AppProcess, type ProcessContext } from './app-process';
 import { Assertions } from './assertions';
@@ -18,8 +19,12 @@ import { ClusterAddresses } from './cluster-addresses';
 import { Interrupts } from './interrupts';
 
 const READY_POLL_TICKS = 10;
+/** The number of events that must finish within the time limit. */
+const SLICE_EVENTS = 2000;
 
 export class Apps {
+  /** The library sets this. The CLI has its own limit, and a browser cannot abort a script. */
+  static withTimeLimit: (slice: () => boolean, apps: Apps) => boolean = (slice) => slice();
   readonly interrupts: Interrupts;
   private readonly options: ReadonlyMap<Address, AppOptions>;
   private readonly context: ProcessContext;
@@ -56,6 +61,18 @@ export class Apps {
     const process = new AppProcess(host, app, this.context);
     this.processes.set(host.self, process);
     return process;
+  }
+
+  /** Like `Kernel.advance`, with the time limit. */
+  advance(limit: number, maxEvents: number): boolean {
+    const { kernel } = this;
+    const end = kernel.log.count + maxEvents;
+    const slice = () => kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
+    // A timeout skips `finally` blocks, so the guard must be outside the limit.
+    return withLeakGuard(() => {
+      while (!Apps.withTimeLimit(slice, this)) if (kernel.log.count >= end) return false;
+      return true;
+    });
   }
 
   /** Sends SIGTERM to a running process. */
