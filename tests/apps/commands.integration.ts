@@ -104,9 +104,9 @@ test.each([
 test('search reports a failure that does not repeat as nondeterminism', async () => {
   writeProject(`import { always } from 'ringsim/check';
     const shared = WeakSet.prototype;
-    new Function('shared', 'shared.leaked = !shared.leaked')(shared);
-    always(!shared.leaked, 'is fresh');`);
+    always('length' in shared, 'has run before');
+    [].push.call(shared);`);
   const { code, stdout } = await runCli(temp.here, 'search', SCENARIO, '--seeds', '1');
-  Reflect.deleteProperty(WeakSet.prototype, 'leaked');
+  Reflect.deleteProperty(WeakSet.prototype, 'length');
   expect([code, stdout]).toEqual([1, expect.stringContaining('nondeterminism')]);
 });
