@@ -58,6 +58,8 @@ test("reports each check's failure count, first failing seed and commands", () =
     '  Replay: run 1',
   ]);
   expect(tally.lines(true)).toEqual([
+    'a failed in 2 of 4 runs of x (first seed: 2): seen with 2',
+    'b failed in 1 of 4 runs of x (first seed: 3): seen with 3',
     'c is undecided in 1 of 4 runs of x (first seed: 1): seen with 1',
   ]);
 });
