@@ -80,7 +80,7 @@ for (const [name, operation] of Object.entries({ ...ON_PATHS, ...ON_DESCRIPTORS 
   if (name in ON_PATHS) fsPromises[name] = later;
   fs[`${name}Sync`] = operation;
   fs[name] = (...args) => {
-    const done = args.pop() as unknown as (error: unknown, result?: unknown) => void;
+    const done = (args as unknown[]).pop() as (error: unknown, result?: unknown) => void;
     later(...args).then(done.bind(undefined, null), done);
   };
 }

@@ -136,6 +136,7 @@ class SimulatedProxy {
 
   private connect(node: number): [string, ClientRequestMessage[]] {
     const { clients } = this.fixture.cluster.active(node)!;
+    // eslint-disable-next-line @typescript-eslint/dot-notation -- the member is private
     const { host, port } = clients['view'].contactOf(node)!;
     const address = `${host}:${port}`;
     const queue = new ConnectionQueue(this.fixture.admissions[node - 1]!);
