@@ -28,7 +28,6 @@ export function VirtualFunction(...parts: unknown[]): unknown {
 
 /** Passes each object that the code changes through `$changing`, as the compiler does. */
 function reportChanges(code: string): string {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- few boots need the parser
   const { parse } = require('acorn') as typeof import('acorn');
   const characters = code.split('');
   const visit = (node: unknown) => {
