@@ -7,7 +7,7 @@ import { runScenario } from '../experiment/application';
 import { runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
 
-/** After this many lines, only the reason and the causal slice are added. */
+/** After this many lines, only the reason is added. */
 const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
 /** Matches the paragraphs that the viewer shows better. */
@@ -19,13 +19,16 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
   if (expected === undefined) return exceptionOf({ scenario, seed }).map(escapeControlCharacters);
   const found = runPasses(seed, scenario, explainCheck(scenario, expected.check));
   const { lines = [] } = 'names' in found ? {} : found[0]!;
+  const steps: string[] = [];
   const cause: string[] = [];
   const paragraphs = lines.join('\n').split('\n\n');
   for (const paragraph of paragraphs) {
-    const fits = cause.length < ENOUGH_LINES || /^(Steps|Why) /.test(paragraph);
-    if (fits && !DETAILS.test(paragraph)) cause.push('', ...paragraph.split('\n'));
+    const fits = cause.length < ENOUGH_LINES || paragraph.startsWith('Why ');
+    if (paragraph.startsWith('Steps ')) steps.push('', ...paragraph.split('\n'));
+    else if (fits && !DETAILS.test(paragraph)) cause.push('', ...paragraph.split('\n'));
   }
-  return cause.slice(1);
+  // The steps can fill a screen, so the short cause comes last.
+  return [...steps, ...cause].slice(1);
 }
 
 function exceptionOf({ scenario, seed }: SeededScenario): readonly string[] {

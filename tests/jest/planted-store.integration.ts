@@ -68,6 +68,12 @@ test('the report shows the handler that acknowledges too early', () => {
   expect(messageOf('fixed')).toBeUndefined();
 });
 
+test('the report ends on the cause, after the steps', () => {
+  const paragraphs = messageOf('planted')!.split('\n\nView: ')[0]!.split('\n\n');
+  expect(paragraphs).toContainEqual(expect.stringMatching(/^Steps /));
+  expect(paragraphs.at(-1)).not.toMatch(/^Steps /);
+});
+
 test('the saved file alone reproduces the failure from another directory', async () => {
   const [, file = ''] = /^View: npx ringsim view (.+)$/m.exec(messageOf('planted')!)!;
   const { stdout } = await runCli(a.here, 'run', join(project.path, file));
