@@ -43,7 +43,9 @@ async function inZsh(here: TempDirectory, ...words: string[]): Promise<string[]>
       '--out=[Directory for the log files (default: the current directory)]:out:_files -/',
     );
     expect(specs).toContainEqual(
-      expect.stringMatching(/^--seed=\[Random seed.+ \(default: 1\)\]:seed: $/),
+      expect.stringMatching(
+        /^--seed=\[Random seed.+ \(default: the scenario's seed, or 1\)\]:seed: $/,
+      ),
     );
   });
 });
