@@ -1,7 +1,8 @@
-# The production workload with five replicas, for `search --faults`.
-name: five replicas
+# yaml-language-server: $schema=../scenario.schema.json
+# The workload of production.yaml with two replicas, for `search --faults`.
+name: two replicas
 duration: 16s
-cluster: { nodes: 6, preset: production, replication: { n: 5, r: 3, w: 3 } }
+cluster: { nodes: 3, preset: production, replication: { n: 2, r: 2, w: 2 } }
 network: { latency: { distribution: exponential, floor: 1ms, mean: 3ms } }
 workload:
   clients: 4
