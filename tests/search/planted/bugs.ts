@@ -13,6 +13,7 @@ import { CONSENSUS_BUGS } from './consensus-bugs';
 import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
 import { RAFT_BUGS } from './raft-bugs';
+import { RARE_BUGS } from './rare-bugs';
 import { VECTOR_BUGS } from './vector-bugs';
 
 const KEEP_FAILED_REMOVALS =
@@ -29,6 +30,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...ATOMIC_BUGS,
   ...AVAILABILITY_BUGS,
   ...RAFT_BUGS,
+  ...RARE_BUGS,
   {
     name: 'early tombstone ack',
     effect:
