@@ -55,8 +55,6 @@ const NODE_LAYERS = [
   'streaming/',
   'store/',
   'requests/',
-  'redis/protocol/',
-  'redis/commands/',
   'requests/linearizable/',
   'requests/eventual/',
   '',
@@ -64,8 +62,12 @@ const NODE_LAYERS = [
   'client/cache/',
   'client/',
   'cluster/client-service/',
-  'redis/',
   'cluster/',
+  'redis/protocol/',
+  'redis/commands/',
+  'redis/programs/',
+  'redis/',
+  'redis/sandbox/',
 ];
 /** The only parts of src/node that the simulation kernel may use. */
 const HOST =

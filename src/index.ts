@@ -349,7 +349,7 @@ export type { RunRecord } from './history/run';
 export type { StabilizerOptions } from './node/repair/stabilizer';
 export type { StoreStatus } from './node/store/store';
 export type { StoreOptions } from './node/store/store-options';
-export type { RedisSettings } from './node/redis/redis-settings';
+export type { RedisSettings } from './node/cluster/redis-settings';
 export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';

@@ -2,7 +2,7 @@
 
 import { runProgram } from '../../src/experiment/production/run-program';
 import { readLuaBinary } from '../../src/lua/binary';
-import { encodeProgram } from '../../src/node/redis/commands/program-encoding';
+import { encodeProgram } from '../../src/node/redis/programs/program-encoding';
 import { UnsupportedError } from '../../src/simulation/execution-context';
 import { RealNodes } from '../support/real-nodes';
 import { exchange, request, splitReplies } from '../support/resp-servers';

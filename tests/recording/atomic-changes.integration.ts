@@ -5,7 +5,7 @@ import type { ClientReply } from '../../src/node/messages/client-messages';
 import * as batch from '../../src/node/requests/linearizable/batch';
 import { type Change, changeOf } from '../../src/node/data/change';
 import { programChange, WATCH } from '../../src/node/data/program';
-import { encodeScript } from '../../src/node/redis/commands/program-encoding';
+import { encodeScript } from '../../src/node/redis/programs/program-encoding';
 import type { KeyState } from '../../src/node/requests/linearizable/key-state';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';

@@ -1,7 +1,7 @@
 import { type AppliedChange, applyChange, type Entry } from '../../src/node/data/apply-change';
 import { luaEngine } from '../../src/lua/engine';
 import { isProgram } from '../../src/node/data/program';
-import { evaluateProgram } from '../../src/node/redis/commands/program';
+import { evaluateProgram } from '../../src/node/redis/sandbox/program';
 import { NO_VERSION } from '../../src/node/data/record';
 import {
   APPLIED,

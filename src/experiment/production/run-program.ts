@@ -3,7 +3,7 @@
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { LuaEngine } from '../../node/host/lua';
 import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
-import { evaluateProgram } from '../../node/redis/commands/program';
+import { evaluateProgram } from '../../node/redis/sandbox/program';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { exposingRefusals } from '../apps/refusals';
 

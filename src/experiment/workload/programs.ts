@@ -6,7 +6,7 @@
 import { type Change, changeOf, type ChangeResult } from '../../node/data/change';
 import { programChange, WATCH } from '../../node/data/program';
 import type { AtomicCommand } from '../../node/messages/store-events';
-import { encodeScript, encodeTransaction } from '../../node/redis/commands/program-encoding';
+import { encodeScript, encodeTransaction } from '../../node/redis/programs/program-encoding';
 
 export interface ProgramArguments {
   /** A value that no other operation writes. */

@@ -3,7 +3,7 @@
  */
 
 import type { NodeOptions } from '../node';
-import type { RedisSettings } from '../redis/redis-settings';
+import type { RedisSettings } from './redis-settings';
 import type { RingSettings } from '../ring/placement/ring-settings';
 
 export interface NodeSettings extends Omit<NodeOptions, 'ring'> {

@@ -3,7 +3,7 @@ import type { RateCounter } from './rate-counter';
 import { ReplyQueue } from './reply-queue';
 import type { ClientMemory } from './client-memory';
 import { type CommandCall, parseKeyword } from './commands/command';
-import { COMMANDS } from './commands/command-table';
+import { COMMANDS } from './command-table';
 import type { OrderedStore } from './ordered-store';
 import { error } from './protocol/reply';
 import {

@@ -10,10 +10,10 @@ import {
   hasArity,
   SHOWN_MAX,
 } from './commands/command';
-import { COMMANDS } from './commands/command-table';
+import { COMMANDS } from './command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
-import { execReply, queueInTransaction } from './commands/transactions';
+import { execReply, queueInTransaction } from './programs/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =

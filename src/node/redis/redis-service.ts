@@ -17,7 +17,7 @@ import { OPERATOR_GREETING } from './protocol/operator-greeting';
 import { array, bulk, error } from './protocol/reply';
 import { VALUE_BYTES_MAX } from './protocol/request-parser';
 import { RateCounter } from './rate-counter';
-import type { RedisSettings } from './redis-settings';
+import type { RedisSettings } from '../cluster/redis-settings';
 
 export interface RedisOptions extends RedisSettings {
   /** If omitted, clients need not authenticate. */

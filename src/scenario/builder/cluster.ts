@@ -49,7 +49,7 @@ import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
 import { referenceTo } from '../../node/custom-store/attached-store';
 import { requireCustomStore } from '../validate/custom-store';
-import type { RedisSettings } from '../../node/redis/redis-settings';
+import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {

@@ -13,7 +13,7 @@ import type { CourseTest, Script } from '../parts/workload';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
 import type { StoreReference } from '../../node/custom-store/attached-store';
-import type { RedisSettings } from '../../node/redis/redis-settings';
+import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */
 export type Rubric =

@@ -12,7 +12,7 @@ import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/
 import type { Message, RecordedEvent } from '../../node/base/message';
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
-import { evaluateProgram } from '../../node/redis/commands/program';
+import { evaluateProgram } from '../../node/redis/sandbox/program';
 import { FileDisk } from './file-disk';
 import type { RocksTable } from './rocks-table';
 import { IdentityWriter } from './identity-writer';

@@ -10,7 +10,7 @@ import { RespServer } from '../resp/resp-server';
 import { CacheProbe } from './cache-probe';
 import { ProxyStore } from './proxy-store';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
-import type { RedisSettings } from '../../node/redis/redis-settings';
+import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** The proxy requires `password` from its clients, and sends the same password to the nodes. */
 export interface ProxyOptions extends SocketHostOptions, Contact {

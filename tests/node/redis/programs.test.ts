@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { sha1Hex } from '../../../src/node/base/sha1';
 import { NO_VERSION } from '../../../src/node/data/record';
-import { evaluateProgram } from '../../../src/node/redis/commands/program';
-import { encodeList, encodeScript } from '../../../src/node/redis/commands/program-encoding';
+import { evaluateProgram } from '../../../src/node/redis/sandbox/program';
+import { encodeList, encodeScript } from '../../../src/node/redis/programs/program-encoding';
 import { ScriptCache } from '../../../src/node/redis/commands/script-cache';
 import { bulk } from '../../../src/node/redis/protocol/reply';
 import { APPLIED, failure, type Result, success } from '../../../src/node/requests/command';

@@ -4,7 +4,7 @@
  */
 
 import type { RespCommand } from '../../../src/node/redis/commands/command';
-import { COMMANDS } from '../../../src/node/redis/commands/command-table';
+import { COMMANDS } from '../../../src/node/redis/command-table';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { RealNodes } from '../../support/real-nodes';
 import { exchange, request, splitReplies } from '../../support/resp-servers';

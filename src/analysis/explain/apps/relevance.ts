@@ -1,7 +1,7 @@
 /** Uses the keys that a process accessed last to tell clues from background traffic. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { keysOf, mayWrite } from '../../../node/redis/commands/command-keys';
+import { keysOf, mayWrite } from '../../../node/redis/programs/command-keys';
 import type { RecordedStep } from './story-recorder';
 
 /** Steps, by event ID. */

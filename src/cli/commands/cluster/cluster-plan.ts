@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { RecordFlags } from '../../flags/record-flags';
-import type { RedisSettings } from '../../../node/redis/redis-settings';
+import type { RedisSettings } from '../../../node/cluster/redis-settings';
 
 export const HOST = 'localhost';
 /** Maximum size of a local cluster. It is low because each node is a separate process. */

@@ -4,11 +4,11 @@ import { changeOf } from '../../../../src/node/data/change';
 import { programChange, WATCH } from '../../../../src/node/data/program';
 import { NO_VERSION, VALUE_BYTES_MAX } from '../../../../src/node/data/record';
 import { PROGRAM_MARK } from '../../../../src/node/messages/client-messages';
-import * as evaluation from '../../../../src/node/redis/commands/program';
+import * as evaluation from '../../../../src/node/redis/sandbox/program';
 import {
   encodeScript,
   encodeTransaction,
-} from '../../../../src/node/redis/commands/program-encoding';
+} from '../../../../src/node/redis/programs/program-encoding';
 import { MemoryBudget } from '../../../../src/node/replica/memory-budget';
 import {
   APPLIED,

@@ -1,6 +1,6 @@
 /** Parses EVAL and its variants. */
 
-import { CommandError, excerptOf, parseInteger, parseKeyword } from './command';
+import { CommandError, excerptOf, parseInteger, parseKeyword } from '../commands/command';
 import type { Words } from './program-encoding';
 
 export const EVAL_NAMES = ['eval', 'eval_ro', 'evalsha', 'evalsha_ro'];

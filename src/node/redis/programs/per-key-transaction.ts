@@ -2,9 +2,9 @@
 
 import { textOf } from '../protocol/byte-string';
 import { array, integer } from '../protocol/reply';
-import { type CommandCall, parseKey, parseKeyword } from './command';
+import { type CommandCall, parseKey, parseKeyword } from '../commands/command';
 import { keysOf } from './command-keys';
-import { type Ending, multiWriteError, programError } from './error-replies';
+import { type Ending, multiWriteError, programError } from '../commands/error-replies';
 import { decodeList, type Program, type Words } from './program-encoding';
 import { isScriptCall } from './script-call';
 import { programCommand, programReply, requireSmallProgram } from './submit-program';

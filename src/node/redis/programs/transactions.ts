@@ -4,7 +4,7 @@ import { WATCH } from '../../data/program';
 import { changeCommand } from '../../requests/command';
 import { array, nullArray, OK, simple } from '../protocol/reply';
 import { requestBytes } from '../protocol/request-parser';
-import type { Transaction, Watch } from './client-session';
+import type { Transaction, Watch } from '../commands/client-session';
 import {
   type CommandCall,
   CommandError,
@@ -12,10 +12,10 @@ import {
   parseKey,
   parseKeyword,
   type RespCommand,
-} from './command';
+} from '../commands/command';
 import { keysOf } from './command-keys';
-import { DATA_COMMANDS } from './data-commands';
-import { programError } from './error-replies';
+import { DATA_COMMANDS } from '../commands/data-commands';
+import { programError } from '../commands/error-replies';
 import { execPerKey } from './per-key-transaction';
 import type { Program, Words } from './program-encoding';
 import { isScriptCall } from './script-call';

@@ -9,11 +9,11 @@ import {
   parseKeyword,
   type RespCommand,
   unknownSubcommandError,
-} from './command';
+} from '../commands/command';
 import type { Program, Words } from './program-encoding';
-import type { ScriptCache } from './script-cache';
+import type { ScriptCache } from '../commands/script-cache';
 import { EVAL_NAMES, isReadOnlyScript, parseScriptArguments, SCRIPTING_OFF } from './script-call';
-import type { ServerContext } from './server-context';
+import type { ServerContext } from '../commands/server-context';
 import { programCommand, programReply, requireSmallProgram } from './submit-program';
 
 const COMPILE_ERROR = '-ERR Error compiling script';

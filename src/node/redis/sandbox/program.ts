@@ -4,18 +4,18 @@ import type { ProgramInput, ProgramOutput } from '../../data/program';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { type LuaEngine, LuaLoadError } from '../../host/lua';
 import { array, error, OK, type RespVersion } from '../protocol/reply';
-import { errorReplyOf, parseKeyword } from './command';
-import { keysOf } from './command-keys';
-import { REPLY_TOO_LARGE } from './error-replies';
+import { errorReplyOf, parseKeyword } from '../commands/command';
+import { keysOf } from '../programs/command-keys';
+import { REPLY_TOO_LARGE } from '../commands/error-replies';
 import { KeySandbox } from './key-sandbox';
-import { decodeProgram, encodeList, type Words } from './program-encoding';
+import { decodeProgram, encodeList, type Words } from '../programs/program-encoding';
 import {
   isReadOnlyScript,
   isScriptCall,
   parseScriptArguments,
   parseShebang,
   SCRIPTING_OFF,
-} from './script-call';
+} from '../programs/script-call';
 
 /** Each script has its own time limit, so their number bounds the time of a transaction. */
 const SCRIPTS_MAX = 4;

@@ -4,11 +4,11 @@ import { applyChange, type Entry } from '../../data/apply-change';
 import { NO_VERSION } from '../../data/record';
 import { type Command, failure, type Result, success } from '../../requests/command';
 import { error, type RespVersion } from '../protocol/reply';
-import { errorReplyOf, hasArity, parseKeyword } from './command';
-import { type Done, KeyAccess } from './command-store';
-import { COMMANDS } from './command-table';
-import { DATA_COMMANDS } from './data-commands';
-import { unsupportedCommandError } from './unsupported-commands';
+import { errorReplyOf, hasArity, parseKeyword } from '../commands/command';
+import { type Done, KeyAccess } from '../commands/command-store';
+import { COMMANDS } from '../command-table';
+import { DATA_COMMANDS } from '../commands/data-commands';
+import { unsupportedCommandError } from '../commands/unsupported-commands';
 
 const UNDECLARED_KEY = error(
   'ERR the script had no effect, because it accessed a key that is not in KEYS; a script can access only the one key that it declares',

@@ -3,9 +3,9 @@
 import { programChange } from '../../data/program';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { changeCommand, type Command, type Result } from '../../requests/command';
-import { CommandError } from './command';
+import { CommandError } from '../commands/command';
 import { mayWrite } from './command-keys';
-import { programError, REPLY_TOO_LARGE } from './error-replies';
+import { programError, REPLY_TOO_LARGE } from '../commands/error-replies';
 import { encodeProgram, type Program } from './program-encoding';
 
 /** Routes a program that has no key. The program can neither read nor write this key. */

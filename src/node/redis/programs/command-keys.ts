@@ -1,7 +1,7 @@
 /** Finds what a command of a script or transaction accesses, without running it. */
 
-import { CommandError, parseKeyword } from './command';
-import { DATA_COMMANDS } from './data-commands';
+import { CommandError, parseKeyword } from '../commands/command';
+import { DATA_COMMANDS } from '../commands/data-commands';
 import type { Words } from './program-encoding';
 import { isReadOnlyScript, isScriptCall, parseScriptArguments } from './script-call';
 
