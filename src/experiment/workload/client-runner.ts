@@ -17,7 +17,7 @@ import {
 import { delayOf } from '../../simulation/network/delay';
 import type { KeyedRandom } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
-import { isWithoutValue } from '../../scenario/validate/operations';
+import { isWithoutValue } from '../../scenario/parts/workload';
 import { isBurstRequest } from './burst-runner';
 import { type ClientsOptions, COMMAND_KINDS, type CommandKind } from '../../scenario/parts/clients';
 import type { ClientOperation } from '../../node/client/client-events';

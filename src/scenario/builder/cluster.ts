@@ -41,7 +41,8 @@ import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../part
 import { requirePreset } from '../validate/preset';
 import { requireRing } from '../validate/ring';
 import { appMachines, clientMachines, type Scenario } from '../model/scenario';
-import { COURSE_STORE, requireStore } from '../validate/store';
+import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
+import { requireStore } from '../validate/store';
 import type { CoordinatorRole } from '../parts/clients';
 import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
@@ -125,7 +126,6 @@ export interface ClusterOptions {
   readonly expectFailure?: readonly Expectation[];
 }
 
-export const NODES_MAX = 1_000_000;
 const TICKS_MAX = 0x7fff_ffff;
 const DURATION_TICKS = 700;
 const IN_FLIGHT = 30_000;

@@ -66,3 +66,11 @@ export interface ResolvedOperation extends Omit<OperationStep, 'coordinator'> {
   /** Request number (`transID` in the course's logs). */
   readonly request: number;
 }
+
+/** True for operations that store no value of their own, and so cannot have a TTL. */
+export function isWithoutValue(operation: OperationStep['operation']): boolean {
+  return operation === 'read' || operation === 'delete' || operation === 'increment';
+}
+
+export const TTL_NOT_APPLICABLE =
+  'applies only to create, update, put, setIfAbsent and compareAndSet';

@@ -6,7 +6,7 @@ import { isAtomicOperation } from '../../node/messages/store-messages';
 import type { StoreOptions } from '../../node/store/store-options';
 import { byteLength } from '../../node/base/value-encoding';
 import { utf8Length } from '../../node/base/utf8';
-import type { OperationStep } from '../parts/workload';
+import { isWithoutValue, type OperationStep, TTL_NOT_APPLICABLE } from '../parts/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
 import { NEEDS_STORE, requireNodes, requireInteger } from './assertions';
@@ -21,14 +21,6 @@ const OPERATIONS = fieldAt('workload', 'operations');
  * intersect.
  */
 export type OperationQuorum = Pick<OperationStep, 'id' | 'operation' | 'quorum'>;
-
-/** True for operations that store no value of their own, and so cannot have a TTL. */
-export function isWithoutValue(operation: OperationStep['operation']): boolean {
-  return operation === 'read' || operation === 'delete' || operation === 'increment';
-}
-
-export const TTL_NOT_APPLICABLE =
-  'applies only to create, update, put, setIfAbsent and compareAndSet';
 
 /** @throws InputError for the first operation that the scenario cannot run */
 export function requireOperations(operations: readonly OperationStep[], scenario: Scenario): void {

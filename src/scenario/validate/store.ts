@@ -4,14 +4,6 @@ import { InputError } from '../../common/input-error';
 import { requireFields, requireInteger } from './assertions';
 import { store as fields } from '../generated/validators';
 
-/**
- * Maximum replication factor. Each request to a replica lists the key's replicas, and that list
- * holds at most 255 entries.
- */
-export const REPLICAS_MAX = 255;
-/** The store's default operation timeout and re-replication retry interval, in ticks. */
-export const COURSE_STORE = { operationTimeoutTicks: 10, offerRetryTicks: 5 };
-
 /** @throws InputError if the store options are invalid or conflict with each other */
 export function requireStore(store: StoreOptions): void {
   requireFields('store', store, fields);

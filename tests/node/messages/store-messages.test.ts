@@ -14,7 +14,7 @@ import {
   STREAM_HEADER_BYTES,
   STREAM_LIST_BYTES,
 } from '../../../src/node/messages/store-messages';
-import { REPLICAS_MAX } from '../../../src/scenario/validate/store';
+import { REPLICAS_MAX } from '../../../src/scenario/parts/cluster-limits';
 import { range } from '../../support/course-logs';
 import { anyText, storeMessage } from '../../support/protocol-arbitraries';
 

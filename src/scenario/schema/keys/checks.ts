@@ -2,7 +2,7 @@
 
 import { quoteInput } from '../../../common/input-error';
 import { eventKindsOf } from '../../model/event-pattern';
-import { REPLICAS_MAX } from '../../validate/store';
+import { REPLICAS_MAX } from '../../parts/cluster-limits';
 import {
   count,
   duration,

@@ -1,7 +1,7 @@
 /** The `cluster` section of a scenario file. */
 
 import type { Protocols } from '../../../node/membership/protocols';
-import { NODES_MAX } from '../../builder/cluster';
+import { NODES_MAX } from '../../parts/cluster-limits';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
 import { membership } from './membership';

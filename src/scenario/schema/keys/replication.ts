@@ -1,6 +1,6 @@
 /** The `replication` section, which configures the key-value store. */
 
-import { COURSE_STORE, REPLICAS_MAX } from '../../validate/store';
+import { COURSE_STORE, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { defaultReplicas } from '../../parts/ring-options';
 import { mapDefined } from '../../../common/omit-undefined';
 import { count, duration, flag, size, word } from '../core/scalar-kinds';

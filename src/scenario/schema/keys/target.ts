@@ -3,8 +3,7 @@
 import * as z from 'zod';
 import { type Address, nodeName } from '../../../node/base/address';
 import { RING_SIZE } from '../../../node/ring/placement/course-hash';
-import { NODES_MAX } from '../../builder/cluster';
-import { REPLICAS_MAX } from '../../validate/store';
+import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { REPLICA_RANKS, type Target } from '../../parts/target';
 import type { Path } from '../core/tree';
 import { withDescription, list, map, type ExclusiveKeys } from '../core/zod-containers';
