@@ -2,6 +2,7 @@
 FROM node:24 AS build
 WORKDIR /ringsim
 COPY package.json package-lock.json Makefile ./
+COPY scripts scripts
 COPY src src
 RUN make dist/ringsim.js && npm prune --omit=dev --ignore-scripts
 

@@ -1,6 +1,8 @@
 # `make` builds. Each target is also an npm script.
 BIN := node_modules/.bin
-SOURCES := $(shell find src -name '*.ts')
+HANDWRITTEN := $(shell find src -name '*.ts' -not -path '*/generated/*')
+GENERATED := src/scenario/generated/validators.ts
+SOURCES := $(HANDWRITTEN) $(GENERATED)
 PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.html)
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
@@ -38,6 +40,10 @@ LAZY := $(addprefix --external:,yaml zod esbuild acorn @jridgewell/trace-mapping
 INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --include=dev --no-save --ignore-scripts --no-audit --no-fund
 
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
+
+$(GENERATED): $(DEPENDENCIES) $(HANDWRITTEN) scripts/scenario-types.ts scripts/code-text.ts
+	$(BUNDLE) scripts/scenario-types.ts $(LAZY) --outfile=dist/scenario-types.js
+	node dist/scenario-types.js
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
@@ -109,11 +115,11 @@ types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json
 	$(BIN)/tsc -p tsconfig.types.json
 
 # Generates the API reference from docstrings.
-api: $(DEPENDENCIES)
+api: $(GENERATED)
 	$(BIN)/typedoc
 
-# Regenerates the JSON schema, input types, validators and reference tables from the key declarations.
-schema: $(DEPENDENCIES)
+# Regenerates the JSON schema and reference tables from the key declarations.
+schema: $(GENERATED)
 	$(BIN)/esbuild scripts/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning $(LAZY) --external:typescript --outfile=dist/scenario-docs.js
 	node dist/scenario-docs.js
@@ -167,7 +173,7 @@ test-lsm: build
 LINT := lint-eslint lint-types lint-format lint-imports lint-api
 .PHONY: $(LINT)
 lint: $(LINT)
-$(LINT): $(DEPENDENCIES)
+$(LINT): $(GENERATED)
 lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
 lint-types:
@@ -231,7 +237,7 @@ test-cluster: build
 	node dist/test-cluster.js
 
 # Measures how quickly the search finds each planted bug, or only BUG='stale purge schedule'.
-search-planted: $(DEPENDENCIES)
+search-planted: $(GENERATED)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
 	node dist/search-planted.js
 
@@ -240,7 +246,7 @@ model:
 	tests/model/check.sh
 
 clean:
-	rm -rf dist types docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
+	rm -rf dist types $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
 
 distclean: clean
 	rm -rf node_modules $(TEST_PACKAGES)/node_modules

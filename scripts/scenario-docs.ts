@@ -1,7 +1,6 @@
 /**
- * Entry point of `make schema`. Generates the scenario reference, the JSON Schema, the input types
- * and the validators from the key declarations, and updates the tables of the membership and results
- * pages.
+ * Entry point of `make schema`. Generates the scenario reference and the JSON Schema from the key
+ * declarations, and updates the tables of the membership and results pages.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +12,6 @@ import type { JsonSchema as Schema } from '../src/scenario/schema/json-schema';
 import { jsonSchema, publishedSchema } from '../src/scenario/schema/schema';
 import { withTables } from './protocol-docs';
 import { withTypes } from './type-docs';
-import { validatorsSource, inputTypesSource } from './scenario-types';
 
 const BYTES = YAML_BYTES_MAX.toLocaleString('en');
 const TOKENS = TOKENS_MAX.toLocaleString('en');
@@ -209,8 +207,6 @@ if (require.main === module) {
   writeFileSync(join(top, 'scenario.schema.json'), JSON.stringify(publishedSchema(), null, 2));
   const reference = join(top, 'docs', 'reference');
   writeFileSync(join(reference, 'scenarios.md'), scenarioDocs(jsonSchema()));
-  writeFileSync(join(top, 'src', 'scenario', 'generated', 'input-types.ts'), inputTypesSource());
-  writeFileSync(join(top, 'src', 'scenario', 'generated', 'validators.ts'), validatorsSource());
   const membership = join(reference, 'membership.md');
   writeFileSync(membership, withTables(readFileSync(membership, 'utf8')));
   const results = join(reference, 'results.md');

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scenarioDocs } from '../../scripts/scenario-docs';
-import { validatorsSource, inputTypesSource } from '../../scripts/scenario-types';
 import { jsonSchema, publishedSchema } from '../../src/scenario/schema/schema';
 import { ROOT } from '../support/cli-program';
 import { problemsIn, SHIPPED_YAML } from '../support/yaml-files';
@@ -30,14 +29,6 @@ test('the published schema equals the full one once its references are resolved'
     });
   expect(resolve(published)).toEqual(jsonSchema());
   expect(Object.keys($defs!)).toEqual(expect.arrayContaining(['time', 'latency', 'expect']));
-});
-
-test.each([
-  ['generated/input-types.ts', inputTypesSource],
-  ['generated/validators.ts', validatorsSource],
-])('src/scenario/%s is up to date', (file, text) => {
-  const shipped = readFileSync(join(ROOT, 'src', 'scenario', file), 'utf8');
-  expect({ [GENERATED]: shipped }).toEqual({ [GENERATED]: text() });
 });
 
 interface Schema {

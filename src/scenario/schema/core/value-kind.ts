@@ -1,6 +1,6 @@
 /**
  * Each key of a scenario file is declared once, as a `ValueKind`: how to parse its value, convert
- * it to a `Scenario` field and write it back. `make schema` generates the input types, validators,
+ * it to a `Scenario` field and write it back. Scripts generate the input types, validators,
  * JSON Schema and reference page from these declarations, and the compiler checks the result
  * against the simulator's option types.
  */
