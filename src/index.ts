@@ -109,50 +109,50 @@ export type {
   Steps,
 } from './scenario/fluent/fluent';
 export type {
-  EventWords,
-  ExpectationWords,
-  LinkWords,
-  LoseWords,
-  MoveWords,
+  EventSpec,
+  ExpectationSpec,
+  LinkSpec,
+  LoseSpec,
+  MoveSpec,
   OneOf,
-  PartitionWords,
-  ScenarioWords,
-  StepWords,
+  PartitionSpec,
+  ScenarioSpec,
+  StepSpec,
   TimedMark,
   TimedOptions,
-  TriggerWords,
-  WithinWords,
+  TriggerSpec,
+  WithinSpec,
 } from './scenario/fluent/input-types';
 export type {
-  ActionWords,
-  CheckWithWords,
-  CheckWords,
-  AppWords,
-  ClusterWords,
-  DiskWords,
-  EventPatternWords,
-  EveryWords,
-  NamingWords,
-  NetworkWords,
-  OperationWords,
-  ReplicationWords,
-  RingWords,
-  StorageWords,
-  WhenWords,
-  WorkloadWords,
+  ActionSpec,
+  CheckWithParameters,
+  CheckSpec,
+  AppSpec,
+  ClusterSpec,
+  DiskSpec,
+  EventPatternSpec,
+  EverySpec,
+  NamingSpec,
+  NetworkSpec,
+  OperationSpec,
+  ReplicationSpec,
+  RingSpec,
+  StorageSpec,
+  WhenSpec,
+  WorkloadSpec,
 } from './scenario/generated/input-types';
 export type {
   Count,
   Duration,
-  LatencyWords,
-  NodeWord,
-  NoWords,
+  LatencySpec,
+  NodeSpec,
+  EmptySpec,
   Percentage,
   RangeText,
   Rate,
   Size,
   TargetMap,
-  TargetWords,
+  TargetSpec,
   TimeUnit,
 } from './scenario/parts/value-input-types';
 export type { FingerprintCheckpoint } from './node/base/fingerprint';
@@ -266,11 +266,11 @@ export type { ClientsOptions, CoordinatorRole } from './scenario/parts/clients';
 export type { LinkSettings } from './simulation/network/links';
 export type { Grade } from './course/grade/grade';
 export type {
-  IntroducerWords,
-  MembershipWords,
-  MembershipWordsOf,
-  ParameterWords,
-  UsersMembershipWords,
+  IntroducerSpec,
+  MembershipSpec,
+  MembershipSpecOf,
+  ParameterSpec,
+  CustomMembershipSpec,
 } from './scenario/parts/membership-input-types';
 export type { AccrualOptions } from './node/membership/phi/accrual';
 export type {
@@ -363,25 +363,79 @@ export type { Table, TableChange, TableFailure, TableOperation, TableRow } from 
 
 // Type names from earlier releases.
 export type {
-  ValidatedProtocol as KnownProtocol,
-  CustomProtocolOptions as UsersOptions,
-  CustomProtocol as UsersProtocol,
+  /** @deprecated */ ValidatedProtocol as KnownProtocol,
+  /** @deprecated */ CustomProtocolOptions as UsersOptions,
+  /** @deprecated */ CustomProtocol as UsersProtocol,
 } from './scenario/builder/custom-protocol';
-export type { CustomMessage as UsersMessage } from './scenario/builder/plugin-definition';
-export type { ExpectationResult as Expected } from './history/verdict';
 export type {
-  RingInput as GivenRing,
-  RingOptions as RingChoices,
+  /** @deprecated */ CustomMessage as UsersMessage,
+} from './scenario/builder/plugin-definition';
+export type { /** @deprecated */ ExpectationResult as Expected } from './history/verdict';
+export type {
+  /** @deprecated */ RingInput as GivenRing,
+  /** @deprecated */ RingOptions as RingChoices,
 } from './scenario/parts/ring-options';
-export type { StorageInput as GivenStorage } from './scenario/builder/storage';
-export type { RingRejectionReason as Refusal } from './node/ring/consensus/ring-events';
-export type { FingerprintCheckpoint as CheckPoint } from './node/base/fingerprint';
-export type { NodeReplacement as PlaceOfNode, LifecycleEvent as LifeEvent } from './history/event';
-export type { StepRanges as Drawn } from './scenario/model/fault-plan';
+export type { /** @deprecated */ StorageInput as GivenStorage } from './scenario/builder/storage';
 export type {
-  MembershipInput as GivenOptions,
-  CustomMembershipOptions as UsersMembership,
-  CustomProtocolName as UsersName,
+  /** @deprecated */ RingRejectionReason as Refusal,
+} from './node/ring/consensus/ring-events';
+export type {
+  /** @deprecated */ FingerprintCheckpoint as CheckPoint,
+} from './node/base/fingerprint';
+export type {
+  /** @deprecated */ NodeReplacement as PlaceOfNode,
+  /** @deprecated */ LifecycleEvent as LifeEvent,
+} from './history/event';
+export type { /** @deprecated */ StepRanges as Drawn } from './scenario/model/fault-plan';
+export type {
+  /** @deprecated */ MembershipInput as GivenOptions,
+  /** @deprecated */ CustomMembershipOptions as UsersMembership,
+  /** @deprecated */ CustomProtocolName as UsersName,
 } from './node/membership/protocols';
-export type { LogLines as Lines } from './course/grade/line-sample';
-export type { DetectionTimes as Noticed } from './analysis/measures/detection-progress';
+export type { /** @deprecated */ LogLines as Lines } from './course/grade/line-sample';
+export type {
+  /** @deprecated */ DetectionTimes as Noticed,
+} from './analysis/measures/detection-progress';
+export type {
+  /** @deprecated */ EventSpec as EventWords,
+  /** @deprecated */ ExpectationSpec as ExpectationWords,
+  /** @deprecated */ LinkSpec as LinkWords,
+  /** @deprecated */ LoseSpec as LoseWords,
+  /** @deprecated */ MoveSpec as MoveWords,
+  /** @deprecated */ PartitionSpec as PartitionWords,
+  /** @deprecated */ ScenarioSpec as ScenarioWords,
+  /** @deprecated */ StepSpec as StepWords,
+  /** @deprecated */ TriggerSpec as TriggerWords,
+  /** @deprecated */ WithinSpec as WithinWords,
+} from './scenario/fluent/input-types';
+export type {
+  /** @deprecated */ ActionSpec as ActionWords,
+  /** @deprecated */ CheckWithParameters as CheckWithWords,
+  /** @deprecated */ CheckSpec as CheckWords,
+  /** @deprecated */ AppSpec as AppWords,
+  /** @deprecated */ ClusterSpec as ClusterWords,
+  /** @deprecated */ DiskSpec as DiskWords,
+  /** @deprecated */ EventPatternSpec as EventPatternWords,
+  /** @deprecated */ EverySpec as EveryWords,
+  /** @deprecated */ NamingSpec as NamingWords,
+  /** @deprecated */ NetworkSpec as NetworkWords,
+  /** @deprecated */ OperationSpec as OperationWords,
+  /** @deprecated */ ReplicationSpec as ReplicationWords,
+  /** @deprecated */ RingSpec as RingWords,
+  /** @deprecated */ StorageSpec as StorageWords,
+  /** @deprecated */ WhenSpec as WhenWords,
+  /** @deprecated */ WorkloadSpec as WorkloadWords,
+} from './scenario/generated/input-types';
+export type {
+  /** @deprecated */ LatencySpec as LatencyWords,
+  /** @deprecated */ NodeSpec as NodeWord,
+  /** @deprecated */ EmptySpec as NoWords,
+  /** @deprecated */ TargetSpec as TargetWords,
+} from './scenario/parts/value-input-types';
+export type {
+  /** @deprecated */ IntroducerSpec as IntroducerWords,
+  /** @deprecated */ MembershipSpec as MembershipWords,
+  /** @deprecated */ MembershipSpecOf as MembershipWordsOf,
+  /** @deprecated */ ParameterSpec as ParameterWords,
+  /** @deprecated */ CustomMembershipSpec as UsersMembershipWords,
+} from './scenario/parts/membership-input-types';

@@ -7,7 +7,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import {
   FILE_SYNTAX_EQUIVALENTS,
   FILE_SYNTAX_KEYS,
-  type ScenarioWords,
+  type ScenarioSpec,
   type TimedOptions,
 } from '../scenario/fluent/input-types';
 import {
@@ -65,7 +65,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
 const PLAN_FIELDS = ['asked', 'request', 'rule'];
 
 type Common = (typeof COMMON)[number];
-type FileKeys = Exclude<keyof ScenarioWords, Common>;
+type FileKeys = Exclude<keyof ScenarioSpec, Common>;
 type TickKeys = Exclude<keyof ClusterOptions, Common>;
 
 /**

@@ -1,4 +1,4 @@
-import { type ActionWords, runScenario, type Run, type StepWords } from '../../src';
+import { type ActionSpec, runScenario, type Run, type StepSpec } from '../../src';
 import { FrameReader, formatReply } from '../../src/experiment/apps/resp-frames';
 import { replayScenario } from '../../src/history/replay-scenario';
 import { app, IOREDIS, outputOf, runApps, verdictOf } from '../support/app-runs';
@@ -6,7 +6,7 @@ import { app, IOREDIS, outputOf, runApps, verdictOf } from '../support/app-runs'
 const INCREMENT = app(`${IOREDIS}console.log(await redis.incr('n'));`);
 const READ = app(`${IOREDIS}console.log('n is', await redis.get('n'));`, { at: '4s' });
 
-function interrupted(interrupt: ActionWords['interrupt'], apps = [INCREMENT, READ]): Run {
+function interrupted(interrupt: ActionSpec['interrupt'], apps = [INCREMENT, READ]): Run {
   const run = runApps(apps, { faults: [{ at: '0s', interrupt }] });
   const replayed = runScenario(replayScenario(run.record()), { seed: run.seed });
   expect(replayed.fingerprint).toBe(run.fingerprint);
@@ -88,7 +88,7 @@ test('loss, duplication and reordering appear only as delay', () => {
     always(replies.join() === [1, 2, 3].flatMap((i) => [i, big + i]).join(), 'in order');
     redis.disconnect();`;
   const link = { loss: '10%', duplicate: '30%', reorder: '50%' } as const;
-  const faults: StepWords[] = [
+  const faults: StepSpec[] = [
     { at: '0s', link: { from: 'c1', ...link } },
     { at: '0s', link: { to: 'c1', ...link } },
   ];

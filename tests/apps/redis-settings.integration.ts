@@ -1,4 +1,4 @@
-import type { ScenarioWords } from '../../src';
+import type { ScenarioSpec } from '../../src';
 import { app, IOREDIS, outputOf, runApps } from '../support/app-runs';
 
 const SCRIPT = app(`${IOREDIS}console.log(await redis.eval('return 7', 1, 'a').catch(String));`);
@@ -6,7 +6,7 @@ const TWO_KEYS = app(
   `${IOREDIS}console.log((await redis.multi().incr('a').incr('b').exec()).length);`,
 );
 
-function outputWith(program: typeof SCRIPT, settings: Partial<ScenarioWords> = {}): string[] {
+function outputWith(program: typeof SCRIPT, settings: Partial<ScenarioSpec> = {}): string[] {
   return outputOf(runApps([program], { duration: '2s', ...settings }));
 }
 

@@ -1,6 +1,6 @@
 /** Most cases share one program and select their code by argument, because compiling is slow. */
 
-import { cluster, type ScenarioWords } from '../../src';
+import { cluster, type ScenarioSpec } from '../../src';
 import { ResultAccumulator, seedResultOf } from '../../src/search/results';
 import { verdictOf as searchVerdictOf } from '../../src/search/verdict';
 import { runGenerated } from '../search/run-generated';
@@ -69,7 +69,7 @@ test.each([
 
 describe('a failure', () => {
   const FAIL = '.finally(() => assert(false, "a"))';
-  const noteOf = (code: string, copies: number, more: Partial<ScenarioWords> = SHORT) =>
+  const noteOf = (code: string, copies: number, more: Partial<ScenarioSpec> = SHORT) =>
     verdictOf(runApps([{ ...program(code + FAIL), copies }], more)).replace(/^fail: .*?:6\)/, '');
 
   test.each([

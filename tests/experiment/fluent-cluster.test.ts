@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { cluster, type FluentScenario, InputError } from '../../src/index';
 import { cluster as inTicks } from '../../src/scenario/builder/cluster';
 import type { Steps } from '../../src/scenario/fluent/fluent';
-import type { StepWords, TimedOptions } from '../../src/scenario/fluent/input-types';
+import type { StepSpec, TimedOptions } from '../../src/scenario/fluent/input-types';
 import { FAULTS } from '../../src/scenario/schema/keys/faults';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { PLAN_NODES, PLAN_TICKS, plan } from '../support/plan-arbitraries';
@@ -11,7 +11,7 @@ import { scaledTrials } from '../support/trials';
 import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
 
 /** Converts a scenario file to options for `cluster`. */
-function optionsOf(text: string): TimedOptions & { faults: StepWords[] } {
+function optionsOf(text: string): TimedOptions & { faults: StepSpec[] } {
   // Keep every scalar as a string, so that 007 is not read as a number.
   const { cluster: inside, ...beside } = parse(text, { schema: 'failsafe' }) as { cluster: object };
   return { faults: [], ...beside, ...inside } as never;
@@ -226,7 +226,7 @@ test('every action has a builder method and a test case', () => {
 });
 
 /** Adds a YAML step by calling the builder method for its action. */
-function added(scenario: Steps, step: StepWords): Steps {
+function added(scenario: Steps, step: StepSpec): Steps {
   const name = Object.keys(FAULTS).find((key) => key in step)!;
   const { [name]: what, at, every, when, ...more } = step as unknown as Record<string, unknown>;
   const to = scenario as unknown as Wild;
@@ -298,7 +298,7 @@ test('with `tick: course`, times are in ticks', () => {
 });
 
 test('adding a step returns a new scenario and does not modify the original', () => {
-  const faults: StepWords[] = [{ at: '1s', crash: 'n1' }];
+  const faults: StepSpec[] = [{ at: '1s', crash: 'n1' }];
   const nodes: `n${number}`[] = ['n2'];
   const start = cluster({ nodes: 5, duration: '60s', faults });
   const cut = start.at('10s').partition([nodes, ['n3']]);

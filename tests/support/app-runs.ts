@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type AppWords, cluster, type Run, runScenario, type ScenarioWords } from '../../src';
+import { type AppSpec, cluster, type Run, runScenario, type ScenarioSpec } from '../../src';
 import { ROOT } from './cli-program';
 
 /** The first lines of a program that uses ioredis. */
@@ -28,7 +28,7 @@ afterAll(() => {
 let programs = 0;
 
 /** Writes a program to a file named `app.mjs`, and returns its entry of `apps`. */
-export function app(source: string, more: Omit<AppWords, 'run'> = {}): AppWords {
+export function app(source: string, more: Omit<AppSpec, 'run'> = {}): AppSpec {
   const own = join(directory, String(++programs));
   mkdirSync(own);
   writeFileSync(join(own, 'app.mjs'), source);
@@ -36,8 +36,8 @@ export function app(source: string, more: Omit<AppWords, 'run'> = {}): AppWords 
 }
 
 export function runApps(
-  apps: readonly AppWords[],
-  more: Partial<ScenarioWords> = {},
+  apps: readonly AppSpec[],
+  more: Partial<ScenarioSpec> = {},
   seed = '1',
 ): Run {
   return runScenario(cluster({ nodes: 3, duration: '5s', ...more, preset: 'production', apps }), {

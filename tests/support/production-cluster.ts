@@ -8,7 +8,7 @@ import type { EventSink } from '../../src/node/base/events';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { Action } from '../../src/scenario/model/fault-plan';
-import type { ScenarioWords } from '../../src/scenario/fluent/input-types';
+import type { ScenarioSpec } from '../../src/scenario/fluent/input-types';
 import { commandOfOperation, endOfOperation } from '../../src/node/requests/operations';
 import type { Command, Done, Result } from '../../src/node/requests/command';
 
@@ -31,7 +31,7 @@ export class ProductionCluster {
   private faults = 0;
 
   /** @param storage replaces the preset's storage, which a scenario cannot do */
-  constructor(options: ScenarioWords, seed = '1', discovery?: Discovery, storage?: StorageOptions) {
+  constructor(options: ScenarioSpec, seed = '1', discovery?: Discovery, storage?: StorageOptions) {
     const scenario = cluster(
       { preset: 'production', duration: '60min', network: { latency: '2ms' }, ...options },
       { seed },

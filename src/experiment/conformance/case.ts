@@ -1,8 +1,8 @@
 /** A conformance case: a fault schedule that applies to any membership protocol. */
 
-import type { NodeWord } from '../../scenario/parts/value-input-types';
-import type { StepWords } from '../../scenario/fluent/input-types';
-import type { NetworkWords } from '../../scenario/generated/input-types';
+import type { NodeSpec } from '../../scenario/parts/value-input-types';
+import type { StepSpec } from '../../scenario/fluent/input-types';
+import type { NetworkSpec } from '../../scenario/generated/input-types';
 
 /**
  * The durations, in milliseconds, that conformance cases use to schedule faults. They are derived
@@ -23,10 +23,10 @@ export interface ConformanceCase {
   readonly what: string;
   /** Cluster size; five by default. */
   readonly nodes?: number;
-  readonly introducers?: readonly NodeWord[];
-  readonly later?: readonly NodeWord[];
-  readonly network?: NetworkWords;
-  readonly faults: (pace: ProtocolTiming) => readonly StepWords[];
+  readonly introducers?: readonly NodeSpec[];
+  readonly later?: readonly NodeSpec[];
+  readonly network?: NetworkSpec;
+  readonly faults: (pace: ProtocolTiming) => readonly StepSpec[];
   /** Returns the time of the case's last fault or recovery, in milliseconds. */
   readonly last: (pace: ProtocolTiming) => number;
   /**

@@ -1,9 +1,9 @@
 /** Types of the fluent API, in which each call returns a new scenario with one more fault step. */
 
 import type { Scenario } from '../model/scenario';
-import type { EventWords } from './input-types';
-import type { Duration, TargetWords } from '../parts/value-input-types';
-import type { ActionWords, EveryWords, NamingWords, WhenWords } from '../generated/input-types';
+import type { EventSpec } from './input-types';
+import type { Duration, TargetSpec } from '../parts/value-input-types';
+import type { ActionSpec, EverySpec, NamingSpec, WhenSpec } from '../generated/input-types';
 
 /**
  * Methods that return a copy of the scenario with one more fault step. Their arguments use the same
@@ -15,17 +15,17 @@ export interface Steps {
    * @throws InputError if the scenario was built from options in ticks instead of scenario file
    * syntax. A scenario that sets only `name`, `nodes` and `ring` is accepted.
    */
-  at(time: Duration, naming?: NamingWords): HealableStep;
+  at(time: Duration, naming?: NamingSpec): HealableStep;
   /**
    * Adds a repeating step: `.every('5s', { from: '20s' }).pause({ random: 1, for: '1s' })`.
    * @throws InputError in the same cases as `at`
    */
-  every(time: Duration, more?: EveryWords & NamingWords): Step;
+  every(time: Duration, more?: EverySpec & NamingSpec): Step;
   /**
    * Adds a step that an event triggers: `.when('removed', { after: '1s' }).start('n3')`.
    * @throws InputError in the same cases as `at`
    */
-  when(event: EventWords, more?: WhenWords & NamingWords): Step;
+  when(event: EventSpec, more?: WhenSpec & NamingSpec): Step;
 }
 
 /**
@@ -48,7 +48,7 @@ export interface HealableScenario extends FluentScenario {
  * One method per fault action, such as `crash`. Each takes the value that the action has in a
  * scenario file.
  */
-type FaultMethods = { readonly [K in keyof ActionWords]: (what: ActionWords[K]) => FluentScenario };
+type FaultMethods = { readonly [K in keyof ActionSpec]: (what: ActionSpec[K]) => FluentScenario };
 
 /**
  * A fault step that has a trigger and still needs an action. Each method sets the action and
@@ -59,15 +59,15 @@ export interface Step extends Omit<FaultMethods, 'partition'> {
    * Drops all messages between groups of nodes. Takes the groups, or a map with `groups` and
    * options.
    */
-  partition(groups: ActionWords['partition'] | readonly TargetWords[]): FluentScenario;
+  partition(groups: ActionSpec['partition'] | readonly TargetSpec[]): FluentScenario;
 }
 
 /** A step with a fixed time, whose partition or link change can be healed at a later time. */
 export interface HealableStep extends Step {
   /** Partitions the network. Chain `.heal('25s')` to end the partition. */
-  partition(groups: ActionWords['partition'] | readonly TargetWords[]): HealableScenario;
+  partition(groups: ActionSpec['partition'] | readonly TargetSpec[]): HealableScenario;
   /** Changes network links. Chain `.heal('25s')` to undo the change. */
-  link(link: ActionWords['link']): HealableScenario;
+  link(link: ActionSpec['link']): HealableScenario;
 }
 
 /** Adds non-enumerable methods to an object. */

@@ -5,77 +5,77 @@
 
 import type { Duration } from '../parts/value-input-types';
 import type {
-  ActionWords,
-  AppWords,
-  CheckWithWords,
-  CheckWords,
-  ClusterWords,
-  DiskWords,
-  EventPatternWords,
-  EveryWords,
-  NamingWords,
-  NetworkWords,
-  WhenWords,
-  WorkloadWords,
+  ActionSpec,
+  AppSpec,
+  CheckWithParameters,
+  CheckSpec,
+  ClusterSpec,
+  DiskSpec,
+  EventPatternSpec,
+  EverySpec,
+  NamingSpec,
+  NetworkSpec,
+  WhenSpec,
+  WorkloadSpec,
 } from '../generated/input-types';
 
 /** Input type of the `partition` action. */
-export type PartitionWords = ActionWords['partition'];
+export type PartitionSpec = ActionSpec['partition'];
 /** Input type of the `link` action. */
-export type LinkWords = ActionWords['link'];
+export type LinkSpec = ActionSpec['link'];
 /** Input type of the `lose` action. */
-export type LoseWords = ActionWords['lose'];
+export type LoseSpec = ActionSpec['lose'];
 /** Input type of the `addOwner` and `removeOwner` actions. */
-export type MoveWords = ActionWords['addOwner'];
+export type MoveSpec = ActionSpec['addOwner'];
 
 /**
  * The event that triggers a fault step: an event kind such as `removed`, or a pattern that also
  * names a node, member or key.
  */
-export type EventWords = string | EventPatternWords;
+export type EventSpec = string | EventPatternSpec;
 
 /** Input type of a fault step's trigger. */
-export type TriggerWords =
+export type TriggerSpec =
   | { readonly at: Duration }
-  | ({ readonly every: Duration } & EveryWords)
-  | ({ readonly when: EventWords } & WhenWords);
+  | ({ readonly every: Duration } & EverySpec)
+  | ({ readonly when: EventSpec } & WhenSpec);
 
 /** An object with one of the fields of `T`. */
 export type OneOf<T> = { [K in keyof T]: Readonly<Pick<T, K>> }[keyof T];
 
 /** Input type of a fault step: a trigger, an action and an optional id. */
-export type StepWords = NamingWords & TriggerWords & OneOf<ActionWords>;
+export type StepSpec = NamingSpec & TriggerSpec & OneOf<ActionSpec>;
 
 /**
  * Input type of a check's deadline: the time after the last fault within which the check must pass.
  */
-export type WithinWords = CheckWords['viewsAgree'];
+export type WithinSpec = CheckSpec['viewsAgree'];
 
 /** Input type of a check: either its name alone, or a map from its name to its parameters. */
-export type ExpectationWords = Exclude<keyof CheckWords, CheckWithWords> | OneOf<CheckWords>;
+export type ExpectationSpec = Exclude<keyof CheckSpec, CheckWithParameters> | OneOf<CheckSpec>;
 
 /**
  * Input type of a whole scenario. It has the keys of a scenario file, except that the keys of the
  * `cluster` section are at the top level.
  */
-export interface ScenarioWords extends ClusterWords {
+export interface ScenarioSpec extends ClusterSpec {
   /** Name shown in messages. Default: `cluster`. */
   readonly name?: string;
   /** Length of the run. Default: 60s. */
   readonly duration?: Duration;
   /** Resolution of the simulated clock. Default: 1ms. */
   readonly tick?: Duration | 'course';
-  readonly network?: NetworkWords;
-  readonly disk?: DiskWords;
-  readonly workload?: WorkloadWords;
+  readonly network?: NetworkSpec;
+  readonly disk?: DiskSpec;
+  readonly workload?: WorkloadSpec;
   /** Node.js programs to run. Their paths are relative to the working directory. */
-  readonly apps?: readonly AppWords[];
+  readonly apps?: readonly AppSpec[];
   /** Fault steps. The `at`, `every` and `when` methods append to this list. */
-  readonly faults?: readonly StepWords[];
+  readonly faults?: readonly StepSpec[];
   /** Checks that must pass. */
-  readonly expect?: readonly ExpectationWords[];
+  readonly expect?: readonly ExpectationSpec[];
   /** Checks that must fail. */
-  readonly expectFailure?: readonly ExpectationWords[];
+  readonly expectFailure?: readonly ExpectationSpec[];
 }
 
 /**
@@ -95,8 +95,8 @@ export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
  * Options for `cluster` in scenario file syntax. At least one of `duration`, `tick`, `replication`,
  * `order` and `preset` is required, so that `cluster` can recognize the syntax.
  */
-export type TimedOptions = ScenarioWords &
-  { [K in TimedMark]: Required<Pick<ScenarioWords, K>> }[TimedMark];
+export type TimedOptions = ScenarioSpec &
+  { [K in TimedMark]: Required<Pick<ScenarioSpec, K>> }[TimedMark];
 
 /** Maps each tick-based option to its equivalent in scenario file syntax, for error messages. */
 export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([

@@ -4,28 +4,28 @@ import type { HeartbeatOptions } from '../../node/membership/heartbeat/heartbeat
 import type { PhiOptions } from '../../node/membership/phi/phi';
 import type { CustomProtocolName } from '../../node/membership/protocols';
 import type { SwimOptions } from '../../node/membership/swim/swim-options';
-import type { Count, Duration, NodeWord } from './value-input-types';
+import type { Count, Duration, NodeSpec } from './value-input-types';
 
 /**
  * Input type of a protocol's parameters. Times have units, and their names drop the `Ticks` suffix.
  */
-export type ParameterWords<Options> = {
+export type ParameterSpec<Options> = {
   readonly [
     K in Exclude<keyof Options, 'introducers'> & string as K extends `${infer Word}Ticks` ? Word : K
   ]?: K extends `${string}Ticks` ? Duration : Options[K] extends number ? Count : Options[K];
 };
 
 /** Input type for the seed nodes of a protocol. */
-export interface IntroducerWords {
+export interface IntroducerSpec {
   /** Seed nodes that other nodes join through. Default: n1. */
-  readonly introducers?: readonly NodeWord[];
+  readonly introducers?: readonly NodeSpec[];
 }
 
 /** The parameters of each built-in protocol. The scenario reference lists their defaults. */
-export interface MembershipWordsOf {
-  readonly heartbeat: ParameterWords<HeartbeatOptions>;
-  readonly swim: ParameterWords<SwimOptions>;
-  readonly lifeguard: ParameterWords<SwimOptions> & {
+export interface MembershipSpecOf {
+  readonly heartbeat: ParameterSpec<HeartbeatOptions>;
+  readonly swim: ParameterSpec<SwimOptions>;
+  readonly lifeguard: ParameterSpec<SwimOptions> & {
     /** The Serf or memberlist profile that supplies the parameter defaults. Default: `serf`. */
     readonly preset?:
       | 'serf'
@@ -39,23 +39,23 @@ export interface MembershipWordsOf {
       | 'wan'
       | 'local';
   };
-  readonly phi: ParameterWords<PhiOptions>;
+  readonly phi: ParameterSpec<PhiOptions>;
 }
 
 /**
  * Selects a custom protocol, by the `name` that `membershipProtocol` returns, and sets its
  * parameters.
  */
-export interface UsersMembershipWords extends IntroducerWords {
+export interface CustomMembershipSpec extends IntroducerSpec {
   readonly protocol: CustomProtocolName;
   readonly [parameter: string]: unknown;
 }
 
 /** A membership protocol (`heartbeat` by default) and its parameters. */
-export type MembershipWords =
-  | UsersMembershipWords
-  | (MembershipWordsOf['heartbeat'] & IntroducerWords & { readonly protocol?: 'heartbeat' })
+export type MembershipSpec =
+  | CustomMembershipSpec
+  | (MembershipSpecOf['heartbeat'] & IntroducerSpec & { readonly protocol?: 'heartbeat' })
   | {
-      [P in keyof MembershipWordsOf]: MembershipWordsOf[P] &
-        IntroducerWords & { readonly protocol: P };
-    }[keyof MembershipWordsOf];
+      [P in keyof MembershipSpecOf]: MembershipSpecOf[P] &
+        IntroducerSpec & { readonly protocol: P };
+    }[keyof MembershipSpecOf];

@@ -22,9 +22,9 @@ export type Count = number | `${number}` | RangeText;
  * A node's name, such as `n3`. The course assignment's address notations `3:0` and `3.0.0.0:0` are
  * also accepted.
  */
-export type NodeWord = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
+export type NodeSpec = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
 /** The empty object, for checks without parameters. */
-export type NoWords = Readonly<Record<string, never>>;
+export type EmptySpec = Readonly<Record<string, never>>;
 
 /**
  * A map with one selector that picks the nodes that a fault affects. An explicit `nodes` list may
@@ -32,7 +32,7 @@ export type NoWords = Readonly<Record<string, never>>;
  */
 export type TargetMap =
   /** Specific nodes. */
-  | { readonly nodes: NodeWord | readonly NodeWord[] }
+  | { readonly nodes: NodeSpec | readonly NodeSpec[] }
   /** The given number of nodes, chosen at random. */
   | { readonly random: Count }
   /** The replica with the given rank, such as the primary, of the key named by `of`. */
@@ -59,10 +59,10 @@ export type TargetMap =
  * The nodes that a fault affects: a node, a list of nodes, `random`, `introducers` (the seed nodes)
  * or a selector map.
  */
-export type TargetWords = NodeWord | 'random' | 'introducers' | readonly NodeWord[] | TargetMap;
+export type TargetSpec = NodeSpec | 'random' | 'introducers' | readonly NodeSpec[] | TargetMap;
 
 /** Message delay: a constant or a distribution. */
-export type LatencyWords =
+export type LatencySpec =
   | Duration
   | { readonly distribution: 'constant'; readonly delay: Duration }
   | { readonly distribution: 'uniform'; readonly min: Duration; readonly max: Duration }

@@ -17,11 +17,11 @@ type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : never) : never;
 const PARTS: readonly [
   Same<keyof Step, keyof typeof FAULTS>,
   Same<
-    keyof words.ScenarioWords,
+    keyof words.ScenarioSpec,
     | Exclude<keyof ScenarioDocument, 'cluster' | 'seed' | 'store' | 'protocol'>
     | keyof ScenarioDocument['cluster']
   >,
-  Same<Keys<words.StepWords>, keyof StepDocument>,
+  Same<Keys<words.StepSpec>, keyof StepDocument>,
   // The keys that identify scenario-file syntax must not be tick-based options.
   Same<Extract<words.TimedMark, keyof ClusterOptions>, never>,
 ] = [true, true, true, true];

@@ -385,7 +385,7 @@ const addressKind = {
   },
   unknown: placeholderNode,
   write: nodeName,
-  type: 'NodeWord',
+  type: 'NodeSpec',
   shape: 'address',
 };
 
@@ -422,7 +422,7 @@ export function nodeOr<const W extends string>(
     hint: (given) => nearestWord(given, words),
     build: ({ value }) => value,
     write: (value) => (typeof value === 'number' ? nodeName(value) : value),
-    type: ['NodeWord', ...words.map((each) => `'${each}'`)].join(' | '),
+    type: ['NodeSpec', ...words.map((each) => `'${each}'`)].join(' | '),
     shape: 'natural',
   });
 }

@@ -41,7 +41,7 @@ export function nodeFault(
   const { description } = subject;
   const full = schemaOf({}, { ...TARGET_KEYS, ...schemasOf(options) }, [ONE_TARGET]);
   const keys = keysOf(options, false);
-  const form: ValueForm = { keys, shorthandType: 'TargetWords', baseType: 'TargetMap' };
+  const form: ValueForm = { keys, shorthandType: 'TargetSpec', baseType: 'TargetMap' };
   return {
     description,
     subject,

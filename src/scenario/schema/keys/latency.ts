@@ -56,7 +56,7 @@ export function latency(
   return {
     description,
     about,
-    form: { type: 'LatencyWords', shape: 'delay' },
+    form: { type: 'LatencySpec', shape: 'delay' },
     schema: withDescription(latencySchema, description, documentedDefault(about)),
     build: (found, { values }, path) => buildLatency(found, values, path),
     byDefault: ({ values }, path) => {

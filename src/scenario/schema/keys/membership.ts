@@ -38,7 +38,7 @@ export function membership(protocols: Protocols): ValueKind<ParsedMembership, Me
   return {
     description,
     about: { builderDefault },
-    form: { type: 'keyof MembershipWordsOf | MembershipWords', shape: 'object' },
+    form: { type: 'keyof MembershipSpecOf | MembershipSpec', shape: 'object' },
     schema: withDescription(membershipSchema(protocols), description, builderDefault),
     build: (found, { values, nodes }) => buildMembership(found, values, nodes, { protocols }),
     byDefault: ({ values, nodes }) => buildMembership(undefined, values, nodes, { protocols }),

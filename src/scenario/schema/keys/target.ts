@@ -74,7 +74,7 @@ export function target(
   return {
     description,
     about,
-    form: { type: 'TargetWords', shape: 'target' },
+    form: { type: 'TargetSpec', shape: 'target' },
     schema: withDescription(schema, description, about.implicitDefault),
     build: buildTarget,
     byDefault: () => undefined,

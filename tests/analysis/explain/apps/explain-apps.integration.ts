@@ -1,9 +1,9 @@
-import { cluster, type AppWords, type ScenarioWords } from '../../../../src';
+import { cluster, type AppSpec, type ScenarioSpec } from '../../../../src';
 import { app, IOREDIS } from '../../../support/app-runs';
 import { explainedCheck, unwrap } from '../../../support/explained-runs';
 
 /** Explains `appsPass`, without times. */
-function storyOf(apps: readonly AppWords[], faults: ScenarioWords['faults'] = []): string {
+function storyOf(apps: readonly AppSpec[], faults: ScenarioSpec['faults'] = []): string {
   const scenario = cluster({ nodes: 3, preset: 'production', duration: '4s', apps, faults });
   const { lines } = explainedCheck(scenario, '1', 'appsPass')[0]!;
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);

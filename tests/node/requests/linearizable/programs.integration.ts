@@ -22,7 +22,7 @@ import { KeyCoordinator } from '../../../../src/node/requests/linearizable/key-c
 import { KeyState } from '../../../../src/node/requests/linearizable/key-state';
 import { Round } from '../../../../src/node/requests/linearizable/round';
 import { isUnchanged, watchOf } from '../../../../src/node/requests/linearizable/watch';
-import type { ScenarioWords } from '../../../../src/scenario/fluent/input-types';
+import type { ScenarioSpec } from '../../../../src/scenario/fluent/input-types';
 import { patchMethod } from '../../../support/patch-method';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
@@ -42,7 +42,7 @@ class Cluster extends ProductionCluster {
   readonly evaluations = jest.spyOn(evaluation, 'evaluateProgram').mock.calls;
   readonly rounds = jest.spyOn(Round.prototype, 'start').mock.calls;
 
-  constructor(options: Partial<ScenarioWords> = {}) {
+  constructor(options: Partial<ScenarioSpec> = {}) {
     super({ nodes: 3, ...options });
     this.wait(3);
   }

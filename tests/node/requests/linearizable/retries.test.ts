@@ -19,7 +19,7 @@ import { VALUE_BYTES_MAX } from '../../../../src/node/data/record';
 import { PeerTable } from '../../../../src/node/cluster/peer-table';
 import { stampFor } from '../../../../src/node/requests/request-context';
 import type { Action } from '../../../../src/scenario/model/fault-plan';
-import type { ScenarioWords } from '../../../../src/scenario/fluent/input-types';
+import type { ScenarioSpec } from '../../../../src/scenario/fluent/input-types';
 import { ProductionCluster } from '../../../support/production-cluster';
 import { put } from '../../../support/retried-writes';
 
@@ -31,7 +31,7 @@ const LOCK = changeCommand(
 
 afterEach(() => jest.restoreAllMocks());
 
-function start(options: Partial<ScenarioWords> = {}) {
+function start(options: Partial<ScenarioSpec> = {}) {
   const sim = new ProductionCluster({ nodes: 3, ...options }).wait(3);
   const [first, second, third] = sim.active(1)!.node.replicasOf('k', 3) as [
     Address,
