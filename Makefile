@@ -11,7 +11,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted model clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-coverage model clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
@@ -103,7 +103,7 @@ $(LUA): $(DEPENDENCIES) Makefile
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
 
-dist/ringsim.js dist/index.js search-planted: | $(LUA)
+dist/ringsim.js dist/index.js search-planted search-coverage: | $(LUA)
 
 dist/licences.txt: $(BUNDLES) $(LUA) scripts/licences.ts
 	$(BUNDLE) scripts/licences.ts --outfile=dist/licences.js
@@ -240,6 +240,12 @@ test-cluster: build
 search-planted: $(GENERATED)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
 	node dist/search-planted.js
+
+# Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
+search-coverage: $(DEPENDENCIES)
+	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=dist/covered-search.js
+	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=dist/search-coverage.js
+	node $(V8_FLAGS) dist/search-coverage.js
 
 # Checks the model of consensus with Spin. QUICK=1 checks only the small configurations.
 model:

@@ -1,0 +1,16 @@
+/** The program whose coverage is measured. */
+
+import { readFileSync } from 'node:fs';
+import { readYaml } from '../../../src/scenario/formats/yaml/read';
+import { crashSignature, failureSignature } from '../../../src/search/failure-signature';
+import { runGenerated } from '../run-generated';
+
+/** Runs one seed of `search FILE --faults`, and returns the check that failed, if any. */
+export function searchSeed(file: string, seed: string): string | undefined {
+  const scenario = readYaml(file, readFileSync(file), []).scenarioFor(seed);
+  try {
+    return failureSignature(runGenerated(scenario, seed))?.check;
+  } catch (error) {
+    return crashSignature(error).check;
+  }
+}
