@@ -13,7 +13,7 @@ const [WARM_UP_SEEDS, SEEDS] = IS_QUICK ? [0, 1] : [20, 100];
 export function search(): string {
   const { scenarioFor } = readYaml(FILE, readFileSync(FILE));
   let operations = 0;
-  const counter = { kinds: ['asked'], on: () => operations++ };
+  const counter = { kinds: ['asked'] as const, on: () => operations++ };
   const runSeed = (seed: string) => {
     const run = new GeneratedRun(scenarioFor(seed), seed);
     const sinks = [...run.sinks, counter];

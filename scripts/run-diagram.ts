@@ -11,7 +11,7 @@ import { nodeName } from '../src/node/base/address';
 import { compareVersions, NO_VERSION, type Version } from '../src/node/data/record';
 import type { OperationName } from '../src/node/messages/store-messages';
 import type { Outcome } from '../src/node/messages/store-events';
-import { DROP_REASONS, type EventSink, type EventView } from '../src/node/base/events';
+import type { EventSink, EventView, EventName } from '../src/node/base/events';
 
 type Weight = DiagramMark['weight'];
 
@@ -81,7 +81,7 @@ export class RunDiagram implements EventSink {
     'answered',
     ...Object.keys(KEY_LABELS),
     ...Object.keys(NODE_LABELS),
-  ];
+  ] as EventName[];
   private readonly marks: PendingMark[] = [];
   private readonly lifecycle: { node: string; time: number; kind: string }[] = [];
   private readonly written: WrittenValue[] = [];
@@ -96,13 +96,13 @@ export class RunDiagram implements EventSink {
 
   on(event: EventView): void {
     const { kind, time, node } = event;
-    const data = event.data as EventData;
+    const data = event.data as unknown as EventData;
     if (LIFECYCLE_EVENTS.includes(kind)) {
       this.lifecycle.push({ node: nodeName(node), time, kind });
       // A first boot is routine.
       this.addMark(
         event,
-        kind === 'started' && event.a === 1 ? 1 : 2,
+        kind === 'started' && event.boot === 1 ? 1 : 2,
         () => LIFECYCLE_LABELS[kind]!,
       );
     } else if (kind === 'dropped') this.onDropped(event);
@@ -163,9 +163,9 @@ export class RunDiagram implements EventSink {
     }
   }
 
-  private onDropped(event: EventView): void {
+  private onDropped(event: EventView<'dropped'>): void {
     if (!DRAWN_MESSAGE_TYPES.includes(messageTypeOf(event))) return;
-    const text = `${DROP_REASONS[event.b] === 'cut' ? '/' : '!'}${event.a}`;
+    const text = `${event.reason === 'cut' ? '/' : '!'}${event.to}`;
     this.addMark(event, 3, () => text);
   }
 

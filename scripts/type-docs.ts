@@ -66,7 +66,9 @@ function eventRows(types: ReadonlyMap<string, Declared>): string[][] {
       .map(([, kind]) => kind!)
       .filter((kind) => RENAMED_EVENTS[kind] === undefined);
     if (kinds.length === 0) return [];
-    const [level] = Object.entries(EVENT_LEVELS).find(([, known]) => known.includes(kinds[0]!))!;
+    const [level] = Object.entries(EVENT_LEVELS).find(([, known]) =>
+      known.some((kind) => kind === kinds[0]),
+    )!;
     const others = fields
       .filter((field) => field.name !== 'kind')
       .map((field) => `\`${field.name}\``);

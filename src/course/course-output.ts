@@ -5,13 +5,13 @@
 
 import { formatIdAndPort } from '../node/base/address';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, EventView } from '../node/base/events';
+import type { EventSink, EventView, EventName } from '../node/base/events';
 
 /** Maximum number of node starts printed, so that large clusters do not flood the output. */
 const STARTS_PRINTED_MAX = 100;
 
 export class CourseOutput implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   private starts = 0;
 
   constructor(

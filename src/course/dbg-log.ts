@@ -57,7 +57,7 @@ export class DbgLog implements EventSink {
     'invoked',
     'served',
     'completed',
-  ];
+  ] as const;
   private readonly names: string[] = [];
   private readonly failed: string;
   /** The latest join text of each member. Many nodes log the same one, so they share the string. */

@@ -38,7 +38,7 @@ export function* explainTest(scenario: Scenario, test: string): Passes<RenderedE
 
 /** Records the last event of each scripted operation, and how many nodes reported its success. */
 class OperationResults implements EventSink {
-  readonly kinds = ['invoked', 'served', 'completed'];
+  readonly kinds = ['invoked', 'served', 'completed'] as const;
   private readonly byRequest = new Map<number, { event: number; successes: number }>();
 
   on({ kind, id, data }: EventView): void {

@@ -12,7 +12,7 @@ const AT_ARRIVAL_NUMBERS: readonly number[] = AT_ARRIVAL.map((reason) =>
 );
 
 export class MessageCounts implements EventSink {
-  readonly kinds = ['sent', 'lost', 'dropped', 'delivered'];
+  readonly kinds = ['sent', 'lost', 'dropped', 'delivered'] as const;
   private readonly sent: Int32Array;
   private readonly received: Int32Array;
   private readonly nodes: number;

@@ -5,7 +5,7 @@ import type { Catalog } from '../node/base/message';
 import type { EventSink, EventView } from '../node/base/events';
 
 /** The kinds of event for which a node's handler is called. */
-export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'];
+export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'] as const;
 
 export class LastHandled implements EventSink {
   readonly kinds = HANDLER_KINDS;

@@ -1,7 +1,7 @@
 /** Compares a run in progress with the event log of an earlier run. */
 
 import { InputError, escapeControlCharacters } from '../common/input-error';
-import type { EventSink, EventView } from '../node/base/events';
+import type { EventSink, EventView, EventName } from '../node/base/events';
 import { EventLogWriter, type EventsHeader, readEventLine } from './event-log';
 
 /** The first line at which the event logs of two runs differ. */
@@ -22,7 +22,7 @@ export type EventLogEnd =
   | { readonly damage: string };
 
 export class EventLogComparer implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** The first difference, once one is found. */
   difference: DifferentLine | undefined;
   /** How the earlier log ended; undefined while it has more lines. */

@@ -5,7 +5,13 @@ import { EVENT_LEVELS, type EventLevel } from './history';
 import type { Version } from '../node/data/record';
 import type { OperationOptions } from '../node/messages/store-messages';
 import { InputError, escapeControlCharacters } from '../common/input-error';
-import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
+import {
+  type EventSink,
+  type EventView,
+  RENAMED_EVENTS,
+  type EventName,
+  withoutMessage,
+} from '../node/base/events';
 import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */
@@ -32,7 +38,7 @@ export interface EventsHeader {
 }
 
 export class EventLogWriter implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** Number of events written. */
   kept = 0;
   /** Number of events omitted after the limit was reached. */
@@ -96,7 +102,7 @@ export function readHeader(location: string, line: string): EventsHeader {
 export function readEventLine(location: string, line: string): SimulationEvent | undefined {
   const value = parseLine(location, line) as Readonly<Record<string, unknown>> | null;
   if (typeof value?.['kept'] === 'number' && typeof value['leftOut'] === 'number') return undefined;
-  const named = value?.['kind'] as string;
+  const named = value?.['kind'] as EventName;
   const kind = RENAMED_EVENTS[named] ?? named;
   const kinds = EVENT_LEVELS.messages;
   const isEvent =
@@ -105,10 +111,6 @@ export function readEventLine(location: string, line: string): SimulationEvent |
     Object.entries(value ?? {}).every(([name, field]) => isField(kind, name, field));
   if (isEvent) return { ...LEGACY_DEFAULTS[kind], ...value, kind } as unknown as SimulationEvent;
   throw new InputError(location, 'expected an event or the footer with the event counts');
-}
-
-function withoutMessage(event: EventView): EventView {
-  return event.kind === 'sent' ? { ...event, data: undefined } : event;
 }
 
 function isField(kind: string, name: string, field: unknown): boolean {

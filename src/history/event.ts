@@ -1,7 +1,6 @@
 /** The public event types: plain objects that identify nodes by name. */
 
 import { type Address, type MemberName, nodeName, type NodeName } from '../node/base/address';
-import type { Kinded } from '../node/base/message';
 import { nodeMessages } from '../node/node';
 import type { RingRejectionReason } from '../node/ring/consensus/ring-events';
 import type { TokenAssignment } from '../node/ring/consensus/ring-state';
@@ -11,7 +10,7 @@ import type { AtomicCommand, Outcome } from '../node/messages/store-events';
 import type { Version } from '../node/data/record';
 import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
-import { DROP_REASONS, type DropReason, type EventView } from '../node/base/events';
+import type { DropReason, EventView } from '../node/base/events';
 import type { ChangeResult } from '../node/data/change';
 import type * as App from '../scenario/model/app-events';
 
@@ -754,8 +753,7 @@ export function toSimulationEvent(view: EventView): SimulationEvent {
 }
 
 function detailsOf(view: EventView): object {
-  const { kind, a, b, data } = view;
-  switch (kind) {
+  switch (view.kind) {
     case 'started':
     case 'crashed':
     case 'stopped':
@@ -763,25 +761,26 @@ function detailsOf(view: EventView): object {
     case 'resumed':
     case 'clientStarted':
     case 'clientCrashed':
-      return { boot: a, ...(data as Pick<LifecycleEvent, 'ending'> | undefined) };
-    case 'note':
-      return { text: (data as { text: string }).text };
+      return { boot: view.boot, ...view.data };
     case 'timer':
-      return { timer: data, number: a };
+      return { timer: view.data, number: view.argument };
     case 'stored':
-      return { token: a };
-    case 'sent':
-      return { to: nodeName(a), type: messageTypeOf(view), bytes: b, ...messageOf(view) };
+      return { token: view.token };
+    case 'sent': {
+      const { to, bytes, data, messages = nodeMessages } = view;
+      const message = data && { message: messages.plain(data) };
+      return { to: nodeName(to), type: messageTypeOf(view), bytes, ...message };
+    }
     case 'delivered':
-      return { from: nodeName(a), type: messageTypeOf(view) };
+      return { from: nodeName(view.from), type: messageTypeOf(view) };
     case 'lost':
-      return { to: nodeName(a), type: messageTypeOf(view) };
+      return { to: nodeName(view.to), type: messageTypeOf(view) };
     case 'dropped':
-      return { to: nodeName(a), type: messageTypeOf(view), reason: DROP_REASONS[b] };
+      return { to: nodeName(view.to), type: messageTypeOf(view), reason: view.reason };
     case 'command':
-      return commandOf(data as { readonly kind: string });
+      return commandOf(view.data);
     default:
-      return withNodeNames(data as Readonly<Record<string, unknown>>);
+      return withNodeNames(view.data);
   }
 }
 
@@ -808,7 +807,7 @@ export const NODE_FIELDS = [
   'with',
 ];
 
-function withNodeNames(recorded: Readonly<Record<string, unknown>>): object {
+function withNodeNames(recorded: object): object {
   const fields = Object.entries(recorded).filter(([field]) => field !== 'kind');
   return Object.fromEntries(
     fields.map(([field, value]) => [
@@ -834,8 +833,4 @@ function namesOf(named: NodeReference | readonly NodeReference[]): unknown {
 /** The type name of the message that an event refers to. */
 export function messageTypeOf({ c: number, messages = nodeMessages }: EventView): string {
   return messages.nameOf(number);
-}
-
-function messageOf({ data, messages = nodeMessages }: EventView): Pick<SentEvent, 'message'> {
-  return data === undefined ? {} : { message: messages.plain(data as Kinded) };
 }

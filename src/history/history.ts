@@ -3,7 +3,13 @@
 import type { NodeName } from '../node/base/address';
 import { InputError } from '../common/input-error';
 import { nearestWord } from '../common/nearest-word';
-import { type EventSink, type EventView, RENAMED_EVENTS } from '../node/base/events';
+import {
+  type EventSink,
+  type EventView,
+  RENAMED_EVENTS,
+  type EventName,
+  createView,
+} from '../node/base/events';
 import {
   type EventField,
   type EventKind,
@@ -13,7 +19,7 @@ import {
 } from './event';
 import { containsPattern, type Pattern, resolvePattern } from './event-pattern';
 import { omitUndefined } from '../common/omit-undefined';
-import { appEvents } from '../scenario/model/app-events';
+import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { storeBehind } from '../node/custom-store/attached-store';
 
@@ -37,7 +43,7 @@ export interface EventFilter<K extends EventKind = EventKind> extends Readonly<
   readonly member?: NodeName;
 }
 
-const OUTCOMES = [
+const OUTCOMES: EventName[] = [
   'started',
   'crashed',
   'stopped',
@@ -106,11 +112,11 @@ const OUTCOMES = [
   'invariantViolated',
   'snapshotBegun',
   'snapshotTaken',
-  ...appEvents.kinds().map(({ name }) => name),
+  ...APP_EVENT_KINDS,
 ];
-const PROTOCOL = [...OUTCOMES, 'command', 'timer', 'stored'];
+const PROTOCOL: EventName[] = [...OUTCOMES, 'command', 'timer', 'stored'];
 /** The event kinds kept at each level. `messages` includes all kinds. */
-export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly string[]>> = {
+export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly EventName[]>> = {
   outcomes: OUTCOMES,
   protocol: PROTOCOL,
   messages: [...PROTOCOL, 'sent', 'delivered', 'lost', 'dropped'],
@@ -129,7 +135,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    * The event kinds that this history records.
    * @internal
    */
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** Maps each kind to its index in `kinds`. */
   private readonly kindIndexes: ReadonlyMap<string, number>;
   private discarded = 0;
@@ -258,7 +264,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    * Validates the fields of a pattern for events of the given kinds, and normalizes its node names.
    * @internal
    */
-  resolvePattern(pattern: Pattern, kinds = this.kinds): Pattern {
+  resolvePattern(pattern: Pattern, kinds: readonly string[] = this.kinds): Pattern {
     return resolvePattern(pattern, { kinds, scenario: this.scenario, messages: this.messages });
   }
 
@@ -267,8 +273,8 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    * @throws InputError if a kind is unknown or is not recorded
    * @internal
    */
-  resolveKinds(named: readonly unknown[]): string[] {
-    const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? kind);
+  resolveKinds(named: readonly unknown[]): EventName[] {
+    const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? (kind as EventName));
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return kinds;
     const store = storeBehind(this.scenario?.cluster.customStore);
@@ -297,7 +303,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     return sink;
   }
 
-  private kindAt(i: number): string {
+  private kindAt(i: number): EventName {
     return this.kinds[this.kindIndexAt(i)]!;
   }
 
@@ -312,7 +318,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
   private view(i: number): EventView {
     const numbers = this.chunkOf(i);
     const at = (i % CHUNK_EVENTS) * NUMBERS_PER_EVENT;
-    return {
+    return createView({
       id: numbers[at + 1]!,
       time: numbers[at + 2]!,
       node: numbers[at + 3]!,
@@ -322,7 +328,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
       b: numbers[at + 6]!,
       c: numbers[at + 7]!,
       data: this.payloads[i],
-      ...(this.messages === undefined ? {} : { messages: this.messages }),
-    };
+      messages: this.messages,
+    });
   }
 }

@@ -114,7 +114,7 @@ const UNFINISHED = { outcome: 'unknown' } as const;
 
 /** Collects the events of all operations. */
 class OperationEvents implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /** Client operations, in the order issued. */
   readonly asked: TimedPayload[] = [];
   /**

@@ -3,7 +3,7 @@
 import { hasWal } from '../node/storage/storage-options';
 import { clockEvents } from '../node/clock/clock-messages';
 import { clusterEvents } from '../node/cluster/cluster-events';
-import type { EventSink, EventView } from '../node/base/events';
+import { type EventSink, type EventView, type EventName, eventNamesOf } from '../node/base/events';
 import { membershipEvents } from '../node/membership/core/membership-events';
 import { ringEvents } from '../node/ring/consensus/ring-events';
 import { storageEvents } from '../node/storage/storage-events';
@@ -23,10 +23,10 @@ export interface Coverage {
 }
 
 /** A search of `apps` tests little unless these occur. */
-const APP_EVENTS = ['appCalled', 'appReplied', 'appAsserted'];
+const APP_EVENTS: EventName[] = ['appCalled', 'appReplied', 'appAsserted'];
 
 export class EventCoverage implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   private readonly seen = new Set<string>();
 
   /** Watches the events of the components that the scenario's cluster runs, or of its `apps`. */
@@ -39,9 +39,9 @@ export class EventCoverage implements EventSink {
       ...(store?.clockGuard === true ? [clockEvents] : []),
       ...(preset === undefined ? [] : [clusterEvents]),
     ];
-    const kinds = catalogs.flatMap((catalog) => catalog.kinds().map(({ name }) => name));
+    const kinds = catalogs.flatMap(eventNamesOf);
     // A scenario cannot change its storage engine, so it never migrates.
-    const impossible = ['migrating'];
+    const impossible: EventName[] = ['migrating'];
     if (start !== 'converged') impossible.push('knewAll');
     if (storage?.kind !== 'lsm') impossible.push('tableDamaged');
     this.kinds = apps ? APP_EVENTS : kinds.filter((kind) => !impossible.includes(kind));

@@ -1,6 +1,6 @@
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../../src/course/dbg-log';
 import type { LogEntry } from '../../src/course/dbg-log';
-import type { EventView } from '../../src/node/base/events';
+import { createView } from '../../src/node/base/events';
 import { COURSE_SCENARIOS, type CourseScenario, recorded, shipped } from '../support/course-runs';
 
 const SEEDS = ['1', 'two'];
@@ -9,12 +9,12 @@ const SEEDS = ['1', 'two'];
 function linesOf(
   name: CourseScenario,
   data: { readonly kind: string; readonly [field: string]: unknown },
-  at: Partial<EventView> = {},
+  at: Parameters<typeof createView>[0] = {},
 ): string {
   let text = '';
   const log = new DbgLog(shipped(name), (entry) => (text += dbgLogLine(entry)));
   const view = { id: 1, time: 7, node: 3, cause: 0, a: 0, b: 0, c: 0, kind: data.kind, data };
-  log.on({ ...view, ...at });
+  log.on(createView({ ...view, ...at }));
   return text;
 }
 

@@ -81,7 +81,7 @@ const MOVING = readFileSync(join(ROOT, 'testcases', 'client-coordinator.yaml'), 
 /** Runs a scenario in which the ring changes while clients are active. */
 function moving(text: string, seed: string) {
   const told: { kind: string; node: number; data: unknown }[] = [];
-  const kinds = ['completed', 'ringChanged', 'answered'];
+  const kinds = ['completed', 'ringChanged', 'answered'] as const;
   const on = ({ kind, node, data }: EventView) => told.push({ kind, node, data });
   const found = scenarioOf(text, seed);
   const expectations = new Expectations(found);

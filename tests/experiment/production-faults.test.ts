@@ -1,7 +1,7 @@
 import { runScenario } from '../../src';
 import { replayScenario } from '../../src/history/replay-scenario';
 import { runScenario as simulate } from '../../src/experiment/application';
-import type { EventView } from '../../src/node/base/events';
+import type { EventView, EventName } from '../../src/node/base/events';
 import { scenarioOf } from '../support/yaml-files';
 
 function scenarioWith(faults: string) {
@@ -13,10 +13,10 @@ faults: [${faults}]
 expect: [healthyQuorumServes]`);
 }
 
-function eventsOf(faults: string, kinds: string[]): EventView[] {
+function eventsOf(faults: string, kinds: EventName[]): EventView[] {
   const events: EventView[] = [];
   simulate(scenarioWith(faults), '1', [
-    { kinds, on: (event) => event.time >= 3000 && events.push({ ...event }) },
+    { kinds, on: (event) => event.time >= 3000 && events.push(event.copy()) },
   ]);
   return events;
 }

@@ -4,7 +4,7 @@ import { EventLogComparer } from '../../src/history/event-log-comparer';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { runScenario } from '../../src/index';
 import { cluster } from '../../src/scenario/builder/cluster';
-import type { EventView } from '../../src/node/base/events';
+import { type EventView, createView } from '../../src/node/base/events';
 import { ALL_KINDS } from '../support/course-runs';
 import { EVERY_ACTION } from '../support/every-action';
 import { runWith } from '../support/random-plans';
@@ -74,7 +74,7 @@ test('a rerun is compared with a saved log, even a truncated one', () => {
 });
 
 const view = (kind: string, id: number, cause: number, time: number): EventView => {
-  return { kind, id, cause, time, node: 1, a: 2, b: 4, c: 3, data: undefined };
+  return createView({ kind, id, cause, time, node: 1, a: 2, b: 4, c: 3, data: undefined });
 };
 
 test('a delivered message stays delivered when its duplicate is dropped', () => {
@@ -152,7 +152,7 @@ describe('the version field', () => {
   function roundTrip(kind: string, fields: object) {
     const lines: string[] = [];
     const writer = new EventLogWriter(named, Infinity, (line) => lines.push(line));
-    writer.on({ ...view(kind, 5, 4, 7), data: { kind, ...fields } });
+    writer.on(createView({ kind, id: 5, cause: 4, time: 7, node: 1, data: { kind, ...fields } }));
     return readEventLine('file', lines[1]!);
   }
 

@@ -1,6 +1,6 @@
 import { cluster, runScenario, type SimulationEvent } from '../../src/index';
 import { toSimulationEvent } from '../../src/history/event';
-import type { EventView } from '../../src/node/base/events';
+import { type EventView, createView } from '../../src/node/base/events';
 import { eventsOf } from '../support/course-runs';
 
 /** The network is small and lossy, so that some messages are dropped or lost. */
@@ -31,8 +31,8 @@ function some<K extends SimulationEvent['kind']>(kind: K) {
   return found as Extract<SimulationEvent, { kind: K }>[];
 }
 
-function view(kind: string, node: number, rest: Partial<EventView> = {}): EventView {
-  return { id: 5, time: 7, node, kind, cause: 3, a: 0, b: 0, c: 0, data: undefined, ...rest };
+function view(kind: string, node: number, rest: Parameters<typeof createView>[0] = {}): EventView {
+  return createView({ id: 5, time: 7, node, kind, cause: 3, data: undefined, ...rest });
 }
 
 test('public events keep the IDs, times, causes and nodes of the raw events', () => {

@@ -6,7 +6,7 @@ import { StaleReadDetector } from '../../src/analysis/checks/trackers/stale-read
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { Outcome } from '../../src/node/messages/store-events';
-import type { EventSink } from '../../src/node/base/events';
+import { type EventSink, type EventName, createView } from '../../src/node/base/events';
 import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';
 
@@ -55,7 +55,8 @@ class Busy {
 
   private tell(kind: string, node: number, data: unknown): void {
     const event = { id: ++this.id, time: this.id, node, kind, cause: 0, a: 0, b: 0, c: 0, data };
-    for (const sink of this.sinks) if (sink.kinds.includes(kind)) sink.on(event);
+    for (const sink of this.sinks)
+      if (sink.kinds.includes(kind as EventName)) sink.on(createView(event));
   }
 }
 

@@ -11,7 +11,7 @@ test('the fingerprint is the same after another run in the same process', () => 
 });
 
 test('the fingerprint does not depend on event subscribers', () => {
-  const kinds = ['sent', 'delivered', 'timer', 'stored', 'note'];
+  const kinds = ['sent', 'delivered', 'timer', 'stored', 'note'] as const;
   const watched = runScenario(update, SEED, [{ kinds, on: () => undefined }]);
   expect(watched.fingerprint).toBe(fingerprint);
 });

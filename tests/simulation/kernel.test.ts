@@ -722,7 +722,8 @@ describe('the fingerprint of a run', () => {
     expect(other.world.net.counts).toEqual(one.world.net.counts);
     expect(
       one.outcomes.some(
-        ({ kind, data }) => kind === 'held' && (data as { laps: number }).laps === 10,
+        ({ kind, data }: { kind: string; data: unknown }) =>
+          kind === 'held' && (data as { laps: number }).laps === 10,
       ),
     ).toBe(true);
     expect(other.fingerprint).not.toBe(one.fingerprint);

@@ -3,7 +3,7 @@
 import type { Outcome } from '../../src/node/messages/store-events';
 import { NO_VERSION } from '../../src/node/data/record';
 import type { OperationName, OperationOptions } from '../../src/node/messages/store-messages';
-import type { EventSink } from '../../src/node/base/events';
+import { type EventSink, type EventName, createView } from '../../src/node/base/events';
 
 /** An operation that has been invoked. */
 export interface InvokedOperation {
@@ -74,9 +74,11 @@ export class ClientHistoryBuilder<S extends EventSink> {
 
   private emit(kind: string, data: unknown, node = 1): this {
     this.id++;
-    if (this.sink.kinds.includes(kind)) {
+    if (this.sink.kinds.includes(kind as EventName)) {
       const numbers = { a: 0, b: 0, c: 0 };
-      this.sink.on({ id: this.id, time: this.now, node, kind, cause: 0, ...numbers, data });
+      this.sink.on(
+        createView({ id: this.id, time: this.now, node, kind, cause: 0, ...numbers, data }),
+      );
     }
     return this;
   }

@@ -106,7 +106,7 @@ export class ClientRun {
     this.simulation.subscribe({
       kinds: ['asked', 'answered'],
       on: ({ kind, time, node, data }) => {
-        if (kind === 'asked') this.asked.push({ ...(data as Operation), time, node });
+        if (kind === 'asked') this.asked.push({ ...(data as unknown as Operation), time, node });
         else this.answered.push({ ...(data as ClientResult), time, node });
       },
     });

@@ -10,7 +10,7 @@ import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
 import { MessageCounts } from '../../src/course/message-counts';
 import { type Part, readConf } from '../../src/scenario/formats/conf/read';
 import type { CourseScenario as GradedScenario, Scenario } from '../../src/scenario/model/scenario';
-import { type EventView, KERNEL_EVENTS } from '../../src/node/base/events';
+import { type EventView, KERNEL_EVENTS, type EventName } from '../../src/node/base/events';
 
 export const COURSE_SCENARIOS = [
   'singlefailure',
@@ -44,7 +44,7 @@ export const ALL_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
   ...clusterNodeEvents.kinds().map((k) => k.name),
   ...appEvents.kinds().map((k) => k.name),
-].filter((kind) => kind !== 'diskFull');
+].filter((kind) => kind !== 'diskFull') as EventName[];
 
 export interface Recorded {
   readonly run: RunRecord;
@@ -74,7 +74,7 @@ export function recorded(scenario: GradedScenario, seed: string): Recorded {
 /** Runs a scenario and returns a copy of every event. */
 export function eventsOf(scenario: Scenario, seed: string): EventView[] {
   const events: EventView[] = [];
-  const sink = { kinds: ALL_KINDS, on: (event: EventView) => events.push({ ...event }) };
+  const sink = { kinds: ALL_KINDS, on: (event: EventView) => events.push(event.copy()) };
   new Application(scenario, seed, [sink]).advance();
   return events;
 }

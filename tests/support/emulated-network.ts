@@ -42,8 +42,8 @@ export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
     },
   });
   const events: EventView[] = [];
-  const kinds = ['sent', 'delivered', 'lost', 'dropped'];
-  log.subscribe({ kinds, on: (event) => events.push({ ...event }) });
+  const kinds = ['sent', 'delivered', 'lost', 'dropped'] as const;
+  log.subscribe({ kinds, on: (event) => events.push(event.copy()) });
   /** Delivers the oldest `count` in-flight parcels. */
   const arrive = (count = carried.length) => {
     for (const { from, to, type, sentId } of carried.splice(0, count)) {

@@ -19,7 +19,7 @@ interface Loss {
 }
 
 export class FaultBudget implements EventSink {
-  readonly kinds = ['crashed', 'started', 'storageDamaged', 'rebuilt', 'ringChanged'];
+  readonly kinds = ['crashed', 'started', 'storageDamaged', 'rebuilt', 'ringChanged'] as const;
   private readonly storages = new Map<number, number>();
   private readonly crashedAt = new Map<number, number>();
   private readonly open = new Map<number, Loss>();

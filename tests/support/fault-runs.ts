@@ -4,7 +4,7 @@ import { Application } from '../../src/experiment/application';
 import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { DROP_REASONS, type EventView } from '../../src/node/base/events';
+import { DROP_REASONS, type EventView, type EventName } from '../../src/node/base/events';
 import { ALL_KINDS } from './course-runs';
 
 /** Membership timeouts so long that no node is ever suspected, so all nodes keep gossiping. */
@@ -19,7 +19,7 @@ export class FaultRun {
     readonly scenario: Scenario,
     seed = '1',
   ) {
-    const sink = { kinds: ALL_KINDS, on: (event: EventView) => this.events.push({ ...event }) };
+    const sink = { kinds: ALL_KINDS, on: (event: EventView) => this.events.push(event.copy()) };
     this.application = new Application(scenario, seed, [sink]);
     this.application.advance();
   }
@@ -32,7 +32,7 @@ export class FaultRun {
     return this.application.run().plan.faults;
   }
 
-  of(...kinds: string[]): EventView[] {
+  of(...kinds: EventName[]): EventView[] {
     return this.events.filter(({ kind }) => kinds.includes(kind));
   }
 

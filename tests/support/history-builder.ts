@@ -3,7 +3,7 @@
 import { compareVersions, NO_VERSION, type Version } from '../../src/node/data/record';
 import type { OperationName, Reason } from '../../src/node/messages/store-messages';
 import type { Outcome } from '../../src/node/messages/store-events';
-import type { EventSink } from '../../src/node/base/events';
+import { type EventSink, type EventName, createView } from '../../src/node/base/events';
 
 /** An operation of the history's only client. */
 export interface ScriptedOperation {
@@ -209,8 +209,10 @@ export class HistoryBuilder<S extends EventSink> {
 
   private emit(kind: string, node: number, data: unknown, a = 0, b = 0): this {
     this.id++;
-    if (this.sink.kinds.includes(kind)) {
-      this.sink.on({ id: this.id, time: this.now, node, kind, cause: 0, a, b, c: 0, data });
+    if (this.sink.kinds.includes(kind as EventName)) {
+      this.sink.on(
+        createView({ id: this.id, time: this.now, node, kind, cause: 0, a, b, c: 0, data }),
+      );
     }
     return this;
   }

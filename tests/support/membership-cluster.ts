@@ -7,6 +7,7 @@ import { membershipEvents } from '../../src/node/membership/core/membership-even
 import type { Catalog } from '../../src/node/base/message';
 import type { NetworkOptions } from '../../src/simulation/network/emulnet';
 import { ClusterWithViews } from './kernel-cluster';
+import { eventNamesOf } from '../../src/node/base/events';
 
 export interface Recorded {
   readonly time: number;
@@ -43,7 +44,7 @@ export class MembershipCluster extends ClusterWithViews {
     super({ ...options, program });
     this.notifications = Array.from({ length: options.nodes + 1 }, () => []);
     this.simulation.subscribe({
-      kinds: membershipEvents.kinds().map(({ name }) => name),
+      kinds: eventNamesOf(membershipEvents),
       on: ({ time, node, kind, data }) => {
         const { member = 0, incarnation = 0 } = data as Partial<Recorded>;
         this.events.push({ time, node, kind, member, incarnation });

@@ -10,7 +10,7 @@ import { TokenRing } from '../../src/node/ring/placement/token-ring';
 import type { StoredRecord } from '../../src/node/data/record';
 import type { StoreCompletedEvent, StoreEvent } from '../../src/node/messages/store-events';
 import type { Operation, OperationName } from '../../src/node/messages/store-messages';
-import type { EventView } from '../../src/node/base/events';
+import { type EventView, eventNamesOf } from '../../src/node/base/events';
 import { ClusterWithViews } from './kernel-cluster';
 
 export interface ClusterOptions {
@@ -80,7 +80,7 @@ export class Cluster extends ClusterWithViews {
       },
     });
     this.simulation.subscribe({
-      kinds: nodeEvents.kinds().map(({ name }) => name),
+      kinds: eventNamesOf(nodeEvents),
       on: (event) => {
         this.note(event);
       },

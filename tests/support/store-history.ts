@@ -10,7 +10,7 @@ import type {
   OperationOptions,
   Reason,
 } from '../../src/node/messages/store-messages';
-import type { EventSink } from '../../src/node/base/events';
+import { type EventSink, type EventName, createView } from '../../src/node/base/events';
 
 export interface Request {
   readonly client: number;
@@ -124,8 +124,10 @@ export class StoreHistory<S extends EventSink> {
     const told = data === undefined ? undefined : { ...data, kind };
     const numbers = { a: 0, b, c: 0 };
     for (const sink of [this.first, this.sink]) {
-      if (sink?.kinds.includes(kind) !== true) continue;
-      sink.on({ id: this.id, time: this.now, node, kind, cause: 0, ...numbers, data: told });
+      if (sink?.kinds.includes(kind as EventName) !== true) continue;
+      sink.on(
+        createView({ id: this.id, time: this.now, node, kind, cause: 0, ...numbers, data: told }),
+      );
     }
     return this;
   }

@@ -3,7 +3,7 @@ import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host/h
 import { Catalog, type Message } from '../../src/node/base/message';
 import type { StoredRecord } from '../../src/node/data/record';
 import type { Delay } from '../../src/simulation/network/delay';
-import type { EventSink, EventView } from '../../src/node/base/events';
+import type { EventSink, EventView, EventName } from '../../src/node/base/events';
 import type { ProgramEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 
@@ -185,10 +185,15 @@ export function simulation(
 export class EventRecorder implements EventSink {
   readonly seen: EventView[] = [];
 
-  constructor(readonly kinds: readonly string[]) {}
+  readonly kinds: readonly EventName[];
+
+  /** The toy protocol's own kinds are not among the product's. */
+  constructor(kinds: readonly string[]) {
+    this.kinds = kinds as EventName[];
+  }
 
   on(event: EventView): void {
-    this.seen.push({ ...event });
+    this.seen.push(event.copy());
   }
 }
 

@@ -55,7 +55,7 @@ export class AppsPass implements EventSink {
     'appDisconnected',
     'asked',
     'invoked',
-  ];
+  ] as const;
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
   /** The kinds of failure so far. Only the first failure of each kind is reported. */

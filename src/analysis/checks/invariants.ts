@@ -10,7 +10,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 const CHECK = 'invariants';
 
 export class Invariants implements EventSink {
-  readonly kinds = ['invariantViolated'];
+  readonly kinds = ['invariantViolated'] as const;
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
 

@@ -1,6 +1,6 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../node/base/events';
 import {
   type EventPattern,
   kindsOfPattern,
@@ -9,7 +9,7 @@ import {
 import { type RawVerdict, pass } from '../../history/verdict';
 
 export class Sometimes implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** ID of the first matching event. */
   private first: number | undefined;
 

@@ -1,7 +1,7 @@
 /** Measures the read caches of the clients that run the client library. */
 
 import type { CacheEvent } from '../../node/client/cache/cache-events';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type MeasuredRead, StalenessTracker } from '../checks/trackers/staleness-tracker';
 
@@ -24,7 +24,7 @@ export interface CacheMeasures {
 }
 
 export class CacheMeasureCollector implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   private readonly staleness: StalenessTracker;
   private readonly counts = {
     hit: 0,

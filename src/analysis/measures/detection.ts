@@ -80,7 +80,7 @@ export class DetectionTracker implements EventSink {
     'suspected',
     'removed',
     'left',
-  ];
+  ] as const;
   /**
    * Number of suspicions of live nodes, excluding late suspicions of a node that crashed and has
    * since restarted.

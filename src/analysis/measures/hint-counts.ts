@@ -39,7 +39,7 @@ type HintPayload = Extract<
 >;
 
 export class HintCounter implements EventSink {
-  readonly kinds = ['started', 'storageDamaged', 'hinted', 'hintDelivered', 'hintExpired'];
+  readonly kinds = ['started', 'storageDamaged', 'hinted', 'hintDelivered', 'hintExpired'] as const;
   private readonly ended = { delivered: 0, expired: 0, replaced: 0, lost: 0 };
   /** The hinted versions on each node, by target replica and key. */
   private readonly hints = new Map<Address, Map<string, Version>>();

@@ -32,7 +32,7 @@ export interface MessageLoad {
 
 /** Sums the uptime of all nodes. */
 export class UpTime implements EventSink {
-  readonly kinds = ['started', 'crashed', 'stopped'];
+  readonly kinds = ['started', 'crashed', 'stopped'] as const;
   private up = 0;
   private ticks = 0;
   private since = 0;

@@ -49,7 +49,7 @@ interface InFlightOperation {
 }
 
 export class OperationCounter implements EventSink {
-  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'];
+  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'] as const;
   /** In-flight operations, keyed by client and request number. */
   private readonly inFlight = new Map<string, InFlightOperation>();
   /** Number of operations whose coordinator went down before it reported an outcome. */

@@ -18,7 +18,7 @@ export interface RefusedMove {
 type Refused = Extract<RingEvent, { readonly kind: 'moveRefused' }>;
 
 export class RefusedMoves implements EventSink {
-  readonly kinds = ['moveRefused'];
+  readonly kinds = ['moveRefused'] as const;
   /** The rejected and abandoned ring changes, in chronological order. */
   readonly all: RefusedMove[] = [];
 

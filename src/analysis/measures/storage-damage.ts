@@ -51,7 +51,7 @@ export interface Damage {
 type DamagePayload = StorageEvent | { readonly kind: 'rebuilt' };
 
 export class DamageCollector implements EventSink {
-  readonly kinds = ['diskFailed', 'storageDamaged', 'tornTail', 'rebuilt'];
+  readonly kinds = ['diskFailed', 'storageDamaged', 'tornTail', 'rebuilt'] as const;
   private readonly failedDisks: FailedDisk[] = [];
   private readonly damagedFiles: DamagedFile[] = [];
   private readonly tornTails: TornTail[] = [];

@@ -5,7 +5,7 @@
 
 import type { RunRecord } from '../../history/run';
 import { type Address, isClient } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../node/base/events';
 import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import {
@@ -60,7 +60,7 @@ export function recoveryTicksOf({ cluster: { store } }: Scenario): number {
 }
 
 export class ClusterHealth implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** How long a host still counts as impaired after its fault has ended. */
   readonly recoveryTicks: number;
   private readonly conditions: NodeConditions;
@@ -79,7 +79,7 @@ export class ClusterHealth implements EventSink {
     this.recoveryTicks = recoveryTicksOf(scenario);
     this.conditions = new NodeConditions(cluster);
     this.progress = new RingProgress(cluster, this.conditions);
-    const own = ['joined', 'clientStarted', 'clientCrashed'];
+    const own = ['joined', 'clientStarted', 'clientCrashed'] as const;
     this.kinds = [...new Set([...this.conditions.kinds, ...this.progress.kinds, ...own])];
     const founders = startingNodes(cluster);
     for (const node of allNodes(cluster.nodes))

@@ -30,7 +30,7 @@ export class NodeConditions implements EventSink {
   readonly kinds = [
     ...['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'],
     ...['startup', 'groupStarted', 'joinTried', 'recovered', 'storageDamaged', 'served', 'rebuilt'],
-  ];
+  ] as const;
   private readonly responsive = new Set<Address>();
   private readonly paused = new Set<Address>();
   /** Nodes that lost their storage and have not yet regained both their data and their vote. */

@@ -66,7 +66,7 @@ interface Request {
 }
 
 export class RingProgress implements EventSink {
-  readonly kinds = ['command', 'ringChanged', 'moveRefused', 'crashed', 'stopped'];
+  readonly kinds = ['command', 'ringChanged', 'moveRefused', 'crashed', 'stopped'] as const;
   private initialRing: TokenRing | undefined;
   /** Every ring state after the initial one, by epoch. */
   private readonly states = new Map<number, RingState>();

@@ -15,7 +15,7 @@ interface MemberData {
  * increased.
  */
 export class NewerIncarnations implements EventSink {
-  readonly kinds = ['started', 'joined', 'returned'];
+  readonly kinds = ['started', 'joined', 'returned'] as const;
   /** The latest incarnation number that each node knows for each member, keyed in that order. */
   private readonly known = new Map<number, Map<number, number>>();
   private readonly problems: string[] = [];
@@ -46,7 +46,7 @@ export class NewerIncarnations implements EventSink {
 
 /** Checks that a given node is never suspected. */
 export class Unsuspected implements EventSink {
-  readonly kinds = ['suspected'];
+  readonly kinds = ['suspected'] as const;
   private readonly evidence: number[] = [];
 
   constructor(private readonly subject: number) {}

@@ -5,58 +5,36 @@
  */
 
 import { Fingerprint } from './fingerprint';
-import type { Catalog, KindId } from './message';
+import type { Catalog, KindId, Message } from './message';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
-  /** A node started. Field `a` is its boot number, and `b` its storage id. */
   started: 1,
-  /** A node crashed. Field `a` is its boot number. */
   crashed: 2,
-  /**
-   * A message was sent. Field `a` is the receiver, `b` the size in bytes, `c` the message type, and
-   * `data` the message.
-   */
   sent: 3,
-  /**
-   * A message was delivered. Field `a` is the sender, `b` the id of its `sent` event, and `c` the
-   * message type.
-   */
   delivered: 4,
-  /**
-   * A message was lost, at random or by an injected fault. Field `a` is the receiver, `b` the id of
-   * its `sent` event, and `c` the message type.
-   */
+  /** A message was lost, at random or by an injected fault. */
   lost: 5,
-  /**
-   * A message was dropped. Field `a` is the receiver, `b` an index into DROP_REASONS, and `c` the
-   * message type.
-   */
   dropped: 6,
-  /** A timer fired. Field `data` is the timer's name, and `a` the number passed to `setTimer`. */
   timer: 7,
-  /** A disk operation completed. Field `a` is its token, and in a simulation, `data` its kind. */
+  /** A disk operation completed. */
   stored: 8,
-  /** A client's request reached a node. Field `data` is the request. */
+  /** A request of a client or an operator reached a node. */
   command: 9,
-  /** A line of application output or another annotation. Field `data` is `{ text }`. */
   note: 10,
-  /** A node was paused. Field `a` is its boot number. */
   paused: 11,
-  /** A paused node resumed. Field `a` is its boot number. */
   resumed: 12,
-  /** A node stopped gracefully. Field `a` is its boot number. */
+  /** A node stopped gracefully. */
   stopped: 13,
-  /** Fault injection changed the network, a clock or a disk. Field `data` is `{ step, text }`. */
+  /** Fault injection changed the network, a clock or a disk. */
   changed: 14,
-  /** A client or standalone coordinator started. Field `a` is its boot number. */
+  /** A client or standalone coordinator started. */
   clientStarted: 17,
-  /** A client or standalone coordinator crashed. Field `a` is its boot number. */
   clientCrashed: 18,
 } as const;
 
 /** Maps former event names, which user code and saved files may still use, to the current names. */
-export const RENAMED_EVENTS: Readonly<Record<string, string>> = {
+export const RENAMED_EVENTS: Readonly<Record<string, EventName>> = {
   outsiderStarted: 'clientStarted',
 };
 
@@ -75,43 +53,145 @@ export const DROP_REASONS = [
 /** Why a message was dropped. */
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/**
- * An event as passed to a subscriber. The object is reused, so do not retain it; `data` may be
- * retained.
- */
-export interface EventView {
-  readonly id: number;
+/** The `data` of each kind of event. Higher layers add their kinds by declaration merging. */
+export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Fate, undefined> {
+  crashed: { readonly ending: 'exited' | 'unrecorded' } | undefined;
+  /** Undefined if the message's content was not kept. */
+  sent: Message | undefined;
+  /** The timer's name. */
+  timer: string;
+  /** The kind of disk operation; undefined in recordings. */
+  stored: string | undefined;
+  note: { readonly text: string };
+  changed: { readonly step: string; readonly text: string };
+}
+
+export type EventName = keyof EventData;
+export type ByKind<E extends { readonly kind: string }> = { [Each in E as Each['kind']]: Each };
+
+type LifecycleKind =
+  'started' | 'crashed' | 'stopped' | 'paused' | 'resumed' | `client${'Started' | 'Crashed'}`;
+type Fate = 'delivered' | 'lost' | 'dropped';
+
+/** The named fields that each kind of kernel event has. */
+interface KernelFields extends Record<Exclude<LifecycleKind, 'started'>, 'boot'> {
+  started: 'boot' | 'storageId';
+  sent: 'to' | 'bytes' | 'messageType';
+  delivered: 'from' | 'messageType';
+  lost: 'to' | 'messageType';
+  dropped: 'to' | 'reason' | 'messageType';
+  timer: 'argument';
+  stored: 'token';
+}
+
+/** The form in which events of all kinds are hashed and stored. */
+class PackedEvent {
+  id = 0;
   /** The simulator's clock, in ticks. */
-  readonly time: number;
+  time = 0;
   /** The address of the node on which the event occurred, or 0 if there is none. */
-  readonly node: number;
-  readonly kind: string;
+  node = 0;
+  kind = '';
   /** The id of the event that caused this one, or 0 if the scenario caused it. */
-  readonly cause: number;
-  readonly a: number;
-  readonly b: number;
-  readonly c: number;
-  /**
-   * The event's immutable payload, such as a protocol event or a sent message; undefined if it has
-   * none.
-   */
-  readonly data: unknown;
-  /**
-   * The message declarations needed to format this event's message as text, if the event log has
-   * them.
-   */
-  readonly messages?: Catalog;
+  cause = 0;
+  a = 0;
+  b = 0;
+  c = 0;
+  data: unknown;
+  /** The declarations needed to format the event's message, if the event log has them. */
+  messages: Catalog | undefined;
+
+  /** Returns an event that may be retained. Spreading would lose the named fields. */
+  copy(): this {
+    return createView(this) as PackedEvent as this;
+  }
+}
+
+/** Names the packed numbers. Getters keep one object shape for all kinds, and add no stores. */
+class NamedEvent extends PackedEvent {
+  get boot(): number {
+    return this.a;
+  }
+  get storageId(): number {
+    return this.b;
+  }
+  get to(): number {
+    return this.a;
+  }
+  get from(): number {
+    return this.a;
+  }
+  get bytes(): number {
+    return this.b;
+  }
+  get reason(): DropReason {
+    return DROP_REASONS[this.b]!;
+  }
+  /** The number of the message's kind in `messages`. */
+  get messageType(): number {
+    return this.c;
+  }
+  /** The number that was passed to `setTimer`. */
+  get argument(): number {
+    return this.a;
+  }
+  get token(): number {
+    return this.a;
+  }
+}
+
+interface EventOfKind<K extends EventName> extends PackedEvent {
+  readonly kind: K;
+  readonly data: EventData[K];
 }
 
 /**
- * A subscriber to events of certain kinds, such as a check, a log writer or a statistics collector.
+ * An event as passed to a subscriber, discriminated by `kind`. The object is reused, so neither
+ * change nor retain it; `data` is immutable and may be retained.
  */
+export type EventView<K extends EventName = EventName> = K extends keyof KernelFields
+  ? EventOfKind<K> & Pick<NamedEvent, KernelFields[K]>
+  : EventOfKind<K>;
+
+/** Restores an event from its stored form. */
+export function createView(packed: Partial<PackedEvent>): EventView {
+  const view = new NamedEvent();
+  view.id = packed.id ?? 0;
+  view.time = packed.time ?? 0;
+  view.node = packed.node ?? 0;
+  view.kind = packed.kind ?? '';
+  view.cause = packed.cause ?? 0;
+  view.a = packed.a ?? 0;
+  view.b = packed.b ?? 0;
+  view.c = packed.c ?? 0;
+  view.data = packed.data;
+  view.messages = packed.messages;
+  return view as EventView;
+}
+
+export function withoutMessage(event: EventView): EventView {
+  return event.kind === 'sent' ? Object.assign(event.copy(), { data: undefined }) : event;
+}
+
+export function eventNamesOf(events: Catalog): EventName[] {
+  return events.kinds().map(({ name }) => name as EventName);
+}
+
+/** A subscriber to events of certain kinds, such as a check or a log writer. */
 export interface EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   on(event: EventView): void;
 }
 
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+/** The events to which a sink subscribes. Declare its `kinds` with `as const`. */
+export type ViewFor<Sink extends Pick<EventSink, 'kinds'>> = EventView<Sink['kinds'][number]>;
+
+export function isFor<K extends EventName>(
+  sink: { readonly kinds: readonly K[] },
+  event: PackedEvent,
+): event is EventView<K> {
+  return sink.kinds.includes(event.kind as K);
+}
 
 export class EventLog {
   readonly fingerprint = new Fingerprint();
@@ -122,7 +202,7 @@ export class EventLog {
   private lastId = 0;
   private readonly names: string[] = [];
   private readonly sinks: EventSink[][] = Array.from({ length: 256 }, () => []);
-  private readonly view: Mutable<EventView>;
+  private readonly view = new NamedEvent();
 
   /**
    * @param recorded the protocols' event kinds, numbered from 32 to 255
@@ -134,18 +214,7 @@ export class EventLog {
     messages?: Catalog,
     readonly hasFingerprint = true,
   ) {
-    this.view = {
-      id: 0,
-      time: 0,
-      node: 0,
-      kind: '',
-      cause: 0,
-      a: 0,
-      b: 0,
-      c: 0,
-      data: undefined,
-      ...(messages && { messages }),
-    };
+    this.view.messages = messages;
     for (const [name, number] of Object.entries(KERNEL_EVENTS)) this.names[number] = name;
     for (const { name, number } of recorded) {
       if (number < FIRST_PROTOCOL_EVENT || this.names[number] !== undefined) {
@@ -217,6 +286,6 @@ export class EventLog {
     view.b = b;
     view.c = c;
     view.data = data;
-    for (const sink of sinks) sink.on(view);
+    for (const sink of sinks) sink.on(view as EventView);
   }
 }

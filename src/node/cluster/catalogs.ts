@@ -1,14 +1,23 @@
 /** The messages and events of a `ClusterNode`. */
 
-import { cacheEvents } from '../client/cache/cache-events';
+import { type CacheEvent, cacheEvents } from '../client/cache/cache-events';
 import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
 import { type Field, json } from '../base/fields';
 import { Catalog } from '../base/message';
-import { customStoreEvents } from '../custom-store/custom-store-events';
+import { type CustomStoreEvent, customStoreEvents } from '../custom-store/custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
 import { scanMessages } from '../requests/cluster-scan';
 import { dedupeMessages } from '../requests/eventual/dedupe-messages';
-import { clusterEvents } from './cluster-events';
+import type { ByKind } from '../base/events';
+import type { ClockEvent } from '../clock/clock-messages';
+import type { MembershipEvent } from '../membership/core/membership-events';
+import type { StoreEvent } from '../messages/store-events';
+import type { Operation } from '../messages/store-messages';
+import type { AtomicEvent } from '../requests/linearizable/messages';
+import type { RingEvent } from '../ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
+import type { StorageEvent } from '../storage/storage-events';
+import { type ClusterEvent, clusterEvents } from './cluster-events';
 import type { Greeting, GreetingReply, Profile } from './greeting';
 import { progressMessages } from './ring-progress';
 
@@ -53,6 +62,14 @@ export const clusterNodeMessages = Catalog.union(
     greetingReply: { number: 245, fields: { body: greetingBody() }, isDivisible: true },
   }),
 );
+
+type NodeEvent = MembershipEvent | RingEvent | StoreEvent | StorageEvent | ClockEvent | AtomicEvent;
+
+declare module '../base/events' {
+  interface EventData extends ByKind<NodeEvent | ClusterEvent | CacheEvent | CustomStoreEvent> {
+    command: Operation | RingCommand | ForceCommand;
+  }
+}
 
 export const clusterNodeEvents = Catalog.union(
   nodeEvents,

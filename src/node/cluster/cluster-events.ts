@@ -44,9 +44,9 @@ export interface ScannedEvent {
 
 const sentence = text(0xffff);
 
-export const clusterEvents = Catalog.of<
-  StartupEvent | PeerFailedEvent | ConditionEvent | ScannedEvent
->({
+export type ClusterEvent = StartupEvent | PeerFailedEvent | ConditionEvent | ScannedEvent;
+
+export const clusterEvents = Catalog.of<ClusterEvent>({
   startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
   peerFailed: { number: 141, fields: { address: sentence, rejection: sentence } },
   diskStalled: { number: 145, fields: {} },

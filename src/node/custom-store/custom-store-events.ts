@@ -19,7 +19,9 @@ export interface RecordedViolation {
 
 const anyText = text(0xffff);
 
-export const customStoreEvents = Catalog.of<RecordedStoreEvent | RecordedViolation>({
+export type CustomStoreEvent = RecordedStoreEvent | RecordedViolation;
+
+export const customStoreEvents = Catalog.of<CustomStoreEvent>({
   storeEvent: { number: 180, fields: { name: anyText, fields: json(), key: maybe(anyText) } },
   invariantViolated: { number: 181, fields: { name: anyText, detail: anyText } },
 });

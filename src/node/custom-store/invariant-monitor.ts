@@ -6,7 +6,7 @@ import type { RecordedViolation } from './custom-store-events';
 import type { Invariant } from './store-api';
 
 export class InvariantMonitor implements EventSink {
-  readonly kinds = ['crashed', 'stopped'];
+  readonly kinds = ['crashed', 'stopped'] as const;
   /** A node's state changes only in its own handlers, so the other nodes need no new `inspect`. */
   private readonly states = new Map<NodeName, unknown>();
   /** The invariants that have held so far. Only the first violation of each is reported. */

@@ -2,7 +2,7 @@
  * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
  */
 
-import type { EventView } from '../../node/base/events';
+import type { EventView, EventName } from '../../node/base/events';
 import type { History } from '../../history/history';
 import type { Outcome, Reason } from '../../node/messages/store-messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
@@ -50,7 +50,7 @@ export interface EventColumns {
    * inherits the key of its cause; 0 means none.
    */
   readonly key: Int32Array<ArrayBuffer>;
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** The store keys that events refer to, in order of first appearance. Index 0 is unused. */
   readonly keys: readonly string[];
   readonly types: readonly string[];

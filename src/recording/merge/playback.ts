@@ -6,7 +6,13 @@ import type { RunRecord } from '../../history/run';
 import { type Address, clientAddress, CLIENTS_MAX } from '../../node/base/address';
 import type { NodeInput } from '../../node/cluster/boundary';
 import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
-import { DROP_REASONS, EventLog, type EventSink, KERNEL_EVENTS } from '../../node/base/events';
+import {
+  DROP_REASONS,
+  EventLog,
+  type EventSink,
+  KERNEL_EVENTS,
+  type EventName,
+} from '../../node/base/events';
 import type { Kinded, Message } from '../../node/base/message';
 import type { RequestId } from '../../node/messages/store-messages';
 import { operationOptions } from '../../node/messages/operation-options';
@@ -36,7 +42,7 @@ const EVENT_NUMBERS = new Map<string, number>([
   ...Object.entries(KERNEL_EVENTS),
   ...clusterNodeEvents
     .kinds()
-    .filter(({ name }) => EVENT_LEVELS.messages.includes(name))
+    .filter(({ name }) => EVENT_LEVELS.messages.includes(name as EventName))
     .map(({ name, number }) => [name, number] as const),
 ]);
 const RECEIVER_DOWN = DROP_REASONS.indexOf('nobody there');

@@ -10,7 +10,7 @@ import {
 import type { Scenario } from '../../scenario/model/scenario';
 
 export class RunRecordBuilder implements EventSink {
-  readonly kinds = ['sent', 'delivered', 'lost', 'dropped'];
+  readonly kinds = ['sent', 'delivered', 'lost', 'dropped'] as const;
   private readonly counts = { sent: 0, duplicated: 0, delivered: 0, lost: 0, bytes: 0 };
   private readonly dropped = Object.fromEntries(
     DROP_REASONS.map((reason) => [reason, 0]),

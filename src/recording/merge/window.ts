@@ -3,7 +3,7 @@
 import type { Passes } from '../../analysis/explain/passes';
 import { EVENT_LEVELS } from '../../history/history';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
-import type { EventSink, EventView } from '../../node/base/events';
+import { type EventSink, type EventView, createView } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ValueDecoder } from '../format/value-decoder';
 import { ValueEncoder } from '../format/value-encoder';
@@ -60,5 +60,5 @@ export function* cutWindow(from: number, to: number): Passes<HistoryWindow> {
 export function readWindow(events: Uint8Array, sink: EventSink): void {
   const decoder = new ValueDecoder().load(events);
   for (let id = 1; !decoder.isAtEnd; id++)
-    sink.on({ ...(decoder.read() as EventView), id, messages: clusterNodeMessages });
+    sink.on(createView({ ...(decoder.read() as object), id, messages: clusterNodeMessages }));
 }

@@ -2,6 +2,7 @@
 
 import type { Address } from '../../node/base/address';
 import { address, counter, type Field, flag, listOf, oneOf, text } from '../../node/base/fields';
+import type { ByKind } from '../../node/base/events';
 import { Catalog } from '../../node/base/message';
 
 /** A process started to run a program. */
@@ -151,6 +152,11 @@ const unhashed: Field<string> = { ...string, digest: () => undefined };
 const call = { call: counter, command: string, key: string };
 const reply = { ...call, reply: string, isError: flag };
 
+declare module '../../node/base/events' {
+  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- merges into the original
+  interface EventData extends ByKind<RecordedAppEvent> {}
+}
+
 export const appEvents = Catalog.of<RecordedAppEvent>({
   appStarted: { number: 184, fields: { run: unhashed } },
   appExited: {
@@ -199,3 +205,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   },
   appDropped: { number: 194, fields: { command: string, source: unhashed } },
 });
+
+export const APP_EVENT_KINDS = appEvents
+  .kinds()
+  .map(({ name }) => name as RecordedAppEvent['kind']);

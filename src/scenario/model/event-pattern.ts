@@ -1,15 +1,20 @@
 /** How `when`, `sometimes` and `nodeOf` select events. */
 
 import { type Address, nodeName } from '../../node/base/address';
-import { type EventView, KERNEL_EVENTS, RENAMED_EVENTS } from '../../node/base/events';
+import {
+  type EventView,
+  KERNEL_EVENTS,
+  RENAMED_EVENTS,
+  type EventName,
+} from '../../node/base/events';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import type { RecordedStoreEvent } from '../../node/custom-store/custom-store-events';
-import { appEvents } from './app-events';
+import { APP_EVENT_KINDS } from './app-events';
 
 const EVENT_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
   ...clusterNodeEvents.kinds().map(({ name }) => name),
-  ...appEvents.kinds().map(({ name }) => name),
+  ...APP_EVENT_KINDS,
   ...Object.keys(RENAMED_EVENTS),
 ];
 
@@ -30,9 +35,9 @@ export interface EventPattern {
  * Returns the event kinds to subscribe to for a pattern. Any name can belong to a custom store, whose
  * events all have the kind `storeEvent`.
  */
-export function kindsOfPattern({ kind }: EventPattern): string[] {
+export function kindsOfPattern({ kind }: EventPattern): EventName[] {
   return EVENT_KINDS.includes(kind) && kind !== 'storeEvent'
-    ? [kind, 'storeEvent']
+    ? [kind as EventName, 'storeEvent']
     : ['storeEvent'];
 }
 

@@ -47,7 +47,7 @@ function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
  * explicit operations.
  */
 export class ClientRequestRecorder implements EventSink {
-  readonly kinds = ['invoked'];
+  readonly kinds = ['invoked'] as const;
   readonly operations: OperationStep[] = [];
 
   on({ node, time, data }: EventView): void {

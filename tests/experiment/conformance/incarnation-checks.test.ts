@@ -4,12 +4,12 @@ import {
   Unsuspected,
 } from '../../../src/experiment/conformance/incarnation-checks';
 import { ViewTracker } from '../../../src/analysis/checks/membership/view-tracker';
-import type { EventView } from '../../../src/node/base/events';
+import { type EventView, createView } from '../../../src/node/base/events';
 
 let id = 0;
 
 function event(kind: string, node: number, data: object = {}, time = id): EventView {
-  return { kind, node, id: ++id, time, cause: 0, a: 1, b: 0, c: 0, data };
+  return createView({ kind, node, id: ++id, time, cause: 0, a: 1, b: 0, c: 0, data });
 }
 
 describe('NewerIncarnations', () => {

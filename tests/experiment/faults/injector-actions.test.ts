@@ -2,6 +2,7 @@ import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { range } from '../../support/course-logs';
 import { faultRun, NEVER_SUSPECT } from '../../support/fault-runs';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
+import type { EventView } from '../../../src/node/base/events';
 
 const LAST = 79;
 /** Two nodes that gossip to each other in every tick and never suspect each other. */
@@ -31,7 +32,7 @@ function outcomes(faults: readonly FaultStep[], operations: OperationStep[]): st
   const run = faultRun(faults, { store: true, workload, durationTicks: 120 });
   const begun = new Map(run.of('invoked').map(({ data, time }) => [requestOf(data), time]));
   return run.of('completed').map(({ data, time }) => {
-    const { outcome, request, value } = data as Record<string, string> & { request: number };
+    const { outcome, request, value } = data as EventView<'completed'>['data'];
     return `${operations[request - 1]!.id} ${outcome} ${value} in ${time - begun.get(request)!}`;
   });
 }

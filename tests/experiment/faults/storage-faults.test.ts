@@ -9,7 +9,14 @@ import type { EventView } from '../../../src/node/base/events';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 
 const ALL = { nodes: [1, 2, 3] };
-const KINDS = ['recovered', 'tornTail', 'storageDamaged', 'snapshotTaken', 'completed', 'changed'];
+const KINDS = [
+  'recovered',
+  'tornTail',
+  'storageDamaged',
+  'snapshotTaken',
+  'completed',
+  'changed',
+] as const;
 
 function write(at: number, key: string, operation: 'create' | 'update' = 'create'): OperationStep {
   return { id: `${key} ${at}`, at, operation, key, value: `${key} at ${at}` };

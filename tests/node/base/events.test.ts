@@ -1,11 +1,16 @@
-import { EventLog, type EventView, KERNEL_EVENTS } from '../../../src/node/base/events';
+import {
+  EventLog,
+  type EventView,
+  KERNEL_EVENTS,
+  type EventName,
+} from '../../../src/node/base/events';
 
 const NONE = [0, 0, 0, undefined, 0, 0] as const;
 
 /** A sink that copies every event it receives. */
-function recordingSink(...kinds: string[]) {
+function recordingSink(...kinds: EventName[]) {
   const seen: EventView[] = [];
-  return { kinds, seen, on: (event: EventView) => seen.push({ ...event }) };
+  return { kinds, seen, on: (event: EventView) => seen.push(event.copy()) };
 }
 
 test('ids count up from 1, with or without subscribers', () => {
@@ -72,7 +77,7 @@ test('sinks do not change the fingerprint; kind, node, time, cause and digest do
 
 test('subscribing to an unknown event kind throws', () => {
   expect(() => {
-    new EventLog([]).subscribe(recordingSink('sent', 'snet'));
+    new EventLog([]).subscribe(recordingSink('sent', 'snet' as EventName));
   }).toThrow('unknown event kind snet');
 });
 

@@ -1,11 +1,11 @@
 import { Application } from '../../../src/experiment/application';
-import type { EventView } from '../../../src/node/base/events';
+import type { EventView, EventName } from '../../../src/node/base/events';
 import { diagnose } from '../../../src/node/ring/diagnosis';
 import { scenarioOf } from '../../support/yaml-files';
 
-function simulate(text: string, kind: string) {
+function simulate(text: string, kind: EventName) {
   const events: EventView[] = [];
-  const sink = { kinds: [kind], on: (event: EventView) => events.push({ ...event }) };
+  const sink = { kinds: [kind], on: (event: EventView) => events.push(event.copy()) };
   const application = new Application(scenarioOf(text), '1', [sink]);
   const queriesOf = (node: number) =>
     application.deployment!.server(node).program!.main.node.queries!;

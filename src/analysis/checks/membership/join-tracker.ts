@@ -5,7 +5,7 @@ import type { EventSink, EventView } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 export class JoinTracker implements EventSink {
-  readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'];
+  readonly kinds = ['started', 'crashed', 'stopped', 'knewAll', 'joined', 'returned'] as const;
   /** The tick at which the tracked node last started; undefined if it never started. */
   startedAt: number | undefined;
   /** The tick at which the tracked node failed; undefined while it is up. */

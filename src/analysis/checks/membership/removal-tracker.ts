@@ -1,13 +1,20 @@
 /** Tracks which nodes removed a given node (the subject) from their views, and when. */
 
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
-const LIFECYCLE_KINDS = ['started', 'crashed', 'stopped'];
+const LIFECYCLE_KINDS: EventName[] = ['started', 'crashed', 'stopped'];
 
 export class RemovalTracker implements EventSink {
-  readonly kinds = [...LIFECYCLE_KINDS, 'knewAll', 'joined', 'returned', 'removed', 'left'];
+  readonly kinds = [
+    ...LIFECYCLE_KINDS,
+    'knewAll',
+    'joined',
+    'returned',
+    'removed',
+    'left',
+  ] as const;
   /** The tick at which the tracked node failed; undefined if it never failed or has restarted. */
   failedAt: number | undefined;
   /** Live nodes that have had the tracked node in their membership views. */

@@ -57,7 +57,7 @@ export class ViewTracker implements EventSink {
     'returned',
     'removed',
     'left',
-  ];
+  ] as const;
   /** Every node that ever started. */
   readonly boots = new Map<number, NodeBoot>();
   readonly falseRemovals: FalseRemoval[] = [];

@@ -14,7 +14,7 @@ interface Adoption {
 }
 
 export class OneRingPerEpoch implements EventSink {
-  readonly kinds = ['ringChanged'];
+  readonly kinds = ['ringChanged'] as const;
   private readonly firstAdoptions = new Map<number, Adoption>();
   private readonly violations = new Violations();
 

@@ -57,7 +57,7 @@ export class RingChangesFinish implements EventSink {
   readonly kinds = [
     ...['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'],
     ...['joined', 'knewAll', 'command', 'ringChanged', 'moveRefused'],
-  ];
+  ] as const;
   /**
    * The ring of each running node. A node counts as running once its membership protocol has
    * started, because a server ignores commands until it has passed its startup checks.

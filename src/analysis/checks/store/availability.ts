@@ -30,7 +30,7 @@ const KEY_STATE_REASONS: readonly Reason[] = [
 const CLIENT = 0;
 
 export class AvailabilityCheck implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'crashed', 'stopped'] as const;
   /** Maps each in-flight operation to its coordinator, or to `CLIENT` if a client issued it. */
   private readonly inFlight = new Map<RequestKey, Address>();
   private ended = 0;

@@ -4,7 +4,7 @@ import type { RawVerdict } from '../../../history/verdict';
 import { clientAddress, clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import type { EventSink, EventView } from '../../../node/base/events';
+import { type EventSink, type EventView, type EventName, isFor } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
@@ -16,7 +16,7 @@ const CHECK = 'cacheCoherent';
 const MILLION = 1_000_000;
 
 export class CacheCoherent implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   private readonly clients: ClientsOptions | undefined;
   private readonly staleness: StalenessTracker;
   private readonly invalidations = new InvalidationTracker();
@@ -39,7 +39,7 @@ export class CacheCoherent implements EventSink {
 
   on(event: EventView): void {
     if (event.kind === 'cacheRead') this.onCacheRead(event);
-    else if (this.staleness.kinds.includes(event.kind)) this.staleness.on(event);
+    else if (isFor(this.staleness, event)) this.staleness.on(event);
     else this.invalidations.on(event);
   }
 

@@ -44,7 +44,7 @@ export interface FailedRequest extends Request, Period {
 }
 
 export class HealthyQuorumServes implements EventSink {
-  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned'];
+  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned'] as const;
   /** The requests in progress, oldest first. */
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */

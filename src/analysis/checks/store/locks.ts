@@ -27,7 +27,7 @@ interface Token {
 const NOTHING = 'locks to check: no client acquired one';
 
 export class LockChecks implements EventSink {
-  readonly kinds = ['asked', 'answered', 'changed'];
+  readonly kinds = ['asked', 'answered', 'changed'] as const;
   private readonly clocks: ClockBounds;
   /** When each request began, and the highest token that any client had received by then. */
   private readonly inFlight = new Map<RequestKey, { at: number; highest: Token | undefined }>();

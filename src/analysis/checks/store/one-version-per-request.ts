@@ -24,7 +24,7 @@ interface WriteResponse {
 }
 
 export class OneVersionPerRequest implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /**
    * Maps each tracked write request to its first successful response, or to undefined if it has
    * none yet.

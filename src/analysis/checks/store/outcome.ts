@@ -16,7 +16,7 @@ interface ScriptedResult {
 const CHECK = 'outcome';
 
 export class ScriptedOutcomes implements EventSink {
-  readonly kinds = ['completed'];
+  readonly kinds = ['completed'] as const;
   /** The results of scripted operations, keyed by request number. */
   private readonly ends = new Map<number, ScriptedResult>();
 

@@ -8,7 +8,7 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import { type EventSink, type EventView, type EventName, isFor } from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
 import { compareVersions, type Version } from '../../../node/data/record';
@@ -20,7 +20,7 @@ import { formatNodeList } from '../format-nodes';
 const CHECK = 'quorumsKeepAcknowledged';
 
 export class QuorumsKeepAcknowledged implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   private readonly violations = new Violations();
   /**
    * Keys that changed since they were last checked. If the set contains `undefined`, every key must
@@ -62,7 +62,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     else if (kind === 'ringChanged') this.onRingChanged(event.data as RingChangedEvent);
     this.changed.add((event.data as { readonly key?: string } | undefined)?.key);
     this.copies.on(event);
-    if (this.purges.kinds.includes(kind)) this.purges.on(event);
+    if (isFor(this.purges, event)) this.purges.on(event);
   }
 
   verdict(): RawVerdict {

@@ -24,7 +24,7 @@ interface Write {
 const NONE: Write = { version: NO_VERSION, event: 0 };
 
 export class QuorumsMeet implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /** The newest acknowledged write of each key. */
   private readonly acknowledged = new Map<string, Write>();
   /** For each in-flight read, the newest acknowledged write at the time the read began. */

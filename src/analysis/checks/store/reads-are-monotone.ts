@@ -36,7 +36,7 @@ interface Read {
 const NOTHING: ReadResult = { version: NO_VERSION, isValue: false, event: 0 };
 
 export class ReadsAreMonotone implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /** For each key, the newest result of a finished read. */
   private readonly newest = new Map<string, ReadResult>();
   private readonly reads = new Map<RequestKey, Read>();

@@ -13,7 +13,7 @@ import { WrittenValues } from '../trackers/bloom-filter';
 const CHECK = 'readsWereWritten';
 
 export class ReadsWereWritten implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   private readonly written = new WrittenValues();
   private readonly violations = new Violations();
 

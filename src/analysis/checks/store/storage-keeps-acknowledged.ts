@@ -51,7 +51,7 @@ export class StorageKeepsAcknowledged implements EventSink {
     'copied',
     'handedOff',
     'purged',
-  ];
+  ] as const;
   private readonly disks = new Map<number, NodeStorage>();
   /**
    * For each node restored from a backup, the records that it had acknowledged before the restore.

@@ -19,7 +19,7 @@ interface Held {
 }
 
 export class VersionsNeverFall implements EventSink {
-  readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'];
+  readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'] as const;
   /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
   private readonly violations = new Violations();

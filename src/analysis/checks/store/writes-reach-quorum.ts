@@ -27,7 +27,7 @@ interface Write {
 }
 
 export class WritesReachQuorum implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'];
+  readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'] as const;
   private readonly writes = new Map<RequestKey, Write>();
   private readonly violations = new Violations();
   private acknowledged = 0;

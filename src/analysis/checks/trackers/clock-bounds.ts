@@ -23,7 +23,7 @@ interface Period {
 const CORRECT: Clock = { since: 0, offset: 0, drift: 0 };
 
 export class ClockBounds implements EventSink {
-  readonly kinds = ['changed'];
+  readonly kinds = ['changed'] as const;
   private readonly periods: Period[] = [{ from: 0, to: Infinity, clocks: new Map() }];
   private guard: { readonly from: number; readonly error: number } | undefined;
 

@@ -5,7 +5,12 @@
  */
 
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { EventSink, EventView } from '../../../node/base/events';
+import {
+  type EventSink,
+  type EventView,
+  type EventName,
+  createView,
+} from '../../../node/base/events';
 import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { type ClientsOptions, isGrpcClient } from '../../../scenario/parts/clients';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -21,7 +26,7 @@ interface Write {
 }
 
 const REMEMBERED_TICKS = 60_000;
-const FORGETTING = ['crashed', 'stopped', 'ringChanged'];
+const FORGETTING: EventName[] = ['crashed', 'stopped', 'ringChanged'];
 const UNKNOWN = { kind: 'answered', outcome: 'unknown', reason: '' };
 
 /** Returns a sink that passes a run's events on to `sink`, with retries as described above. */
@@ -31,7 +36,7 @@ export function withForgottenRequests(sink: EventSink, { workload }: Scenario): 
 }
 
 class ForgottenRequests implements EventSink {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   /** The writes that are in flight or were retried, oldest first. */
   private readonly remembered = new Map<RequestKey, Write>();
   /** The writes in flight that the replicas may have forgotten. */
@@ -42,7 +47,9 @@ class ForgottenRequests implements EventSink {
     private readonly sink: EventSink,
     private readonly clients: ClientsOptions,
   ) {
-    this.kinds = [...new Set([...sink.kinds, ...FORGETTING, 'asked', 'retried', 'answered'])];
+    this.kinds = [
+      ...new Set<EventName>([...sink.kinds, ...FORGETTING, 'asked', 'retried', 'answered']),
+    ];
   }
 
   on(event: EventView): void {
@@ -103,5 +110,5 @@ function viewOf(
   { node }: Write,
   data: { kind: string },
 ): EventView {
-  return { id, time, node, kind: data.kind, cause, a: 0, b: 0, c: 0, data };
+  return createView({ id, time, node, kind: data.kind, cause, data });
 }

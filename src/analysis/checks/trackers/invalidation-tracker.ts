@@ -36,7 +36,7 @@ export class InvalidationTracker implements EventSink {
   readonly kinds = [
     ...['cacheFilled', 'cacheInvalidated', 'served', 'copied'],
     ...['handedOff', 'purged', 'crashed', 'stopped'],
-  ];
+  ] as const;
   private readonly keys = new Map<string, KeyState>();
 
   entryOf(client: number, key: string): TrackedEntry | undefined {

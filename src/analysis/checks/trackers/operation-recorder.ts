@@ -38,7 +38,7 @@ const EVENTS_PER_TICK = 0x10_0000;
 const READ: StoreInput = { type: 'read' };
 
 export class OperationRecorder implements EventSink {
-  readonly kinds = ['asked', 'answered', 'invoked', 'completed'];
+  readonly kinds = ['asked', 'answered', 'invoked', 'completed'] as const;
   /** Whether the run had more than `OPERATIONS_MAX` operations. */
   isTruncated = false;
   private readonly recorded = new Set<RecordedOperation>();

@@ -6,7 +6,7 @@ import type { AtomicEvent } from '../../../node/requests/linearizable/messages';
 type Value = string | undefined;
 
 export class Proposals implements EventSink {
-  readonly kinds = ['proposed'];
+  readonly kinds = ['proposed'] as const;
   private readonly keys = new Map<string, Map<Value, Set<Value>>>();
 
   on({ data }: EventView): void {

@@ -30,7 +30,7 @@ interface KeyDeadlines {
 }
 
 export class PurgeTracker implements EventSink {
-  readonly kinds = ['purged', 'invoked', 'completed'];
+  readonly kinds = ['purged', 'invoked', 'completed'] as const;
   /** For each key, the newest version that some replica has purged. */
   private readonly purged = new Map<string, Version>();
   private readonly deadlines = new Map<string, KeyDeadlines>();

@@ -61,7 +61,7 @@ export class ReplicaTracker implements EventSink {
     'recovered',
     'recalled',
     'invoked',
-  ];
+  ] as const;
   readonly keys = new Map<string, KeyReplication>();
   /**
    * The last tick at which a node started or resumed, or a fault or ring change took effect. Repair

@@ -75,7 +75,7 @@ const VALUES_MAX = 1000;
 const WRONG_READS_MAX = 1000;
 
 export class SiblingTracker implements EventSink {
-  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'changed'];
+  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'changed'] as const;
   readonly wrongReads: WrongRead[] = [];
   readonly counts = { lost: 0, replaced: 0, deleted: 0 };
   /** Whether any read has begun after an acknowledged write, or delete, of a value of its key. */

@@ -107,7 +107,15 @@ export const UNKNOWN_MAX = 10_000;
 const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
 
 export class StaleReadDetector implements EventSink {
-  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped', 'changed'];
+  readonly kinds = [
+    'invoked',
+    'completed',
+    'asked',
+    'answered',
+    'crashed',
+    'stopped',
+    'changed',
+  ] as const;
   readonly staleReads: StaleRead[] = [];
   /**
    * Number of stale reads that missed a write (`byWrite`) and that missed a delete (`byDelete`).

@@ -70,7 +70,7 @@ interface Begun {
 const ORIGINS_MAX = 256;
 
 export class StalenessTracker implements EventSink {
-  readonly kinds = ['asked', 'answered', 'invoked', 'completed', 'changed'];
+  readonly kinds = ['asked', 'answered', 'invoked', 'completed', 'changed'] as const;
   private readonly keys = new Map<string, KeyHistory>();
   private readonly inFlight = new Map<RequestKey, Begun>();
   /** How far clock faults may have moved an expiry, in either direction. */

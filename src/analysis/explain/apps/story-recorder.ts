@@ -6,8 +6,8 @@ import {
   type SimulationEvent,
   toSimulationEvent,
 } from '../../../history/event';
-import type { EventSink, EventView } from '../../../node/base/events';
-import { appEvents } from '../../../scenario/model/app-events';
+import type { EventSink, EventView, EventName } from '../../../node/base/events';
+import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
 import { DisruptionLog } from '../disruptions/disruption-log';
 import { isAppEvent } from './describe-app-event';
 
@@ -23,11 +23,11 @@ export interface RecordedStep {
 
 /** Maximum number of steps kept. The oldest half is discarded when the limit is reached. */
 const STEPS_MAX = 200_000;
-const FAULT_EVENTS = ['crashed', 'stopped', 'clientCrashed', 'paused', 'changed'];
-export const RECOVERIES = ['started', 'clientStarted', 'resumed'];
+const FAULT_EVENTS: EventName[] = ['crashed', 'stopped', 'clientCrashed', 'paused', 'changed'];
+export const RECOVERIES: EventName[] = ['started', 'clientStarted', 'resumed'];
 
 export class StoryRecorder implements EventSink {
-  readonly kinds = [...appEvents.kinds().map(({ name }) => name), ...FAULT_EVENTS, ...RECOVERIES];
+  readonly kinds = [...APP_EVENT_KINDS, ...FAULT_EVENTS, ...RECOVERIES] as const;
   readonly disruptions = new DisruptionLog();
   /** The event to explain. */
   subject: SimulationEvent | undefined;
@@ -84,7 +84,8 @@ export class StoryRecorder implements EventSink {
   /** Whether an event is neither routine nor the direct effect of an interrupt. */
   private isNews(event: SimulationEvent): boolean {
     const { node, time } = this.latestInterrupt ?? {};
-    const isEffect = FAULT_EVENTS.includes(event.kind) || event.kind === 'appDisconnected';
+    const isEffect =
+      FAULT_EVENTS.some((kind) => kind === event.kind) || event.kind === 'appDisconnected';
     if (isEffect && event.node === node && event.time === time) return false;
     switch (event.kind) {
       case 'started':

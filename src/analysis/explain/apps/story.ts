@@ -44,7 +44,11 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
   }
   if (event.kind !== 'changed') {
     const text = describeEvent(event, plan).slice(host.length + 1);
-    return { ...step, role: RECOVERIES.includes(event.kind) ? 'recovery' : 'fault', text };
+    return {
+      ...step,
+      role: RECOVERIES.some((kind) => kind === event.kind) ? 'recovery' : 'fault',
+      text,
+    };
   }
   const stepOf = (name: string) => plan.faults.find((fault) => fault.id === name);
   const fault = stepOf(event.step);

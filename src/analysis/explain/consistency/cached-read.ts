@@ -4,7 +4,7 @@ import { clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import type { CacheOptions } from '../../../node/client/cache/cache-options';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import type { EventSink, EventView } from '../../../node/base/events';
+import { type EventSink, type EventView, isFor } from '../../../node/base/events';
 import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
@@ -31,7 +31,13 @@ export interface CacheHit extends Fill {
 /** Finds the cache entry from which a read was served. Attach it to a replay up to that read. */
 export class CacheHitFinder implements EventSink {
   private readonly entries = new InvalidationTracker();
-  readonly kinds = ['asked', 'prefetching', 'cacheRead', 'answered', ...this.entries.kinds];
+  readonly kinds = [
+    'asked',
+    'prefetching',
+    'cacheRead',
+    'answered',
+    ...this.entries.kinds,
+  ] as const;
   hit: CacheHit | undefined;
   /** The requests in flight, by client and request number. */
   private readonly begun = new Map<string, Omit<Fill, 'filled'>>();
@@ -48,7 +54,7 @@ export class CacheHitFinder implements EventSink {
 
   on(event: EventView): void {
     const { kind, id, time, node, data } = event;
-    if (this.entries.kinds.includes(kind)) this.entries.on(event);
+    if (isFor(this.entries, event)) this.entries.on(event);
     const { request, key } = (data ?? {}) as StoreAskedEvent;
     const name = `${node} ${request}`;
     if (kind === 'asked' || kind === 'prefetching')

@@ -33,7 +33,7 @@ export class KeyHolders implements EventSink {
     'changed',
     'recovered',
     'recalled',
-  ];
+  ] as const;
   readonly writes = new WriteVersions();
   readonly holdings = new Map<string, Holding>();
   /** When each node last served a request for the key or received the key from another replica. */

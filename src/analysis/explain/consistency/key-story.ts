@@ -6,7 +6,7 @@
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
 import { nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, isFor } from '../../../node/base/events';
 import { compareVersions } from '../../../node/data/record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import { abridge } from '../format/abridge';
@@ -44,7 +44,7 @@ export class KeyStory implements Explainer {
 
   on(view: EventView): void {
     if (this.key === undefined) return;
-    if (this.holders.kinds.includes(view.kind)) this.trackLosses(view);
+    if (isFor(this.holders, view)) this.trackLosses(view);
     const data = view.data as StoreCompletedEvent | undefined;
     if (view.id < this.first || data?.key !== this.key || data.operation === 'read') return;
     if (!CHANGES.includes(view.kind) && view.kind !== endEventKind(data)) return;

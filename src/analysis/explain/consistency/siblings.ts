@@ -128,7 +128,7 @@ function describeRetries(write: Write): string[] {
 
 /** Finds the first read that returned the same value as several siblings. */
 export class DuplicateSiblingsFinder implements EventSink {
-  readonly kinds = ['completed'];
+  readonly kinds = ['completed'] as const;
   event: number | undefined;
 
   on({ id, data }: EventView): void {

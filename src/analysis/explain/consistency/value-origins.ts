@@ -14,7 +14,7 @@ type KeyEvent =
   StoreEvent | { readonly kind: 'recalled'; readonly key: string; readonly version: Version };
 
 export class ValueOrigins implements EventSink {
-  readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'];
+  readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'] as const;
   /** How each node obtained its current value of the key. */
   private readonly origins = new Map<string, string>();
   private readonly downs = new Map<string, Moment>();

@@ -27,7 +27,7 @@ interface Tally {
 }
 
 export class HeldMessages implements EventSink {
-  readonly kinds = ['sent', 'delivered', 'lost', 'dropped'];
+  readonly kinds = ['sent', 'delivered', 'lost', 'dropped'] as const;
   isOver = false;
   private readonly inFlight = new Map<number, InFlight>();
   private readonly tallies = new Map<ResolvedFault, Tally>();

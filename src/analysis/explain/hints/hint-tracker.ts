@@ -35,7 +35,14 @@ export interface TrackedHint {
 type HintEvent = Extract<StoreEvent, { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }>;
 
 export class HintTracker implements EventSink {
-  readonly kinds = ['started', 'hinted', 'hintDelivered', 'hintExpired', 'served', 'completed'];
+  readonly kinds = [
+    'started',
+    'hinted',
+    'hintDelivered',
+    'hintExpired',
+    'served',
+    'completed',
+  ] as const;
   readonly all: TrackedHint[] = [];
   private readonly byEvent = new Map<number, TrackedHint>();
   /** Pending hints, keyed by holder and target replica. */

@@ -8,7 +8,7 @@ import {
 } from '../../../history/event';
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import type { EventView, EventName } from '../../../node/base/events';
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
@@ -65,7 +65,7 @@ export function* explainDetectionTime(
   const missed = firstMissedDeadline(detection, scenario.durationTicks, expectation);
   if (missed === undefined) return undefined;
   const isSuspicion = expectation.check === 'detectionTime' && expectation.of === 'suspicion';
-  const kinds = isSuspicion ? ['suspected', 'removed', 'left'] : ['removed', 'left'];
+  const kinds: EventName[] = isSuspicion ? ['suspected', 'removed', 'left'] : ['removed', 'left'];
   return yield* explainSlowDetection(scenario, missed.node, missed.at, { kinds, at: missed.metAt });
 }
 
@@ -83,7 +83,7 @@ export function* findFalseSuspicion(): Passes<number | undefined> {
 
 /** The kinds of event that count as a detection, and its tick, which is undefined if none came. */
 interface WantedDetection {
-  readonly kinds: readonly string[];
+  readonly kinds: readonly EventName[];
   readonly at: number | undefined;
 }
 
@@ -113,7 +113,7 @@ function* explainSlowDetection(
       if (found.restart === undefined) unaware.delete(node);
     }
   };
-  const kinds = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'];
+  const kinds: EventName[] = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'];
   const { counts } = yield { sinks: [{ kinds, on }], isEnough: () => false };
   const { failure, restart, detection } = found;
   const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];

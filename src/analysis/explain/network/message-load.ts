@@ -10,7 +10,7 @@ import { joinWithAnd } from '../format/join-with-and';
 const NAMED_MAX = 5;
 
 export class MessageLoadCounter implements EventSink {
-  readonly kinds = ['sent'];
+  readonly kinds = ['sent'] as const;
   private count = 0;
   private readonly byType = new Map<string, number>();
   private readonly byNode = new Map<string, number>();

@@ -129,7 +129,7 @@ export class CustomStoreExplainer implements Explainer {
 
 /** Finds the latest acknowledged write of a key before an event. */
 export class LatestWriteFinder implements EventSink {
-  readonly kinds = ['completed', 'answered'];
+  readonly kinds = ['completed', 'answered'] as const;
   write: ResultEvent | undefined;
 
   constructor(private readonly before: ResultEvent) {}

@@ -1,7 +1,7 @@
 /** Records the handler calls near some events, and the messages that connect the calls. */
 
 import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, withoutMessage } from '../../../node/base/events';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 
 /** A call of a handler, together with the callbacks of the disk operations that it started. */
@@ -53,13 +53,13 @@ export class CallGraph {
     const parent = TRIGGERS.includes(kind) ? undefined : this.callOf.get(cause);
     if (!parent && !this.anchors.some((anchor) => Math.abs(anchor - id) <= REACH)) return;
     // Converting the fields of a message is slow, and few of them are ever shown.
-    const event = toSimulationEvent(kind === 'sent' ? { ...view, data: undefined } : view);
+    const event = toSimulationEvent(withoutMessage(view));
     const isEffect = parent && parent.trigger.node === event.node && !('boot' in event);
     const call = isEffect ? parent : this.begin(event);
     if (isEffect) call.effects.push(event);
     this.callOf.set(id, call);
     if (kind === 'stored') this.diskOperations.set(id, data);
-    else if (kind === 'sent') this.send(call, { ...view }, sendOrder());
+    else if (kind === 'sent') this.send(call, view.copy(), sendOrder());
   }
 
   /** Returns the node's next crash, unless a sync that covers the event completed before it. */

@@ -1,7 +1,7 @@
 import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
 import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
 import { runScenario } from '../../../../src/experiment/run-scenario';
-import type { EventView } from '../../../../src/node/base/events';
+import { createView } from '../../../../src/node/base/events';
 import { scenarioOf } from '../../../support/yaml-files';
 
 describe('oneRingPerEpoch', () => {
@@ -10,7 +10,7 @@ describe('oneRingPerEpoch', () => {
   function verdictOf(second: object) {
     const check = new OneRingPerEpoch();
     for (const [i, data] of [ring, { ...ring, ...second }].entries())
-      check.on({ id: 10 + i, node: 1 + i, time: 7, data } as EventView);
+      check.on(createView({ id: 10 + i, node: 1 + i, time: 7, data }));
     return check.verdict();
   }
 

@@ -1,7 +1,7 @@
 import { CacheCoherent } from '../../../../src/analysis/checks/store/cache-coherent';
 import { CacheMeasureCollector } from '../../../../src/analysis/measures/cache-measures';
 import { clientAddress } from '../../../../src/node/base/address';
-import type { EventSink, EventView } from '../../../../src/node/base/events';
+import { type EventSink, type EventName, createView } from '../../../../src/node/base/events';
 import { NO_VERSION } from '../../../../src/node/data/record';
 import { problemsIn, scenarioOf } from '../../../support/yaml-files';
 
@@ -24,7 +24,7 @@ class History {
   emit(time: number, node: number, kind: string, fields: object = {}): this {
     const event = { id: ++this.id, time, node, kind, data: { kind, key: 'k', ...fields } };
     for (const sink of [this.check, this.measures] as EventSink[])
-      if (sink.kinds.includes(kind)) sink.on(event as EventView);
+      if (sink.kinds.includes(kind as EventName)) sink.on(createView(event));
     return this;
   }
 

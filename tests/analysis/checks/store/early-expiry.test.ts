@@ -1,6 +1,6 @@
 import { earlyExpiryTicks } from '../../../../src/analysis/checks/store/early-expiry';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
-import type { EventView } from '../../../../src/node/base/events';
+import { createView } from '../../../../src/node/base/events';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 
 test.each([
@@ -40,7 +40,7 @@ test.each([
       ['answered', at, { ...read, outcome: 'fail' }],
     ] as const;
     for (const [kind, time, data] of events)
-      detector.on({ id: 1, node: 1, kind, time, data } as EventView);
+      detector.on(createView({ id: 1, node: 1, kind, time, data }));
     expect([detector.staleReads.length, detector.undecidedByClockFaults]).toEqual([
       stale,
       undecided,

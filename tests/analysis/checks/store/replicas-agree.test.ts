@@ -11,7 +11,7 @@ const SETTLE = 50;
 class Both implements EventSink {
   readonly copies = new ReplicaTracker(3, COURSE_PLAN);
   readonly purges = new PurgeTracker(Infinity);
-  readonly kinds = [...this.copies.kinds];
+  readonly kinds = [...this.copies.kinds] as const;
 
   on(event: EventView): void {
     this.copies.on(event);

@@ -1,7 +1,7 @@
 import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
 import { replicated } from '../../../../src/analysis/checks/store/replicated';
 import type { Verdict } from '../../../../src/history/verdict';
-import type { EventView } from '../../../../src/node/base/events';
+import { type EventView, createView } from '../../../../src/node/base/events';
 import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
 
@@ -102,7 +102,9 @@ test.each<[string, (story: HistoryBuilder<ReplicaTracker>) => void]>([
   [
     'a link change',
     ({ sink }) => {
-      sink.on({ ...event('changed'), data: { text: 'heal cut' } });
+      sink.on(
+        createView({ kind: 'changed', id: 1, time: 300, node: 1, data: { text: 'heal cut' } }),
+      );
     },
   ],
 ])('%s restarts the settle time', (_, returns) => {
@@ -127,7 +129,7 @@ test('keys are quoted as JSON', () => {
 });
 
 function event(kind: string): EventView {
-  return { kind, id: 1, time: 300, node: 1, cause: 0, a: 0, b: 0, c: 0, data: undefined };
+  return createView({ kind, id: 1, time: 300, node: 1, cause: 0, data: undefined });
 }
 
 test('expired keys are not checked', () => {
@@ -145,6 +147,14 @@ test('keys with a TTL are undecided after a clock fault', () => {
 
 test('a disk fault does not make keys with a TTL undecided', () => {
   const story = nodes(1, 2, 3, 4).operatesFor(200, 2, 'put', 'k', [1, 3]);
-  story.sink.on({ ...event('changed'), time: 0, node: 2, data: { text: 'disk {"slowTicks":5}' } });
+  story.sink.on(
+    createView({
+      kind: 'changed',
+      id: 1,
+      time: 0,
+      node: 2,
+      data: { text: 'disk {"slowTicks":5}' },
+    }),
+  );
   expect(verdictOf(story, 150).verdict).toBe('fail');
 });

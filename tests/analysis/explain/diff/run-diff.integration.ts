@@ -1,12 +1,12 @@
 import fc from 'fast-check';
-import type { EventView } from '../../../../src/node/base/events';
+import { type EventView, withoutMessage } from '../../../../src/node/base/events';
 import { eventsOf } from '../../../support/course-runs';
 import { randomScenario, seeds } from '../../../support/random-plans';
 import { compared, trailOf } from './compare-runs';
 
 /** Serializes an event without its message, whose buffer is reused. */
 function shown(event: EventView | undefined): string {
-  return JSON.stringify(event?.kind === 'sent' ? { ...event, data: undefined } : event);
+  return JSON.stringify(event && withoutMessage(event));
 }
 
 test('the fingerprint search finds the same first difference as a full comparison', () => {

@@ -7,13 +7,14 @@ import { cluster, runScenario } from '../../../../src/index';
 import { NO_VERSION } from '../../../../src/node/data/record';
 import type { StoreEvent } from '../../../../src/node/messages/store-events';
 import { runWith } from '../../../support/random-plans';
+import { createView } from '../../../../src/node/base/events';
 
 const version = { timestamp: 3, storageId: 1, counter: 1 };
 const OPTIONS = { quorum: 1, ttlTicks: 30, seen: 0, version: NO_VERSION };
 
 function wordsOf(data: StoreEvent): string {
   const numbers = { id: 5, time: 7, cause: 3, a: 0, b: 0, c: 0 };
-  const event = toSimulationEvent({ ...numbers, node: 2, kind: data.kind, data });
+  const event = toSimulationEvent(createView({ ...numbers, node: 2, kind: data.kind, data }));
   return describeEvent(event, { faults: [] });
 }
 
