@@ -26,7 +26,7 @@ import { hintLabel } from './hints/describe-hints';
 import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './format/node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
-import { formatStepName } from './trace/fault-steps';
+import { formatStepName } from '../state/fault-steps';
 import { timeOf } from './format/times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';

@@ -5,7 +5,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
 import type { TrackedMessage } from './trace/message-tracker';
-import type { Outage } from './disruptions/disruption-log';
+import type { Outage } from '../state/lifecycles';
 import type { Moment, TickLength, TimedPlan } from './format/times';
 
 /** One entry in a space-time diagram. */

@@ -3,7 +3,7 @@
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
-import { nodesIn } from '../../analysis/explain/trace/fault-steps';
+import { nodesIn } from '../../analysis/state/fault-steps';
 import type { History } from '../../history/history';
 import { nodeName } from '../../node/base/address';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';

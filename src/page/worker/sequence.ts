@@ -4,7 +4,7 @@
  * follow causal order and stay evenly spaced, however much time lies between them.
  */
 
-import type { Outage } from '../../analysis/explain/disruptions/disruption-log';
+import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
 import type { DiagramMark, Findings, Picture } from '../../analysis/explain/types';

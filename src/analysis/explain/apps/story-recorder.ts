@@ -8,7 +8,7 @@ import {
 } from '../../../history/event';
 import type { EventSink, EventView, EventName } from '../../../node/base/events';
 import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
-import { DisruptionLog } from '../disruptions/disruption-log';
+import { DisruptionLog } from '../../state/lifecycles';
 import { isAppEvent } from './describe-app-event';
 
 /** A call with what became of it, or any other event. */

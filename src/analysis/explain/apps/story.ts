@@ -5,7 +5,7 @@ import { loggedBug } from '../../../scenario/model/app-events';
 import { describeEvent } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../format/times';
-import { faultTimeline } from '../trace/fault-timeline';
+import { faultTimeline } from '../../state/fault-timeline';
 import type { StoryStep } from '../types';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from './describe-app-event';
 import type { Relevance } from './relevance';

@@ -5,7 +5,7 @@ import type { StorageEvent } from '../../../node/storage/storage-events';
 import type { Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
 import type { EventSink, EventView } from '../../../node/base/events';
-import { isRestore } from '../disruptions/disruption-log';
+import { isRestore } from '../../state/lifecycles';
 import type { Moment } from '../format/times';
 import { WriteVersions } from '../operations/write-versions';
 

@@ -11,9 +11,9 @@ import { describeEventWithTime, formatStepSuffix } from '../format/describe-even
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
 import { timeOf } from '../format/times';
-import { formatStepName, stepOf } from '../trace/fault-steps';
+import { formatStepName, stepOf } from '../../state/fault-steps';
 import type { Disruptions, ExplainContext } from '../types';
-import type { Outage } from './disruption-log';
+import type { Outage } from '../../state/lifecycles';
 import { HeldMessages } from './held-messages';
 
 /** What an explanation is about. The interval ends with the last event of the replay. */

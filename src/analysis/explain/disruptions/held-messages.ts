@@ -7,7 +7,7 @@ import { protocolOf } from '../../../node/membership/protocols';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { joinWithAnd } from '../format/join-with-and';
 import { durationOf } from '../format/times';
-import { formatStepName } from '../trace/fault-steps';
+import { formatStepName } from '../../state/fault-steps';
 import type { ExplainContext } from '../types';
 
 interface InFlight {

@@ -7,7 +7,7 @@ import type { DiskOperation } from '../../../node/host/host';
 import { describeAppEvent, isAppEvent } from '../apps/describe-app-event';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
-import { formatStepName, stepOf } from '../trace/fault-steps';
+import { formatStepName, stepOf } from '../../state/fault-steps';
 import { durationOf, type TimedPlan, timeOf } from './times';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */

@@ -7,7 +7,7 @@ import type { LinkSettings } from '../../../simulation/network/links';
 import { formatDuration } from '../../../common/time-format';
 import { describeFilter } from '../../../simulation/network/message-filter';
 import { joinWithAnd } from './join-with-and';
-import { nodesIn } from '../trace/fault-steps';
+import { nodesIn } from '../../state/fault-steps';
 
 /**
  * Describes a fault step, for example `30% loss from n1 to n3`. Returns an empty string for other

@@ -4,7 +4,7 @@ import { type Address, nodeName } from '../../../node/base/address';
 import { formatTime } from '../../../common/time-format';
 import { joinWithAnd } from './join-with-and';
 import type { ActiveFaults } from '../trace/active-faults';
-import { formatStepName } from '../trace/fault-steps';
+import { formatStepName } from '../../state/fault-steps';
 import type { UnfinishedRingChange } from '../../state/ring-progress';
 
 /** Maximum number of nodes listed by name. The rest are only counted. */

@@ -3,7 +3,7 @@
 import type { EventKind, SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
 import type { DiagramMark, ExplainContext } from '../types';
-import { stepOf } from '../trace/fault-steps';
+import { stepOf } from '../../state/fault-steps';
 import { timeOf } from './times';
 import { describeEventWithTime } from './describe-event';
 

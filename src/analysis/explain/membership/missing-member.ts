@@ -11,7 +11,7 @@ import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../t
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { lastLifecycleMark } from '../format/node-state';
-import { formatStepName } from '../trace/fault-steps';
+import { formatStepName } from '../../state/fault-steps';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';

@@ -9,7 +9,7 @@ import { describeEventWithTime } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf, type Moment } from '../format/times';
-import { formatStepName } from '../trace/fault-steps';
+import { formatStepName } from '../../state/fault-steps';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 
 /** A change in one node's opinion of the member. */

@@ -6,7 +6,7 @@ import type { DiagramMark, ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
 import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../format/node-state';
-import { formatStepName } from '../trace/fault-steps';
+import { formatStepName } from '../../state/fault-steps';
 import { timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 

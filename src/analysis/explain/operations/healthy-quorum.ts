@@ -10,7 +10,7 @@ import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { timeOf } from '../format/times';
 import { wrapLine } from '../format/wrap-line';
-import { faultTimeline } from '../trace/fault-timeline';
+import { faultTimeline } from '../../state/fault-timeline';
 
 const FAULTS_MAX = 8;
 

@@ -12,7 +12,7 @@ import {
 import { formatMessage } from '../format/message-fields';
 import { timeOf } from '../format/times';
 import { describeDelay, describeFateCause } from '../network/message-fates';
-import { formatStepName, nodesIn } from '../trace/fault-steps';
+import { formatStepName, nodesIn } from '../../state/fault-steps';
 import type { ExplainContext, Section } from '../types';
 import type { Call, CallGraph, Message } from './call-graph';
 import { isOfOtherOperation, isSameOperation, type Thread } from './threads';

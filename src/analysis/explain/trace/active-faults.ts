@@ -8,8 +8,8 @@ import {
   filterOf,
   matchesFilter,
 } from '../../../simulation/network/message-filter';
-import { machinesOf, nodesIn } from './fault-steps';
-import { faultTimeline } from './fault-timeline';
+import { machinesOf, nodesIn } from '../../state/fault-steps';
+import { faultTimeline } from '../../state/fault-timeline';
 import type { Moment } from '../format/times';
 
 interface StepSpan {

@@ -11,7 +11,7 @@ import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
-import { DisruptionLog } from '../disruptions/disruption-log';
+import { DisruptionLog } from '../../state/lifecycles';
 import type { Moment } from '../format/times';
 
 /** Receives every event of the final replay of the run. */

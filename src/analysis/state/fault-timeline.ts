@@ -1,6 +1,6 @@
 /** Determines which step of a run ended each link, disk and clock fault. */
 
-import type { ResolvedFault } from '../../../scenario/model/fault-plan';
+import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { machinesOf } from './fault-steps';
 
 export interface FaultPeriod {

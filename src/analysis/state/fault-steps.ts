@@ -1,9 +1,9 @@
 /** Finds the fault step that caused a node lifecycle event. */
 
-import type { RunRecord } from '../../../history/run';
-import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
-import type { EventKind, SimulationEvent } from '../../../history/event';
-import { parseAddress } from '../../../node/base/address';
+import type { RunRecord } from '../../history/run';
+import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import type { EventKind, SimulationEvent } from '../../history/event';
+import { parseAddress } from '../../node/base/address';
 
 const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
   crashed: 'crash',

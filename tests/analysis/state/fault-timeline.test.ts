@@ -1,5 +1,5 @@
 import { describeFault } from '../../../src/analysis/explain/format/describe-fault';
-import { faultTimeline } from '../../../src/analysis/explain/trace/fault-timeline';
+import { faultTimeline } from '../../../src/analysis/state/fault-timeline';
 import { runWith } from '../../support/random-plans';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,8 +1,8 @@
 /** Records the outages and ring changes of a run, to look up those that overlap an interval. */
 
-import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
-import type { Address } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type SimulationEvent, toSimulationEvent } from '../../history/event';
+import type { Address } from '../../node/base/address';
+import type { EventView } from '../../node/base/events';
 
 /** A period in which a node or client was down or paused. */
 export interface Outage {
