@@ -1,7 +1,11 @@
-/** Determines which step of a run ended each link, disk and clock fault. */
+/**
+ * Determines which step of a run ended each link, disk and clock fault. Checks, explanations and
+ * the viewer all use this timeline. For crashes and pauses, see `Lifecycles`.
+ */
 
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import { machinesOf } from './fault-steps';
+import { healableIds } from '../../scenario/model/step-ids';
 
 export interface FaultPeriod {
   /** For a disk or clock, the step reduced to one setting and to nodes that recovered together. */
@@ -9,6 +13,9 @@ export interface FaultPeriod {
   /** Undefined if the fault never ended. An incident, such as a restore, ends with its own step. */
   readonly endedBy: ResolvedFault | undefined;
 }
+
+type StepTest = (step: ResolvedFault) => boolean;
+type FindLater = (test: StepTest) => ResolvedFault | undefined;
 
 /** Disk and clock settings that persist until a later step overrides them. */
 const SETTINGS = ['slowTicks', 'slowSyncTicks', 'stallTicks', 'fails', 'full', 'driftPpm'];
@@ -18,24 +25,35 @@ const CUMULATIVE = ['stepTicks', 'rot'];
 /** @param steps the steps that the run has executed, in order */
 export function faultTimeline(steps: readonly ResolvedFault[]): FaultPeriod[] {
   return steps.flatMap((step, i) => {
-    if ('disk' in step || 'clock' in step) return splitBySetting(step, steps.slice(i + 1));
+    const next: FindLater = (test) => findAfter(steps, i, test);
+    if ('disk' in step || 'clock' in step) return splitBySetting(step, next);
     if (!('link' in step || 'partition' in step))
       return machinesOf(step).length === 0 ? [] : { step, endedBy: step };
-    const heals = (later: ResolvedFault) =>
-      'heal' in later && (step.id === later.heal || step.id.startsWith(`${later.heal} #`));
-    return { step, endedBy: steps.slice(i + 1).find(heals) };
+    const names = healableIds(step.id);
+    return { step, endedBy: next((later) => 'heal' in later && names.includes(later.heal)) };
   });
 }
 
-function splitBySetting(step: ResolvedFault, later: readonly ResolvedFault[]): FaultPeriod[] {
+/** Returns the first step after the one at `index` that passes a test. */
+export function findAfter(
+  steps: readonly ResolvedFault[],
+  index: number,
+  test: StepTest,
+): ResolvedFault | undefined {
+  for (let i = index + 1; i < steps.length; i++) if (test(steps[i]!)) return steps[i];
+  return undefined;
+}
+
+function splitBySetting(step: ResolvedFault, next: FindLater): FaultPeriod[] {
   const { id, at, rule } = step;
   const device = 'disk' in step ? 'disk' : 'clock';
   const all = machinesOf(step);
   return Object.entries(step).flatMap(([name, value]: [string, unknown]) => {
     const isFaulty = Boolean(Array.isArray(value) ? value.length : value);
     if (!isFaulty || ![...SETTINGS, ...CUMULATIVE].includes(name)) return [];
-    const overrides = SETTINGS.includes(name) ? later.filter((each) => name in each) : [];
-    const ends = all.map((node) => overrides.find((each) => machinesOf(each).includes(node)));
+    const endOf = (node: number) =>
+      next((later) => name in later && machinesOf(later).includes(node));
+    const ends = all.map((node) => (SETTINGS.includes(name) ? endOf(node) : undefined));
     return [...new Set(ends)].map((endedBy) => {
       const nodes = all.filter((_, i) => ends[i] === endedBy);
       const part = { id, at, rule, [device]: { nodes }, [name]: value };

@@ -5,9 +5,11 @@
 
 import { type Address, isClient } from '../../node/base/address';
 import { SMALL_BYTES } from '../../node/data/record-size';
-import { isIncident, type ResolvedFault, type Target } from '../../scenario/model/fault-plan';
-import type { Scenario } from '../../scenario/model/scenario';
+import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import { type Scenario, allNodes } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
+import { machinesOf, nodesIn } from './fault-steps';
+import { faultTimeline, findAfter } from './fault-timeline';
 
 /** A node is healthy while it can send this much within the operation timeout. */
 const BYTES_PER_TIMEOUT = 20 * 1024 * 1024;
@@ -29,13 +31,24 @@ export interface Slowdown {
   readonly ticks: number;
 }
 
-type StepOf<K extends string> = Extract<ResolvedFault, Readonly<Record<K, unknown>>>;
-
 /** @param faults the steps that the run has executed, in order */
-export function impairmentsOf(faults: readonly ResolvedFault[], scenario: Scenario): Impairment[] {
-  const timeline = new Timeline(scenario.cluster);
-  for (const step of faults) timeline.apply(step);
-  return timeline.all;
+export function impairmentsOf(
+  faults: readonly ResolvedFault[],
+  { cluster }: Scenario,
+): Impairment[] {
+  const periods = faultTimeline(faults).map(({ step, endedBy }) => {
+    const slowdown = slowdownOf(step);
+    // Messages and disk operations that began before the end are still slow.
+    const until = (endedBy?.at ?? Infinity) + (slowdown?.ticks ?? 0);
+    return { ...impairment(step, impairedBy(step, cluster), until), slowdown };
+  });
+  const impairing = periods.filter(({ hosts }) => hosts.length > 0);
+  return [
+    ...impairing,
+    ...untilRestart(faults),
+    ...wrongClocks(faults, cluster),
+    ...disturbances(faults),
+  ];
 }
 
 /** The least bandwidth of a healthy node, in bytes per 1,000 ticks. */
@@ -43,122 +56,84 @@ export function healthyBandwidthOf({ store }: Scenario['cluster']): number {
   return Math.ceil((1_000 * BYTES_PER_TIMEOUT) / (store?.operationTimeoutTicks ?? 1));
 }
 
-class Timeline {
-  readonly all: Impairment[] = [];
-  /** The impairments that have not ended, by the setting that ends them. */
-  private readonly open = new Map<string, Impairment>();
-  private readonly clocks = new Map<Address, { offset: number; driftPpm: number; at: number }>();
-  private readonly largeKeys = new Set<string>();
+function impairment(
+  cause: ResolvedFault,
+  hosts: Impairment['hosts'],
+  until = Infinity,
+): Impairment {
+  return { hosts, from: cause.at, until, cause };
+}
 
-  constructor(private readonly cluster: Scenario['cluster']) {}
+/** Returns the hosts that a link fault or a disk setting impairs while it lasts. */
+function impairedBy(step: ResolvedFault, cluster: Scenario['cluster']): Impairment['hosts'] {
+  if ('partition' in step) return outsideLargest(step.partition);
+  if ('disk' in step && step.rot === undefined) return nodesIn(step.disk);
+  if (!('link' in step)) return [];
+  const { from, to, link } = step;
+  const isAmple = (link.bandwidth ?? 0) >= healthyBandwidthOf(cluster);
+  if (isAmple && Object.keys(link).length === 1) return [];
+  const end = from ?? to;
+  return from && to ? outsideLargest([from, to]) : end ? nodesIn(end) : 'all';
+}
 
-  apply(step: ResolvedFault): void {
-    if ('partition' in step) this.set(`link ${step.id}`, step, outsideLargest(step.partition));
-    else if ('link' in step) this.onLink(step);
-    else if ('heal' in step) this.onHeal(step);
-    else if ('disk' in step) this.onDisk(step);
-    else if ('clock' in step) this.onClock(step);
-    else if ('stop' in step)
-      for (const node of listed(step.stop)) this.set(`boot ${node}`, step, [node]);
-    else if ('start' in step)
-      for (const node of listed(step.start)) this.set(`boot ${node}`, step, []);
-    else if ('burst' in step) this.onBurst(step);
-    else if ('lose' in step) this.disturb(step, [step.lose.from]);
-    else if (isIncident(step) && 'clone' in step) this.disturb(step, listed(step.clone));
-  }
+function slowdownOf(step: ResolvedFault): Slowdown | undefined {
+  if ('link' in step && step.link.delay !== undefined && Object.keys(step.link).length === 1)
+    return { of: 'link', ticks: 2 * typicalTicks(step.link.delay) };
+  if ('slowSyncTicks' in step) return { of: 'slowSyncTicks', ticks: step.slowSyncTicks };
+  // A durable write is an append and an fsync.
+  return 'slowTicks' in step ? { of: 'slowTicks', ticks: 2 * step.slowTicks } : undefined;
+}
 
-  private onLink(step: StepOf<'link'>): void {
-    const { from, to, link } = step;
-    const isAmple = (link.bandwidth ?? 0) >= healthyBandwidthOf(this.cluster);
-    if (isAmple && Object.keys(link).length === 1) return;
-    const ends = [from, to].filter((end) => end !== undefined);
-    const hosts = ends.length === 2 ? outsideLargest(ends) : ends[0] && listed(ends[0]);
-    const isDelay = link.delay !== undefined && Object.keys(link).length === 1;
-    const slowdown = isDelay
-      ? ({ of: 'link', ticks: 2 * typicalTicks(link.delay) } as const)
-      : undefined;
-    this.set(`link ${step.id}`, step, hosts ?? 'all', slowdown);
-  }
+/** SIGTERM impairs a node until it restarts. So does bit rot, which may go unnoticed until then. */
+function untilRestart(faults: readonly ResolvedFault[]): Impairment[] {
+  return faults.flatMap((step, i) =>
+    ('stop' in step || 'rot' in step ? machinesOf(step) : []).map((node) => {
+      const starts = (later: ResolvedFault) =>
+        'start' in later && nodesIn(later.start).includes(node);
+      return impairment(step, [node], findAfter(faults, i, starts)?.at);
+    }),
+  );
+}
 
-  /** A client that sends a burst on large values may be slowed down until its calls time out. */
-  private onBurst(step: StepOf<'burst'>): void {
-    const { burst, keys = ['hot'], valueBytes = 0 } = step;
-    if (valueBytes > SMALL_BYTES) for (const key of keys) this.largeKeys.add(key);
-    if (keys.some((key) => this.largeKeys.has(key))) this.disturb(step, burst);
-  }
-
-  private onHeal(step: StepOf<'heal'>): void {
-    const name = `link ${step.heal}`;
-    for (const each of [...this.open.keys()])
-      if (each === name || each.startsWith(`${name} #`)) this.set(each, step, []);
-  }
-
-  private onDisk(step: StepOf<'disk'>): void {
-    const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot } = step;
-    for (const node of listed(step.disk)) {
-      const set = (name: string, amount: number | undefined, slowdown?: Slowdown) => {
-        if (amount !== undefined)
-          this.set(`${name} ${node}`, step, amount > 0 ? [node] : [], slowdown);
-      };
-      // A durable write is an append and an fsync.
-      set('slow', slowTicks, { of: 'slowTicks', ticks: 2 * (slowTicks ?? 0) });
-      set('slowSync', slowSyncTicks, { of: 'slowSyncTicks', ticks: slowSyncTicks ?? 0 });
-      set('stall', stallTicks);
-      set('fails', fails?.length);
-      set('full', full === undefined ? undefined : Number(full));
-      // A node is certain to notice a corrupt file only when it starts.
-      if (rot !== undefined) set('boot', 1);
+/** A clock is impaired when it is set, while it drifts, and while it differs from most others. */
+function wrongClocks(faults: readonly ResolvedFault[], cluster: Scenario['cluster']): Impairment[] {
+  const steps = faults.filter((step) => 'clock' in step);
+  const clocks = new Map<Address, { offset: number; driftPpm: number; since: number }>();
+  const toleranceTicks = (cluster.store?.maxClockOffsetTicks ?? 0) / 4;
+  return steps.flatMap((step, i) => {
+    const { at, stepTicks = 0 } = step;
+    const driftOf = (node: Address) => clocks.get(node)?.driftPpm ?? 0;
+    const offsetOf = (node: Address) => {
+      const { offset = 0, since = 0 } = clocks.get(node) ?? {};
+      return offset + ((at - since) * driftOf(node)) / 1_000_000;
+    };
+    const changed = nodesIn(step.clock).filter((node) => !isClient(node));
+    for (const node of changed) {
+      const { driftPpm = driftOf(node) } = step;
+      clocks.set(node, { offset: offsetOf(node) + stepTicks, driftPpm, since: at });
     }
-  }
-
-  /** A clock is impaired while it drifts, and while it differs from those of most nodes. */
-  private onClock(step: StepOf<'clock'>): void {
-    const { at, stepTicks = 0, driftPpm } = step;
-    const nodes = listed(step.clock).filter((node) => !isClient(node));
-    for (const node of nodes) {
-      const offset = this.offsetOf(node, at) + stepTicks;
-      this.clocks.set(node, {
-        offset,
-        driftPpm: driftPpm ?? this.clocks.get(node)?.driftPpm ?? 0,
-        at,
-      });
-    }
-    this.disturb(step, nodes);
-    const all = Array.from({ length: this.cluster.nodes }, (_, i) => i + 1);
-    const offsets = all.map((node) => this.offsetOf(node, at)).sort((a, b) => a - b);
-    const median = offsets[Math.floor(offsets.length / 2)]!;
-    const toleranceTicks = (this.cluster.store?.maxClockOffsetTicks ?? 0) / 4;
+    const all = allNodes(cluster.nodes);
+    const median = all.map(offsetOf).sort((a, b) => a - b)[Math.floor(all.length / 2)]!;
     const isWrong = (node: Address) =>
-      (this.clocks.get(node)?.driftPpm ?? 0) !== 0 ||
-      Math.abs(this.offsetOf(node, at) - median) > toleranceTicks;
-    this.set('clocks', step, all.filter(isWrong));
-  }
+      driftOf(node) !== 0 || Math.abs(offsetOf(node) - median) > toleranceTicks;
+    const wrong = all.filter(isWrong);
+    const lasting = wrong.length === 0 ? [] : [impairment(step, wrong, steps[i + 1]?.at)];
+    return [impairment(step, changed, at), ...lasting];
+  });
+}
 
-  private offsetOf(node: Address, now: number): number {
-    const { offset = 0, driftPpm = 0, at = 0 } = this.clocks.get(node) ?? {};
-    return offset + ((now - at) * driftPpm) / 1_000_000;
-  }
-
-  /** Ends the impairment with this name, and begins a new one unless `hosts` is empty. */
-  private set(
-    name: string,
-    cause: ResolvedFault,
-    hosts: Impairment['hosts'],
-    slowdown?: Slowdown,
-  ): void {
-    const earlier = this.open.get(name);
-    // Messages and disk operations that began before the end are still slow.
-    if (earlier !== undefined) earlier.until = cause.at + (earlier.slowdown?.ticks ?? 0);
-    this.open.delete(name);
-    if (hosts.length === 0) return;
-    const impairment = { hosts, from: cause.at, until: Infinity, slowdown, cause };
-    this.open.set(name, impairment);
-    this.all.push(impairment);
-  }
-
-  private disturb(cause: ResolvedFault, hosts: readonly Address[]): void {
-    this.all.push({ hosts, from: cause.at, until: cause.at, cause });
-  }
+/** Returns the impairments that have no duration. */
+function disturbances(faults: readonly ResolvedFault[]): Impairment[] {
+  const largeKeys = new Set<string>();
+  return faults.flatMap((step) => {
+    if ('lose' in step) return impairment(step, [step.lose.from], step.at);
+    if ('clone' in step) return impairment(step, nodesIn(step.clone), step.at);
+    if (!('burst' in step)) return [];
+    // A client that sends a burst on large values may be slowed down until its calls time out.
+    const { burst, keys = ['hot'], valueBytes = 0 } = step;
+    if (valueBytes > SMALL_BYTES) for (const key of keys) largeKeys.add(key);
+    return keys.some((key) => largeKeys.has(key)) ? impairment(step, burst, step.at) : [];
+  });
 }
 
 /**
@@ -166,13 +141,9 @@ class Timeline {
  * most nodes, or of all groups if there is a tie.
  */
 function outsideLargest(targets: readonly Target[]): Address[] {
-  const groups = targets.map(listed);
+  const groups = targets.map(nodesIn);
   const sizes = groups.map((group) => group.filter((host) => !isClient(host)).length);
   const most = Math.max(...sizes);
   const largest = sizes.indexOf(most) === sizes.lastIndexOf(most) ? sizes.indexOf(most) : -1;
   return groups.filter((_, i) => i !== largest).flat();
-}
-
-function listed(target: Target): readonly Address[] {
-  return 'nodes' in target ? target.nodes : [];
 }

@@ -1,69 +1,96 @@
-/** Records the outages and ring changes of a run, to look up those that overlap an interval. */
+/**
+ * Records when each node and client was up, paused or down. It follows events instead of fault
+ * steps, because hosts also stop by themselves and pauses can overlap.
+ */
 
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Address } from '../../node/base/address';
-import type { EventView } from '../../node/base/events';
+import type { EventView, EventSink } from '../../node/base/events';
 
 /** A period in which a node or client was down or paused. */
 export interface Outage {
   /** The crash, stop or pause. */
   readonly start: SimulationEvent;
   /** The restart, the resumption, or the crash of a paused node; undefined while it lasts. */
-  end?: SimulationEvent;
+  readonly end: SimulationEvent | undefined;
   /** Set if the node's data was replaced meanwhile. */
-  disk?: 'wiped' | 'restored';
+  readonly disk: 'wiped' | 'restored' | undefined;
 }
 
-/** Maximum number of outages kept. The oldest half is discarded when the limit is reached. */
-const OUTAGES_MAX = 20_000;
-const STARTS = ['crashed', 'stopped', 'paused', 'clientCrashed'];
-const ENDS = ['started', 'resumed', 'clientStarted'];
+export type HostState = 'up' | 'paused' | 'down';
+
+const STATE_AFTER = {
+  started: 'up',
+  clientStarted: 'up',
+  resumed: 'up',
+  paused: 'paused',
+  crashed: 'down',
+  clientCrashed: 'down',
+  stopped: 'down',
+} as const;
+export const LIFECYCLE_KINDS = Object.keys(STATE_AFTER) as (keyof typeof STATE_AFTER)[];
+/** Maximum number of events kept per host. The oldest half is discarded at the limit. */
+const EVENTS_MAX = 20_000;
+
+/** Returns a host's state after an event, or undefined if the event does not change it. */
+export function stateAfter({ kind }: { readonly kind: string }): HostState | undefined {
+  return (STATE_AFTER as Readonly<Record<string, HostState>>)[kind];
+}
 
 export function isRestore({ kind, data }: EventView): boolean {
-  return kind === 'changed' && (data as { readonly text: string }).text === 'backup restored';
+  return kind === 'changed' && data.text === 'backup restored';
 }
 
-export class DisruptionLog {
-  private outages: Outage[] = [];
-  private readonly open = new Map<Address, Outage>();
+export class Lifecycles implements EventSink {
+  readonly kinds = [...LIFECYCLE_KINDS, 'changed'] as const;
+  private readonly events = new Map<Address, SimulationEvent[]>();
   private readonly storageIds = new Map<Address, number>();
-  /** The first adoption of each ring epoch. */
-  private readonly epochs = new Map<number, SimulationEvent>();
+  /** How a node's data was replaced during an outage, by the event that began the outage. */
+  private readonly disks = new WeakMap<SimulationEvent, Outage['disk']>();
 
   on(view: EventView): void {
-    if (view.kind === 'ringChanged') {
-      const { epoch } = view.data as { readonly epoch: number };
-      if (!this.epochs.has(epoch)) this.epochs.set(epoch, toSimulationEvent(view));
-    } else if (ENDS.includes(view.kind)) this.end(view);
-    else if (STARTS.includes(view.kind)) this.begin(view);
-    else if (isRestore(view) && this.open.has(view.node))
-      this.open.get(view.node)!.disk = 'restored';
+    const { node } = view;
+    if (isRestore(view)) this.disks.set(this.of(node).at(-1)!, 'restored');
+    if (stateAfter(view) === undefined) return;
+    const events = this.events.get(node) ?? [];
+    if (view.kind === 'started') {
+      const isReplaced = (this.storageIds.get(node) ?? view.storageId) !== view.storageId;
+      if (isReplaced && !this.disks.has(events.at(-1)!)) this.disks.set(events.at(-1)!, 'wiped');
+      this.storageIds.set(node, view.storageId);
+    }
+    if (events.push(toSimulationEvent(view)) > EVENTS_MAX) events.splice(0, EVENTS_MAX / 2);
+    this.events.set(node, events);
+  }
+
+  /** Returns the events that changed a host's state, oldest first. */
+  of(host: Address): readonly SimulationEvent[] {
+    return this.events.get(host) ?? [];
+  }
+
+  /** Returns a host's state at the end of a tick, or by default after the latest event. */
+  stateOf(host: Address, tick = Infinity): HostState {
+    const events = this.of(host);
+    const latest = events.findLast(({ time }) => time <= tick);
+    if (latest !== undefined) return stateAfter(latest)!;
+    // Earlier events may have been discarded, so infer the state from the next one.
+    const [next] = events;
+    if (next?.kind === 'resumed') return 'paused';
+    return next === undefined || stateAfter(next) === 'up' ? 'down' : 'up';
+  }
+
+  /** For a node that has just started, returns how its data was replaced while it was down. */
+  diskAtStart(node: Address): Outage['disk'] {
+    const stop = this.of(node).at(-2);
+    return stop && this.disks.get(stop);
   }
 
   /** Returns the outages that had not ended before a tick, oldest first. */
   outagesSince(since: number): Outage[] {
-    return this.outages.filter(({ end }) => end === undefined || end.time >= since);
-  }
-
-  ringChangesSince(since: number): SimulationEvent[] {
-    return [...this.epochs.values()].filter(({ time }) => time >= since);
-  }
-
-  private begin(view: EventView): void {
-    this.end(view);
-    const outage = { start: toSimulationEvent(view) };
-    this.open.set(view.node, outage);
-    if (this.outages.push(outage) > OUTAGES_MAX) this.outages = this.outages.slice(OUTAGES_MAX / 2);
-  }
-
-  private end(view: EventView): void {
-    const { kind, node, b: storageId } = view;
-    const outage = this.open.get(node);
-    if (outage !== undefined) {
-      outage.end = toSimulationEvent(view);
-      if (kind === 'started' && this.storageIds.get(node) !== storageId) outage.disk ??= 'wiped';
-      this.open.delete(node);
-    }
-    if (kind === 'started') this.storageIds.set(node, storageId);
+    return [...this.events.values()]
+      .flatMap((all) =>
+        all.map((start, i) => ({ start, end: all[i + 1], disk: this.disks.get(start) })),
+      )
+      .filter(({ start, end }) => stateAfter(start) !== 'up' && (end?.time ?? Infinity) >= since)
+      .sort((a, b) => a.start.id - b.start.id);
   }
 }

@@ -1,10 +1,11 @@
 /** Infers from a run's events which nodes are up, and when a running node could not serve requests. */
 
 import { hasWal } from '../../node/storage/storage-options';
-import type { Address } from '../../node/base/address';
+import { type Address, isClient } from '../../node/base/address';
 import type { StartupEvent } from '../../node/cluster/cluster-events';
 import type { EventSink, EventView } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
+import { Lifecycles } from './lifecycles';
 
 /** A period in which a running node ignores some or all requests. */
 export type Condition = {
@@ -27,27 +28,25 @@ type ConditionKind =
 const CONDITIONS_MAX = 64;
 
 export class NodeConditions implements EventSink {
+  readonly lifecycles = new Lifecycles();
   readonly kinds = [
-    ...['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'],
+    ...this.lifecycles.kinds,
     ...['startup', 'groupStarted', 'joinTried', 'recovered', 'storageDamaged', 'served', 'rebuilt'],
   ] as const;
-  private readonly responsive = new Set<Address>();
-  private readonly paused = new Set<Address>();
   /** Nodes that lost their storage and have not yet regained both their data and their vote. */
   private readonly voteless = new Set<Address>();
   private readonly fullDisks = new Set<Address>();
-  private readonly storageIds = new Map<Address, number>();
   private readonly conditions = new Map<Address, Condition[]>();
 
   constructor(private readonly cluster: Scenario['cluster']) {}
 
   /** Whether a node is running and not paused. */
   isUp(node: Address): boolean {
-    return this.responsive.has(node);
+    return !isClient(node) && this.lifecycles.stateOf(node) === 'up';
   }
 
   isPaused(node: Address): boolean {
-    return this.paused.has(node);
+    return this.lifecycles.stateOf(node) === 'paused';
   }
 
   /** Whether a node lost its Paxos state along with its data, and so cannot vote on ring changes. */
@@ -67,6 +66,7 @@ export class NodeConditions implements EventSink {
 
   on(event: EventView): void {
     const { kind, node, data } = event;
+    this.lifecycles.on(event);
     switch (kind) {
       case 'started':
         this.onStarted(event);
@@ -76,16 +76,6 @@ export class NodeConditions implements EventSink {
         // A rebuild resumes after a restart, so it does not end here.
         this.end(event, 'recovering');
         this.end(event, 'starting');
-        this.paused.delete(node);
-        this.responsive.delete(node);
-        return;
-      case 'paused':
-        this.paused.add(node);
-        this.responsive.delete(node);
-        return;
-      case 'resumed':
-        this.paused.delete(node);
-        this.responsive.add(node);
         return;
       case 'changed':
         this.onFault(node, (data as { readonly text: string }).text);
@@ -114,11 +104,8 @@ export class NodeConditions implements EventSink {
   }
 
   private onStarted(event: EventView): void {
-    const { node, b: storageId } = event;
     const { preset, storage } = this.cluster;
-    const isWiped = (this.storageIds.get(node) ?? storageId) !== storageId;
-    this.storageIds.set(node, storageId);
-    this.responsive.add(node);
+    const isWiped = this.lifecycles.diskAtStart(event.node) !== undefined;
     if (isWiped) this.begin(event, { kind: 'rebuilding', cause: 'wiped' });
     if (preset !== undefined) this.begin(event, { kind: 'starting', report: undefined });
     else if (hasWal(storage)) this.begin(event, { kind: 'recovering' });

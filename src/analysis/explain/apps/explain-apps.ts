@@ -48,7 +48,7 @@ export function* explainAppEvent(
     ? 'The oldest calls and faults are omitted.'
     : describeFaults(all, id, plan);
   const title = `${headline} ${faults}`.trimEnd();
-  const outages = recorder.disruptions.outagesSince(0);
+  const outages = recorder.lifecycles.outagesSince(0);
   const story = { title, event: id, programs, steps, outages };
   const lines = [...wrapLine(escapeControlCharacters(title)), '', ...formatSteps(story, plan)];
   return { lines, story, picture: pictureOf(story, plan) };

@@ -8,7 +8,7 @@ import {
 } from '../../../history/event';
 import type { EventSink, EventView, EventName } from '../../../node/base/events';
 import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
-import { DisruptionLog } from '../../state/lifecycles';
+import { Lifecycles } from '../../state/lifecycles';
 import { isAppEvent } from './describe-app-event';
 
 /** A call with what became of it, or any other event. */
@@ -28,7 +28,7 @@ export const RECOVERIES: EventName[] = ['started', 'clientStarted', 'resumed'];
 
 export class StoryRecorder implements EventSink {
   readonly kinds = [...APP_EVENT_KINDS, ...FAULT_EVENTS, ...RECOVERIES] as const;
-  readonly disruptions = new DisruptionLog();
+  readonly lifecycles = new Lifecycles();
   /** The event to explain. */
   subject: SimulationEvent | undefined;
   isOver = false;
@@ -45,7 +45,7 @@ export class StoryRecorder implements EventSink {
 
   on(view: EventView): void {
     if (this.isOver) return;
-    this.disruptions.on(view);
+    this.lifecycles.on(view);
     const event = toSimulationEvent(view);
     if (isAppEvent(event) && 'call' in event) this.onCallEvent(event);
     else if (view.id === this.id || this.isNews(event)) this.all.add({ event });

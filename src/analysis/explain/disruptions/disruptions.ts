@@ -32,10 +32,10 @@ export function* findDisruptions(
 ): Passes<Disruptions> {
   const { trace, changes, tickMicros } = context;
   const isInvolved = (node: Address) => nodes?.includes(node) ?? true;
-  const outages = trace.disruptions
+  const outages = trace.lifecycles
     .outagesSince(since)
     .filter(({ start }) => isInvolved(parseAddress(start.node!)!));
-  const ringChanges = trace.disruptions.ringChangesSince(since);
+  const ringChanges = [...trace.epochs.values()].filter(({ time }) => time >= since);
   const touching = changes.spansAffecting(nodes);
   const spans = touching.filter(({ end }) => end === undefined || end.time >= since);
   const ended = spans.flatMap(({ step, start, end }) => {

@@ -15,7 +15,7 @@ const DATA_LOSSES = {
 export function describeConditions(node: string, event: number, context: ExplainContext): string[] {
   const conditions = context.trace.nodes.of(parseAddress(node)!, event);
   // A restore changes the storage ID as a wipe does, but starts no rebuild by itself.
-  const restores = context.trace.disruptions
+  const restores = context.trace.lifecycles
     .outagesSince(0)
     .filter(({ disk }) => disk === 'restored');
   return conditions

@@ -1,21 +1,25 @@
 /** Describes whether a node was up, down or paused, and which fault step caused that. */
 
-import type { EventKind, SimulationEvent } from '../../../history/event';
+import type { SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
 import type { DiagramMark, ExplainContext } from '../types';
 import { stepOf } from '../../state/fault-steps';
 import { timeOf } from './times';
 import { describeEventWithTime } from './describe-event';
+import { stateAfter } from '../../state/lifecycles';
 
-const UP: readonly EventKind[] = ['started', 'clientStarted'];
-const DOWN: readonly EventKind[] = ['crashed', 'stopped', 'clientCrashed'];
+/** Number of a host's most recent lifecycle events that an explanation mentions. */
+const EVENTS_MAX = 4;
 
 /** Describes a node's lifecycle from tick `since` onward in one sentence. */
 export function describeNodeState(node: string, context: ExplainContext, since: number): string {
   const lifecycle = lifecycleOf(node, context);
   const recent = lifecycle.filter(({ time }) => time >= since);
   const before = lifecycle.filter(({ time }) => time < since).at(-1);
-  const reported = [...(before === undefined || isUp(before) ? [] : [before]), ...recent];
+  const reported = [
+    ...(before === undefined || stateAfter(before) === 'up' ? [] : [before]),
+    ...recent,
+  ];
   if (lifecycle.length === 0) {
     const isReal = context.scenario.cluster.recorded !== undefined;
     return isReal ? `No recording of ${node} had started.` : `${node} had not started.`;
@@ -29,13 +33,17 @@ export function describeNodeState(node: string, context: ExplainContext, since: 
 export function columnAt(node: string, context: ExplainContext, time: number): string {
   const lifecycle = lifecycleOf(node, context);
   const before = lifecycle.filter((event) => event.time <= time).at(-1)?.kind;
-  if (before !== undefined && DOWN.includes(before)) return '';
+  if (before !== undefined && stateAfter({ kind: before }) === 'down') return '';
   if (before === 'paused') return ':';
   if (before !== undefined) return '|';
   // No retained lifecycle event precedes this tick, so infer the state from the next one. For
   // example, a node that resumes next must be paused now.
   const next = lifecycle[0]?.kind;
-  return next === undefined || UP.includes(next) ? '' : next === 'resumed' ? ':' : '|';
+  return next === undefined || next === 'started' || next === 'clientStarted'
+    ? ''
+    : next === 'resumed'
+      ? ':'
+      : '|';
 }
 
 /**
@@ -60,9 +68,5 @@ export const LIFECYCLE_LABELS: Readonly<Record<string, string>> = {
 };
 
 export function lifecycleOf(node: string, { trace }: ExplainContext): readonly SimulationEvent[] {
-  return trace.lifecycleOf(parseAddress(node)!);
-}
-
-function isUp({ kind }: SimulationEvent): boolean {
-  return UP.includes(kind) || kind === 'resumed';
+  return trace.lifecycles.of(parseAddress(node)!).slice(-EVENTS_MAX);
 }

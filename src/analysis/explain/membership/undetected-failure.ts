@@ -74,7 +74,7 @@ export class UndetectedFailureExplainer implements Explainer {
     const now = detection?.time ?? context.trace.now;
     if (detection !== undefined)
       return `${describeEventWithTime(detection, context)}, ${durationOf(now - event.time, context)} later.`;
-    const isEnd = context.trace.lifecycleOf(this.member).at(-1)?.id === event.id;
+    const isEnd = context.trace.lifecycles.of(this.member).at(-1)?.id === event.id;
     const end = isEnd ? context.scenario.durationTicks : now;
     const moment = `${isEnd ? 'When the run ended' : 'When it restarted'} at ${timeOf(end, context)}`;
     const limitTicks = protocolOf(membership).noticeTicks(membership, nodes);

@@ -98,7 +98,7 @@ export class CustomStoreExplainer implements Explainer {
   private describeOutages({ trace }: ExplainContext): string[] {
     const { write, applied } = this;
     if (write === undefined) return [];
-    const outages = trace.disruptions.outagesSince(write.time).filter(({ start }) => {
+    const outages = trace.lifecycles.outagesSince(write.time).filter(({ start }) => {
       const isReplica = applied.length === 0 || applied.some(({ node }) => node === start.node);
       return isReplica && start.id > write.id && ['crashed', 'stopped'].includes(start.kind);
     });

@@ -86,7 +86,7 @@ export class ThreadDescriber {
   /** Names the faults that touched a message that arrived. */
   private describeTransit(message: Message, arrival: SimulationEvent): string[] {
     const { context } = this;
-    const outages = context.trace.disruptions
+    const outages = context.trace.lifecycles
       .outagesSince(message.sentAt)
       .flatMap(({ start, end }) => {
         if (start.node !== message.to || !end || end.id < message.id || end.id > arrival.id)

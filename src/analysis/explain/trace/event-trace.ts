@@ -3,15 +3,14 @@
  * ring, and fault times, and forwards events to the explainer.
  */
 
-import { type EventKind, toSimulationEvent, type SimulationEvent } from '../../../history/event';
+import { toSimulationEvent, type SimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import type { Address } from '../../../node/base/address';
 import type { EventSink, EventView } from '../../../node/base/events';
 import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
-import { DisruptionLog } from '../../state/lifecycles';
+import type { Lifecycles } from '../../state/lifecycles';
 import type { Moment } from '../format/times';
 
 /** Receives every event of the final replay of the run. */
@@ -27,16 +26,6 @@ export interface TraceObserver {
 /** Number of most recent events to keep when a causal chain is too long to keep in full. */
 const LATEST_RETAINED = 400;
 const EARLIEST_RETAINED = 20;
-const LIFECYCLE_EVENTS_MAX = 4;
-const LIFECYCLE_KINDS: readonly EventKind[] = [
-  'started',
-  'crashed',
-  'stopped',
-  'paused',
-  'resumed',
-  'clientStarted',
-  'clientCrashed',
-];
 
 export class EventTrace implements EventSink {
   readonly kinds = EVENT_LEVELS.messages;
@@ -46,10 +35,11 @@ export class EventTrace implements EventSink {
   readonly changes = new Map<string, Moment>();
   readonly nodes: NodeConditions;
   readonly ring: RingProgress;
-  readonly disruptions = new DisruptionLog();
+  readonly lifecycles: Lifecycles;
+  /** The first adoption of each ring epoch. */
+  readonly epochs = new Map<number, SimulationEvent>();
   /** The tick of the latest event. */
   now = 0;
-  private readonly lifecycles = new Map<Address, SimulationEvent[]>();
   private readonly wanted: ReadonlySet<number>;
   private readonly order = new SendOrder();
   private readonly sendOrder = () => this.order.ofLast();
@@ -65,6 +55,7 @@ export class EventTrace implements EventSink {
     readonly last = chain[0]!,
   ) {
     this.nodes = new NodeConditions(cluster);
+    this.lifecycles = this.nodes.lifecycles;
     this.ring = new RingProgress(cluster, this.nodes);
     const kept =
       chain.length <= LATEST_RETAINED + EARLIEST_RETAINED
@@ -81,11 +72,9 @@ export class EventTrace implements EventSink {
     const { id, kind, node, time } = event;
     if (this.wanted.has(id)) this.causes.set(id, toSimulationEvent(event));
     if (kind === 'sent') this.order.add(node, event.a, time);
-    else if ((LIFECYCLE_KINDS as readonly string[]).includes(kind)) {
-      const lifecycles = this.lifecycles.get(node) ?? [];
-      lifecycles.push(toSimulationEvent(event));
-      if (lifecycles.length > LIFECYCLE_EVENTS_MAX) lifecycles.shift();
-      this.lifecycles.set(node, lifecycles);
+    else if (kind === 'ringChanged') {
+      const { epoch } = event.data;
+      if (!this.epochs.has(epoch)) this.epochs.set(epoch, toSimulationEvent(event));
     } else if (kind === 'changed') {
       const { step } = event.data as { readonly step: string };
       // A step that affects several nodes records one event per node; keep the first.
@@ -94,13 +83,7 @@ export class EventTrace implements EventSink {
     this.now = time;
     this.nodes.on(event);
     this.ring.on(event);
-    this.disruptions.on(event);
     this.watcher.on(event, this.sendOrder);
     this.isComplete = id === this.last;
-  }
-
-  /** Returns a node's most recent lifecycle events, oldest first. */
-  lifecycleOf(node: Address): readonly SimulationEvent[] {
-    return this.lifecycles.get(node) ?? [];
   }
 }
