@@ -18,7 +18,7 @@ export type Condition = {
 
 type ConditionKind =
   /** The node has lost its data, and is streaming it from the other replicas. */
-  | { readonly kind: 'rebuilding'; readonly cause: 'wiped' | 'corrupt' | 'outdated' }
+  | { readonly kind: 'rebuilding'; readonly cause: 'wiped' | 'restored' | 'corrupt' | 'outdated' }
   /** The node is replaying its WAL. */
   | { readonly kind: 'recovering' }
   /** The server has not passed its startup checks. `report` is its latest message about them. */
@@ -36,6 +36,8 @@ export class NodeConditions implements EventSink {
   /** Nodes that lost their storage and have not yet regained both their data and their vote. */
   private readonly voteless = new Set<Address>();
   private readonly fullDisks = new Set<Address>();
+  /** A backup is partial if it was taken during a rebuild, which a restore then resumes. */
+  private readonly backups = new Map<Address, 'complete' | 'partial'>();
   private readonly conditions = new Map<Address, Condition[]>();
 
   constructor(private readonly cluster: Scenario['cluster']) {}
@@ -98,20 +100,28 @@ export class NodeConditions implements EventSink {
         if (this.voteless.has(node)) this.end(event, 'rebuilding');
         return;
       case 'rebuilt':
-        this.voteless.delete(node);
-        this.end(event, 'rebuilding');
+        this.endRebuild(event);
     }
   }
 
   private onStarted(event: EventView): void {
     const { preset, storage } = this.cluster;
-    const isWiped = this.lifecycles.diskAtStart(event.node) !== undefined;
-    if (isWiped) this.begin(event, { kind: 'rebuilding', cause: 'wiped' });
+    const { node, time } = event;
+    const disk = this.lifecycles.diskAtStart(node);
+    // A node that discards an outdated directory restarts at once, with an empty one.
+    const isReset = this.of(node).some(
+      (each) => each.kind === 'rebuilding' && each.cause === 'outdated' && each.time === time,
+    );
+    if (disk === 'restored' && this.backups.get(node) === 'complete') this.endRebuild(event);
+    else if (disk !== undefined && !isReset) this.begin(event, { kind: 'rebuilding', cause: disk });
     if (preset !== undefined) this.begin(event, { kind: 'starting', report: undefined });
     else if (hasWal(storage)) this.begin(event, { kind: 'recovering' });
   }
 
   private onStartup(event: EventView, { step, text }: StartupEvent): void {
+    // A backup includes the node's identity, so a node that joins again was wiped after its restore.
+    if (step === 'joined' && this.backups.has(event.node) && !this.voteless.has(event.node))
+      this.begin(event, { kind: 'rebuilding', cause: 'wiped' });
     if (step === 'reset') this.begin(event, { kind: 'rebuilding', cause: 'outdated' });
     else if (this.end(event, 'starting')) this.begin(event, { kind: 'starting', report: text });
   }
@@ -119,6 +129,13 @@ export class NodeConditions implements EventSink {
   private onFault(node: Address, text: string): void {
     if (text.includes('"full":true')) this.fullDisks.add(node);
     else if (text.includes('"full":false')) this.fullDisks.delete(node);
+    else if (text === 'backup taken')
+      this.backups.set(node, this.voteless.has(node) ? 'partial' : 'complete');
+  }
+
+  private endRebuild(event: EventView): void {
+    this.voteless.delete(event.node);
+    this.end(event, 'rebuilding');
   }
 
   private begin(event: EventView, condition: ConditionKind): void {

@@ -7,6 +7,7 @@ import { eventTimeOf } from './times';
 
 const DATA_LOSSES = {
   wiped: 'was wiped and restarted',
+  restored: 'was restored from a partial backup',
   corrupt: 'found its data corrupt',
   outdated: 'discarded an outdated data directory',
 };
@@ -14,13 +15,7 @@ const DATA_LOSSES = {
 /** Returns one sentence for each condition that a node was in at an event. */
 export function describeConditions(node: string, event: number, context: ExplainContext): string[] {
   const conditions = context.trace.nodes.of(parseAddress(node)!, event);
-  // A restore changes the storage ID as a wipe does, but starts no rebuild by itself.
-  const restores = context.trace.lifecycles
-    .outagesSince(0)
-    .filter(({ disk }) => disk === 'restored');
-  return conditions
-    .filter(({ kind, id }) => kind !== 'rebuilding' || !restores.some(({ end }) => end?.id === id))
-    .map((condition) => `${node} ${describeCondition(condition, context)}.`);
+  return conditions.map((condition) => `${node} ${describeCondition(condition, context)}.`);
 }
 
 function describeCondition(condition: Condition, context: ExplainContext): string {
