@@ -18,7 +18,7 @@ import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
-import { faultBands, interruptBands } from './data/fault-bands';
+import { faultBands, interruptBands, outageBands } from './data/fault-bands';
 import { ProgramError } from '../simulation/execution-context';
 import {
   explainFailure,
@@ -41,6 +41,7 @@ import type {
 import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
 import { attachPrograms } from '../scenario/builder/programs';
 import { evaluateModule } from './compiled-module';
+import { Lifecycles } from '../analysis/state/lifecycles';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
@@ -114,7 +115,9 @@ function runOnce(given: ViewerRun): void {
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
   );
   const recorders = linearizable.map(({ recorder }) => recorder);
-  const application = new Application(scenario, seed, [...evaluator.sinks, ...recorders, history]);
+  const lifecycles = new Lifecycles();
+  const sinks = [...evaluator.sinks, ...recorders, lifecycles, history];
+  const application = new Application(scenario, seed, sinks);
   const { fingerprint } = application.simulation.log;
   const prints: number[] = [];
   const on = () => {
@@ -139,7 +142,8 @@ function runOnce(given: ViewerRun): void {
     }),
     conflict: conflicts.find((conflict) => conflict !== undefined),
     faults: [
-      ...faultBands(run.plan.faults, scenario.durationTicks, scenario.tickMicros),
+      ...faultBands(run.plan.faults, scenario),
+      ...outageBands(lifecycles, scenario),
       ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
     ],
     ring: ringOrder(scenario),

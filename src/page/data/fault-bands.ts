@@ -5,8 +5,11 @@ import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
 import { nodesIn } from '../../analysis/state/fault-steps';
 import type { History } from '../../history/history';
-import { nodeName } from '../../node/base/address';
-import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import { nodeName, isClient } from '../../node/base/address';
+import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { type Lifecycles, type Outage, stateAfter } from '../../analysis/state/lifecycles';
+import { faultTimeline } from '../../analysis/state/fault-timeline';
+import type { Scenario } from '../../scenario/model/scenario';
 
 export interface FaultBand {
   readonly text: string;
@@ -19,45 +22,42 @@ export interface FaultBand {
   readonly sides?: readonly (readonly number[])[];
 }
 
-/** Maps each node fault to the action that ends it; for example, `start` ends a `crash`. */
-const ENDED_BY = { crash: 'start', leave: 'start', pause: 'resume' } as const;
-const STATE_LABELS = { crash: 'down', leave: 'left the cluster', pause: 'paused' } as const;
-
+/** Returns the bands of the link, disk and clock faults, and of the operator's actions. */
 export function faultBands(
   faults: readonly ResolvedFault[],
-  durationTicks: number,
-  tickMicros?: number,
+  { durationTicks, tickMicros }: Scenario,
 ): FaultBand[] {
-  return faults.flatMap((step, i): FaultBand[] => {
-    const later = faults.slice(i + 1);
-    const from = step.at;
-    const action = (['crash', 'leave', 'pause'] as const).find((name) => name in step);
-    if (action !== undefined) {
-      const nodes = targetOf(step, action);
-      const ends = nodes.map((node) => {
-        const end = later.find((other) => targetOf(other, ENDED_BY[action]).includes(node));
-        return end?.at ?? durationTicks;
-      });
-      // Nodes that recover at the same time share one interval on the timeline.
-      return [...new Set(ends)].map((to) => {
-        const together = nodes.filter((_, place) => ends[place] === to);
-        return {
-          text: `${joinWithAnd(together.map(nodeName))} ${STATE_LABELS[action]}`,
-          from,
-          to,
-          isState: true,
-        };
-      });
-    }
-    if ('partition' in step || 'link' in step) {
-      const heal = later.find((other) => 'heal' in other && isStepOrRepeat(other.heal, step.id));
-      const sides = 'partition' in step ? { sides: step.partition.map(nodesIn) } : {};
-      return [
-        { text: describeFault(step, tickMicros), from, to: heal?.at ?? durationTicks, ...sides },
-      ];
-    }
-    const text = describeFault(step, tickMicros);
-    return text === '' || 'heal' in step ? [] : [{ text, from, to: from }];
+  // For an app, `leave` is a signal, which need not cause an outage.
+  const signals = faults.flatMap((step) => {
+    const apps = 'leave' in step ? nodesIn(step.leave).filter(isClient) : [];
+    return apps.map((app) => ({
+      text: `SIGTERM sent to ${nodeName(app)}`,
+      from: step.at,
+      to: step.at,
+    }));
+  });
+  const periods = faultTimeline(faults).map(({ step, endedBy }) => ({
+    text: describeFault(step, tickMicros),
+    from: step.at,
+    // Nothing ends a clock step or bit rot, so a bar for each would soon fill the chart.
+    to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),
+    ...('partition' in step && { sides: step.partition.map(nodesIn) }),
+  }));
+  return [...periods, ...signals];
+}
+
+/** Returns one band for each group of hosts that stopped and recovered together. */
+export function outageBands(lifecycles: Lifecycles, { durationTicks }: Scenario): FaultBand[] {
+  const groups = new Map<string, Outage[]>();
+  for (const outage of lifecycles.outagesSince(0)) {
+    const key = `${outage.start.kind} ${outage.start.time} ${outage.end?.time}`;
+    groups.set(key, [...(groups.get(key) ?? []), outage]);
+  }
+  return [...groups.values()].map((group) => {
+    const { start, end } = group[0]!;
+    const state = start.kind === 'stopped' ? 'left the cluster' : stateAfter(start)!;
+    const text = `${joinWithAnd(group.map((each) => each.start.node!))} ${state}`;
+    return { text, from: start.time, to: end?.time ?? durationTicks, isState: true };
   });
 }
 
@@ -68,17 +68,4 @@ export function interruptBands(history: History, tickMicros?: number): FaultBand
     from: event.time,
     to: event.time + (event.fault === 'pause' ? event.ticks : 0),
   }));
-}
-
-function targetOf(step: ResolvedFault, action: string): readonly number[] {
-  const target = (step as unknown as Readonly<Record<string, Target | undefined>>)[action];
-  return target === undefined ? [] : nodesIn(target);
-}
-
-/**
- * Whether healing the fault named `healed` also ends the fault `id`. It does if the ids are equal
- * or if `id` is a repetition, such as `cut #2` for `cut`.
- */
-function isStepOrRepeat(healed: string, id: string): boolean {
-  return id === healed || id.startsWith(`${healed} #`);
 }

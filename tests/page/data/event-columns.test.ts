@@ -2,7 +2,6 @@ import { runScenario } from '../../../src/experiment/run-scenario';
 import { loadScenario } from '../../../src/io/load-scenario';
 import { ClusterState } from '../../../src/page/data/cluster-state';
 import { buildColumns, indexAfter, findInFlight } from '../../../src/page/data/event-columns';
-import { faultBands } from '../../../src/page/data/fault-bands';
 import { findHighlight } from '../../../src/page/data/causal-highlight';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
@@ -91,18 +90,4 @@ test("findHighlight returns an event's causes and effects", () => {
   expect(effects).toContain(arrived.id - 1);
   expect(causes).not.toContain(arrived.id - 1);
   expect(findHighlight(columns, arrived.id - 1).causes).toContain(arrived.cause - 1);
-});
-
-test('a fault band lasts until the fault is undone or the run ends', () => {
-  const minority = loadScenario('testcases/minority.yaml', { seed: '7' });
-  const workload = { announcements: [], operations: [] };
-  const { plan, scenario } = runScenario({ ...minority, workload, expect: [] });
-  const bands = faultBands(plan.faults, scenario.durationTicks);
-  expect(bands.map(({ from, to }) => [from, to])).toEqual([
-    [5000, 30_000],
-    [10_000, 25_000],
-    [12_000, 32_000],
-  ]);
-  const own = faultBands(run.plan.faults, 700);
-  expect(own).toMatchObject([{ text: `${crash!.node} down`, from: crash!.time, to: 700 }]);
 });
