@@ -53,6 +53,7 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   if (hasFullQuorums && (clients?.mix.lock ?? 0) > 0)
     checks.push('locksAreExclusive', 'tokensNeverFall');
   if (clients?.cache !== undefined) checks.push('cacheCoherent');
+  if (hasFullQuorums && isAtomic) checks.push('lemmasHold');
   const excluded = mayReadStale(clients) ? NEED_FRESH_READS : [];
   return checks
     .filter((check) => !excluded.includes(check))

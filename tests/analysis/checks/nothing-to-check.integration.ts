@@ -60,6 +60,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],
   linearizable: [WRITTEN, 'read', READ],
+  lemmasHold: [WRITTEN, 'writes by consensus', LOCKED],
   locksAreExclusive: [IDLE, 'locks', LOCKED],
   tokensNeverFall: [IDLE, 'locks', LOCKED],
   cacheCoherent: [WRITTEN, 'read', READ],

@@ -10,6 +10,7 @@ import { CacheCoherent } from './cache-coherent';
 import { deletesStayDeleted } from './deletes-stay-deleted';
 import type { SinkRegistry } from '../sink-registry';
 import { HealthyQuorumServes } from './healthy-quorum-serves';
+import { LemmasHold } from '../consensus/lemmas-hold';
 import { LinearizableCheck } from './linearizable';
 import { LockChecks } from './locks';
 import { OneVersionPerRequest } from './one-version-per-request';
@@ -122,6 +123,10 @@ export function createStoreEvaluator(
       const check = new LinearizableCheck(scenario, expectation);
       registry.add(check.recorder);
       return () => check.verdict();
+    }
+    case 'lemmasHold': {
+      const lemmas = registry.of(LemmasHold);
+      return (run) => lemmas.verdict(run);
     }
     case 'locksAreExclusive': {
       const locks = registry.add(new LockChecks(scenario));

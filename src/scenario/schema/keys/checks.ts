@@ -192,6 +192,10 @@ export const CHECKS = {
       }),
     },
   ),
+  lemmasHold: check(
+    'store',
+    'With `replication.atomic`, every step of per-key consensus meets the lemmas of its safety argument, even if no client observes the result.',
+  ),
   locksAreExclusive: check(
     'store',
     'No two clients hold a lock at once. A client holds it from the response until it starts to release it, or until the TTL, counted from the request, may have ended on some node.',

@@ -1,0 +1,238 @@
+/**
+ * Reconstructs the writes of per-key consensus from the events and messages of all nodes, and checks
+ * each decision against them. It shares none of the reasoning by which a node decides.
+ */
+
+import { isInternalClient } from '../../../history/internal-client';
+import type { RunRecord } from '../../../history/run';
+import type { RawVerdict } from '../../../history/verdict';
+import { type Address, nodeName } from '../../../node/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { covers, isSameVersion, laterVersion, type Version } from '../../../node/data/record';
+import { RequestMap } from '../../../node/messages/request-map';
+import type { StoreEvent, StoreServedEvent } from '../../../node/messages/store-events';
+import type { Reason, ReplicaRequest, StoreMessage } from '../../../node/messages/store-messages';
+import { requestIdOf } from '../../../node/requests/attempts';
+import type {
+  Accept,
+  AtomicEvent,
+  AtomicMessage,
+  KeyPromise,
+} from '../../../node/requests/linearizable/messages';
+import { Violations } from '../violations';
+import { KeyLemmas, type Write } from './key-lemmas';
+
+const CHECK = 'lemmasHold';
+/** The reasons with which a reply still reveals the key's record. */
+const REVEALING: readonly Reason[] = ['', 'no such key', 'exists', 'mismatch', 'not an integer'];
+
+/** What a replica has done with a key, since it last had a reason to forget it. */
+interface ReplicaState {
+  /** The highest version that it has stored or promised. */
+  floor?: { readonly version: Version; readonly event: number };
+  /** The event in which it last returned each plain put to a read. */
+  readonly returned: Map<Write, number>;
+}
+
+export class LemmasHold implements EventSink {
+  readonly kinds = [
+    'sent',
+    'invoked',
+    'served',
+    'copied',
+    'completed',
+    'promised',
+    'proposed',
+    'roundEnded',
+    'purged',
+    'handedOff',
+    'started',
+    'ringChanged',
+  ] as const;
+  private readonly violations = new Violations();
+  private readonly keys = new Map<string, KeyLemmas>();
+  private readonly writes = new RequestMap<Write>();
+  /** The commands that each round asked the replicas about. */
+  private readonly inquiries = new Map<Write, readonly Write[]>();
+  private readonly replicas = new Map<Address, Map<KeyLemmas, ReplicaState>>();
+  /** The event that is being handled. */
+  private event!: EventView;
+
+  on(event: ViewFor<LemmasHold>): void {
+    this.event = event;
+    if (event.kind === 'started' || event.kind === 'ringChanged') this.replicas.delete(event.node);
+    else if (event.kind !== 'sent') this.onStoreEvent(event.data);
+    else if (event.data !== undefined) this.onSent(event.data as StoreMessage | AtomicMessage);
+  }
+
+  verdict({ seed }: RunRecord): RawVerdict {
+    if (seed === '') {
+      const reason = 'needs a simulation, because a recording can lack messages';
+      return { check: CHECK, verdict: 'unknown', reason, evidence: [] };
+    }
+    const passed = 'every step of per-key consensus met its lemmas';
+    return this.violations.verdict(CHECK, passed, 'writes by consensus to check');
+  }
+
+  private onStoreEvent(data: StoreEvent | AtomicEvent): void {
+    if (!('key' in data)) return;
+    const { id, node } = this.event;
+    const key = this.keyOf(data.key);
+    if (data.kind === 'served') this.onServed(key, data);
+    else if (data.kind === 'promised') this.raiseFloor(key, data.ballot);
+    else if (data.kind === 'copied') this.onStored(key, data.version);
+    else if (data.kind === 'proposed') this.onProposed(key, data);
+    else if (data.kind === 'roundEnded' && data.reason === '')
+      key.complete(this.writeOf(key, data.ballot), id);
+    else if (data.kind === 'completed' && data.outcome !== 'unknown') {
+      if (REVEALING.includes(data.reason)) this.onAnswer(data.version, false);
+    } else if (data.kind === 'invoked' && data.operation === 'put' && data.options?.isBlind)
+      this.writeOf(key, data.options.version).isOrdered = true;
+    else if (data.kind === 'purged') key.purged = laterVersion(key.purged, data.version);
+    else if (data.kind === 'handedOff') this.replicas.get(node)?.delete(key);
+  }
+
+  private onSent(message: StoreMessage | AtomicMessage): void {
+    if (message.kind === 'replicaRequest') this.onRequest(this.keyOf(message.key), message);
+    else if (message.kind === 'keyPromise') this.onPromise(message);
+    else if (message.kind === 'keyAccept') this.onAccept(this.keyOf(message.key), message);
+    else if (message.kind === 'keyResponse' && message.outcome === 'ok')
+      this.onAnswer(message.version, isSameVersion(message.version, message.stamp));
+    else if (message.kind === 'keyCommand' && message.type !== 'read')
+      this.writeOf(this.keyOf(message.key), message.stamp);
+    else if (message.kind === 'keyPrepare') {
+      const key = this.keyOf(message.key);
+      const commands = message.inquiry?.writes.map(({ stamp }) => this.writeOf(key, stamp));
+      this.inquiries.set(this.writeOf(key, message.ballot), commands ?? []);
+    } else if (message.kind === 'forget')
+      // A replica hides a tombstone before it reports the purge, and may crash in between.
+      for (const entry of message.entries) {
+        const key = this.keyOf(entry.key);
+        key.purged = laterVersion(key.purged, entry.version);
+      }
+  }
+
+  private onRequest(key: KeyLemmas, request: ReplicaRequest): void {
+    const { id, node } = this.event;
+    key.replicas = Math.min(key.replicas, request.replicas.length);
+    if (request.operation !== 'put' || !isInternalClient(request.client)) return;
+    const put = this.writeOf(key, request.version);
+    if (put.witnesses?.has(node) === true) return;
+    (put.witnesses ??= new Set()).add(node);
+    if (put.proposed === undefined) key.propose(put, [put], id);
+    const { floor } = this.replicaOf(key);
+    if (floor !== undefined && !key.isCurrent(put.version, floor.version))
+      key.report('Witness', 'sent a plain put below its own record or promise', floor.event);
+  }
+
+  private onServed(key: KeyLemmas, { operation, reason, version }: StoreServedEvent): void {
+    const write = this.onStored(key, version);
+    if (write === undefined || operation !== 'read' || !REVEALING.includes(reason)) return;
+    const { floor, returned } = this.replicaOf(key);
+    if (!key.isCurrent(version, floor!.version))
+      key.report('Read', 'served a read below its own record or promise', floor!.event);
+    (write.readFrom ??= new Set()).add(this.event.node);
+    if (write.witnesses !== undefined) returned.set(write, this.event.id);
+  }
+
+  private onStored(key: KeyLemmas, version: Version): Write | undefined {
+    this.raiseFloor(key, version);
+    const write = this.proposalOf(version);
+    write?.witnesses?.add(this.event.node);
+    return write;
+  }
+
+  private onPromise({ ballot, evidence }: KeyPromise): void {
+    const round = this.writes.get(requestIdOf(ballot));
+    if (round === undefined || evidence === undefined) return;
+    const { key } = round;
+    for (const put of this.inquiries.get(round) ?? []) {
+      const read = this.replicaOf(key).returned.get(put);
+      if (evidence.witnessed.some((stamp) => isSameVersion(stamp, put.version)))
+        put.witnesses?.add(this.event.node);
+      else if (read !== undefined && !key.isCurrent(evidence.forgotten, put.version))
+        key.report('Witness', 'denied a put that it had returned to a read', read, put.proposed);
+    }
+  }
+
+  private onProposed(key: KeyLemmas, data: Extract<AtomicEvent, { kind: 'proposed' }>): void {
+    const round = this.writeOf(key, data.ballot);
+    const base = this.proposalOf(data.base);
+    const commands = data.effects.map(({ stamp }) => this.writeOf(key, stamp));
+    round.base = data.base;
+    key.propose(round, commands, this.event.id);
+    key.checkOrder('Order', 'proposed a round', round);
+    if (base === undefined) return;
+    round.ancestors.push(base);
+    key.checkOrder('Adoption', 'built a round on a write', base);
+  }
+
+  private onAccept(key: KeyLemmas, { record, receipts, lineage }: Accept): void {
+    const round = this.writeOf(key, record.version);
+    if (round.answers !== undefined || lineage === undefined) return;
+    const chosen = lineage.chosen.at(-1);
+    if (chosen !== undefined) key.complete(this.writeOf(key, chosen.ballot), this.event.id);
+    for (const { ballot } of lineage.pending) round.ancestors.push(this.writeOf(key, ballot));
+    // The receipt of a request ID does not name a stamp.
+    const stamped = receipts.list.filter(({ id }) => id === '');
+    round.answers = stamped.map(({ stamp }) => this.writeOf(key, stamp));
+    for (const command of round.answers) key.checkOverwritten(command);
+  }
+
+  private onAnswer(version: Version, isPut: boolean): void {
+    const write = this.proposalOf(version);
+    if (write === undefined) return;
+    this.violations.hasChecked = true;
+    if (isPut) write.key.complete(write, this.event.id);
+    else write.key.read(write, this.event.id);
+  }
+
+  private raiseFloor(key: KeyLemmas, version: Version): void {
+    const replica = this.replicaOf(key);
+    if (replica.floor === undefined || !covers(replica.floor.version, version))
+      replica.floor = { version, event: this.event.id };
+  }
+
+  /** Returns undefined for a version that consensus did not write. */
+  private proposalOf(version: Version): Write | undefined {
+    const write = this.writes.get(requestIdOf(version));
+    return write?.proposed === undefined ? undefined : write;
+  }
+
+  private writeOf(key: KeyLemmas, version: Version): Write {
+    return getOrCreate(this.writes, requestIdOf(version), () => {
+      const [began, predecessor] = [this.event.id, key.newestCompleted];
+      return { key, version, began, predecessor, ancestors: [], attempts: [], applies: [] };
+    });
+  }
+
+  private replicaOf(key: KeyLemmas): ReplicaState {
+    const keys = getOrCreate(this.replicas, this.event.node, () => new Map());
+    return getOrCreate(keys, key, () => ({ returned: new Map() }));
+  }
+
+  private keyOf(name: string): KeyLemmas {
+    return getOrCreate(this.keys, name, () => {
+      let isViolated = false;
+      return new KeyLemmas((lemma, problem, ...events) => {
+        // Later violations of the key usually follow from the first.
+        if (isViolated) return;
+        isViolated = true;
+        const { id, node, time } = this.event;
+        const where = `the ${lemma} lemma fails for ${JSON.stringify(name)} at tick ${time}`;
+        const evidence = new Set([id, ...events.filter((each) => each !== undefined)]);
+        this.violations.add(`${where}: ${nodeName(node)} ${problem}`, ...evidence);
+      });
+    });
+  }
+}
+
+function getOrCreate<K, V>(
+  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
+  key: K,
+  create: () => NoInfer<V>,
+): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}
