@@ -13,6 +13,8 @@ import { commandOfClient, responseTo } from './client-commands';
 import type { Operation } from '../../node/messages/store-messages';
 import type { ScannedEvent } from '../../node/cluster/cluster-events';
 import { type ActionTimer, runOn } from './action-timer';
+import type { Command, Done } from '../../node/requests/command';
+import { TransactionSessions } from './transaction-sessions';
 
 /** The number of keys per page of a scan. */
 const SCAN_COUNT = 1000;
@@ -25,6 +27,7 @@ export type WithPort<T> = T & { readonly port: number };
 
 export class LibraryClient implements Program {
   private readonly client: ClusterClient;
+  private readonly sessions: TransactionSessions;
 
   /** @param seeds returns the current addresses of the seed nodes, as a DNS name would */
   constructor(
@@ -33,6 +36,7 @@ export class LibraryClient implements Program {
     private readonly isAtomic: boolean,
     cache?: CacheOptions,
   ) {
+    this.sessions = new TransactionSessions(host);
     let nextRequest = firstCacheRequestOf(host.boot);
     this.client = new ClusterClient(
       {
@@ -72,14 +76,13 @@ export class LibraryClient implements Program {
       ? (command as Operation)
       : withoutCondition(command as Operation);
     this.host.record(askedEvent(operation));
-    this.client.submit(
-      operation.request,
-      commandOfClient(operation),
-      CALL_TIMEOUT_TICKS,
-      (result) => {
-        this.host.record(answeredEvent(operation, responseTo(operation, result)));
-      },
-    );
+    const submit = (sent: Command, ended: Done) => {
+      this.client.submit(operation.request, sent, CALL_TIMEOUT_TICKS, ended);
+    };
+    const done: Done = (result) => {
+      this.host.record(answeredEvent(operation, responseTo(operation, result)));
+    };
+    if (!this.sessions.begin(operation, submit, done)) submit(commandOfClient(operation), done);
   }
 
   onMessage(from: Address, message: Message): boolean {

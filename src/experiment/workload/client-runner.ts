@@ -91,6 +91,7 @@ export class ClientRunner {
         const client = this.clients[clientNumber(node) - 1];
         if (client === undefined) return;
         client.boot++;
+        client.watched = undefined;
         client.request = firstRequestOf(client.boot);
         this.beginAt(client, Math.max(simulation.now, options.firstTick));
       },

@@ -125,10 +125,22 @@ export function changeToSend(key: string, { name, change, watch }: AtomicCommand
     const program = encodeScript(PROLOGUE + script.body, [key], [operand, expected, String(time)]);
     return programChange(program, name.startsWith('EVAL_RO'));
   }
+  const commands = queuedCommands(key, { name, change });
+  if (commands === undefined) return change;
+  return programChange(encodeTransaction(commands), commands.length === 1, watch);
+}
+
+/** The commands between MULTI and EXEC; undefined unless the command is a transaction. */
+export function queuedCommands(
+  key: string,
+  { name, change }: AtomicCommand,
+): string[][] | undefined {
   const writes = TRANSACTIONS.find((each) => each.name === name)?.commands(change);
-  if (writes === undefined) return change;
-  const commands = [['GET'], ...writes].map(([verb = '', ...args]) => [verb, key, ...args]);
-  return programChange(encodeTransaction(commands), writes.length === 0, watch);
+  return writes && [['GET'], ...writes].map(([verb = '', ...args]) => [verb, key, ...args]);
+}
+
+export function unexpectedReply(request: string, reply: string): Error {
+  return new Error(`${request} got the unexpected reply ${JSON.stringify(reply)}`);
 }
 
 /**
@@ -136,15 +148,16 @@ export function changeToSend(key: string, { name, change, watch }: AtomicCommand
  * a program was rejected as it may be, which reveals nothing about the key.
  */
 export function resultOfSent(
-  { name }: AtomicCommand,
+  { name, watch }: AtomicCommand,
   result: ChangeResult,
 ): ChangeResult | undefined {
   if (name === WATCH_COMMAND.name) return { ...result, status: 'applied' };
   if (![...SCRIPTS, ...TRANSACTIONS].some((each) => each.name === name)) return result;
   const reply = result.previous;
+  if (reply === '' && watch === undefined) throw new Error(`${name} was aborted without a WATCH`);
   if (reply === '' || (name === 'EVAL other key' && reply.startsWith('-'))) return undefined;
   const match = /^\*\d\r\n\$(?:-1|\d+\r\n(.*))\r\n(.*)/.exec(reply);
-  if (match === null) throw new Error(`${name} got the reply ${JSON.stringify(reply)}`);
+  if (match === null) throw unexpectedReply(name, reply);
   const [, previous, next = ''] = match;
   const error = next.includes('overflow') ? 'overflow' : 'not an integer';
   const status = next === '$-1' ? 'unmet' : next.startsWith('-') ? error : 'applied';

@@ -42,7 +42,20 @@ export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): S
     mix: draw.below(2) === 0 ? mix : mostlyWrites(mix),
     intervalTicks: intervalTicks * oneOf(draw, slowdowns),
   };
-  return { ...scenario, workload: { ...workload, clients } };
+  return { ...scenario, workload: { ...workload, clients: withTransactions(clients, random) } };
+}
+
+/**
+ * In one run of four, replaces half of a workload of Redis commands with transactions. A WATCH matters
+ * only if a write follows it closely, so a small share in every run would test less.
+ */
+function withTransactions(clients: ClientsOptions, random: RandomRoot): ClientsOptions {
+  const { change = 0, transaction = 0 } = clients.mix;
+  if (change === 0 || transaction > 0 || random.stream('search: transactions').below(4) > 0)
+    return clients;
+  const mix = { ...clients.mix };
+  for (const kind of Object.keys(mix) as (keyof typeof mix)[]) mix[kind] = (mix[kind] ?? 0) / 2;
+  return { ...clients, mix: { ...mix, transaction: 0.5 } };
 }
 
 /** Makes the first client use the client library, unless some client already does. */

@@ -7,6 +7,7 @@ import { generateCommand } from '../../../src/experiment/workload/commands';
 import { SCRIPTS, TRANSACTIONS } from '../../../src/experiment/workload/programs';
 import { ACTIONS, type Change, CONDITIONS, EXPIRIES, RETURNS } from '../../../src/node/data/change';
 import type { StoreAnsweredEvent } from '../../../src/node/messages/store-events';
+import { ClientSession } from '../../../src/node/redis/commands/client-session';
 import { COMMAND_KINDS } from '../../../src/scenario/parts/clients';
 import type { Script } from '../../../src/scenario/parts/workload';
 import { RandomRoot } from '../../../src/simulation/random';
@@ -74,6 +75,31 @@ test.each(['log', 'lsm'])('every script and transaction is answered with %s stor
   );
   const watched = programs.filter(({ command }) => command!.watch !== undefined);
   expect(new Set(watched.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'fail']));
+});
+
+describe('the Redis sessions of library clients', () => {
+  const text = `
+duration: 5s
+cluster: { nodes: 3, preset: production }
+workload:
+  { clients: 2, libraryClients: 2, from: 2s, ratePerClient: 40/s, keys: 1, mix: { transaction: 100% } }
+expect: [linearizable]
+`;
+  afterEach(() => jest.restoreAllMocks());
+
+  test('serve overlapping transactions', () => {
+    const watched = run(text).answers.filter(({ command }) => command?.watch !== undefined);
+    expect(new Set(watched.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'fail']));
+  });
+
+  test('fail a run if a watch survives EXEC', () => {
+    jest.spyOn(ClientSession.prototype, 'endTransaction').mockImplementation(function (
+      this: ClientSession,
+    ) {
+      this.transaction = undefined;
+    });
+    expect(() => run(text)).toThrow(/aborted without a WATCH|unexpected reply/);
+  });
 });
 
 test('gRPC clients retry their writes without atomic operations', () => {

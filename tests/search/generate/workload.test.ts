@@ -4,10 +4,10 @@ import { RandomRoot } from '../../../src/simulation/random';
 import { scenarioOf } from '../../support/yaml-files';
 
 /** Returns the client settings that 40 seeds generate from a workload with eight keys. */
-function generatedWith(mix: string, rate = '5/s') {
+function generatedWith(mix: string, rate = '5/s', store = 'replication: {}') {
   const scenario = scenarioOf(`
 duration: 10s
-cluster: { nodes: 3, replication: {} }
+cluster: { nodes: 3, ${store} }
 workload: { clients: 2, ratePerClient: ${rate}, keys: 8, mix: ${mix} }
 `);
   return Array.from({ length: 40 }, (_, seed) => {
@@ -36,4 +36,15 @@ test('only a large workload is slowed down', () => {
     new Set(generatedWith('{ read: 100% }', rate).map(({ intervalTicks }) => intervalTicks));
   expect(intervals()).toEqual(new Set([200]));
   expect(intervals('100/s')).toEqual(new Set([10, 20, 40]));
+});
+
+test('some runs add transactions to a workload of Redis commands, and to no other', () => {
+  const sharesOf = (mix: string) =>
+    new Set(
+      generatedWith(mix, '5/s', 'preset: production').map(({ mix: { read, transaction = 0 } }) =>
+        [read, transaction].join(),
+      ),
+    );
+  expect(sharesOf('{ read: 50%, change: 50% }')).toEqual(new Set(['0.5,0', '0.25,0.5']));
+  expect(sharesOf('{ read: 50%, put: 50% }')).toEqual(new Set(['0.5,0']));
 });

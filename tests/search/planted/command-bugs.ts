@@ -78,4 +78,28 @@ export const COMMAND_BUGS: readonly PlantedBug[] = [
     right: '(this.changes === 0 && ',
     wrong: '(this.changes >= 0 && ',
   },
+  {
+    name: 'EXEC ignores the watch',
+    effect: 'A transaction runs although its watched key has changed.',
+    scenario: 'testcases/production.yaml',
+    file: 'redis/programs/transactions.ts',
+    right: 'program, watch?.token)',
+    wrong: 'program)',
+  },
+  {
+    name: 'EXEC keeps the watch',
+    effect: 'The next transaction of a connection depends on the WATCH of the previous one.',
+    scenario: 'testcases/production.yaml',
+    file: 'redis/programs/transactions.ts',
+    right: 'session.endTransaction();',
+    wrong: 'session.transaction = undefined;',
+  },
+  {
+    name: 'EXEC drops a command',
+    effect: 'A transaction omits the third of its queued commands.',
+    scenario: 'testcases/production.yaml',
+    file: 'redis/programs/transactions.ts',
+    right: 'transaction.commands.map(',
+    wrong: 'transaction.commands.toSpliced(2, 1).map(',
+  },
 ];
