@@ -187,7 +187,7 @@ lint-imports:
 lint-api:
 	$(BIN)/typedoc --emit none
 
-# The bench targets print the tables of docs/internals/benchmarks.md. All but bench-page accept
+# The bench targets print the tables of docs/internals/benchmarks.md. They accept
 # QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
 # accepts CASES and ROUNDS.
 bench: build

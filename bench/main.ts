@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { averaging } from './averaging';
 import { courseRun, startUp } from './course';
 import { linearizability } from './linearizability';
-import { formatNumber, IS_QUICK, printHeader, printRow } from './report';
+import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
 import { runawayScripts } from './scripts';
 import { search } from './search';
 import { swim } from './swim';
@@ -27,15 +27,17 @@ const BENCHMARKS: readonly Benchmark[] = [
   ...bySize([10_000, 100_000], 'SWIM, # nodes', swim),
   ...bySize([10_000, 1_000_000], 'Averaging gossip, # nodes', averaging),
   ...bySize([1, 100], 'Linearizability check, #-key history', linearizability),
-  ['Runaway Lua scripts, until a limit stops them', runawayScripts],
+  ['Slowest runaway Lua script, until a limit stops it', runawayScripts],
 ];
 
 const [, script, row] = process.argv;
 if (row === undefined) {
   printHeader(['Benchmark', 'Result']);
   BENCHMARKS.forEach(([name], i) => {
-    // Each row has its own process, which isolates its heap and JIT state.
-    printRow([name, execFileSync(process.execPath, [script!, String(i)], { encoding: 'utf8' })]);
+    // Each round has its own process, which isolates its heap and JIT state.
+    const measure = () =>
+      execFileSync(process.execPath, [script!, String(i)], { encoding: 'utf8' });
+    printRow([name, withRanges(Array.from({ length: ROUNDS }, measure))]);
   });
 } else {
   process.stdout.write(BENCHMARKS[Number(row)]![1]());

@@ -29,5 +29,5 @@ export function runawayScripts(): string {
       }).seconds,
   );
   const ms = (seconds: number) => formatNumber(1000 * seconds);
-  return `${ms(Math.min(...times))} to ${ms(Math.max(...times))} ms, after ${ms(load)} ms to load the engine`;
+  return `${ms(Math.max(...times))} ms, after ${ms(load)} ms to load the engine`;
 }

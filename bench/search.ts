@@ -8,7 +8,7 @@ import { timed } from './cpu-time';
 import { formatNumber, IS_QUICK } from './report';
 
 const FILE = 'testcases/production.yaml';
-const [WARM_UP_SEEDS, SEEDS] = IS_QUICK ? [0, 1] : [20, 100];
+const [WARM_UP_SEEDS, SEEDS] = IS_QUICK ? [0, 1] : [10, 40];
 
 export function search(): string {
   const { scenarioFor } = readYaml(FILE, readFileSync(FILE));

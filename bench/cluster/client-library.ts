@@ -2,12 +2,12 @@
 
 import { Redis } from 'ioredis';
 import { connect } from '../../src/client';
-import { IS_QUICK, median, printHeader, printRow } from '../report';
+import { IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 import { Processes } from './processes';
 import { HOST, startRingsim } from './systems';
 
 const VALUE = 'v'.repeat(100);
-const [KEYS, ROUNDS, ROUND_MS, WARM_UP_MS] = IS_QUICK ? [100, 1, 50, 50] : [10_000, 7, 600, 5_000];
+const [KEYS, ROUND_MS, WARM_UP_MS] = IS_QUICK ? [100, 50, 50] : [10_000, 3_000, 5_000];
 
 interface Contender {
   get(key: string): Promise<string | null | undefined>;
@@ -46,7 +46,7 @@ async function ratio(contenders: readonly Contender[], load: Load): Promise<stri
       rates[i] = await measure(contenders[i]!, load, ROUND_MS);
     ratios.push(rates[0]! / rates[1]!);
   }
-  return median(ratios).toFixed(2);
+  return withRanges(ratios.map((each) => each.toFixed(2)));
 }
 
 async function compare(contenders: readonly Contender[]): Promise<void> {

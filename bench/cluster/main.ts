@@ -1,24 +1,30 @@
 /** `make bench-cluster`: compares real clusters under the same load. docs/internals/benchmarks.md describes the method. */
 
-import { formatNumber, IS_QUICK, median, printHeader, printRow } from '../report';
+import {
+  formatNumber,
+  IS_QUICK,
+  median,
+  printHeader,
+  printRow,
+  ROUNDS,
+  withRanges,
+} from '../report';
 import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
 import { type Cluster, type System, SYSTEMS } from './systems';
 
-const PLAN = IS_QUICK
-  ? { rounds: 1, warmUp: '0.3s', duration: '0.3s' }
-  : { rounds: 3, warmUp: '20s', duration: '2.5s' };
+const PLAN = IS_QUICK ? { warmUp: '0.3s', duration: '0.3s' } : { warmUp: '20s', duration: '10s' };
 
-const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
-  SET: { reads: 0 },
-  GET: { reads: 1 },
-  CAS: { reads: 0, write: 'cas' },
-  'hot INCR': { reads: 0, write: 'incr' },
-  DELIFEQ: { reads: 0, write: 'delifeq' },
-  'unlock script': { reads: 0, write: 'script' },
+const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'> & { clients: number[] }>> = {
+  SET: { reads: 0, clients: [16, 64] },
+  GET: { reads: 1, clients: [16, 64] },
+  CAS: { reads: 0, write: 'cas', clients: [16, 64] },
+  'hot INCR': { reads: 0, write: 'incr', clients: [16] },
+  DELIFEQ: { reads: 0, write: 'delifeq', clients: [16] },
+  'unlock script': { reads: 0, write: 'script', clients: [16] },
 };
 const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
-  [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
+  load.clients.map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
 );
 
 function throughput({ operations, seconds }: Measurement): number {
@@ -27,18 +33,20 @@ function throughput({ operations, seconds }: Measurement): number {
 
 /** Returns a load's row, given the rounds of each system that supports the load. */
 function figures(results: ReadonlyMap<string, readonly Measurement[]>): string[] {
-  const medianOf = (system: string, digits: number, of: (one: Measurement, i: number) => number) =>
+  const rangeOf = (system: string, digits: number, of: (one: Measurement, i: number) => number) =>
+    withRanges(results.get(system)?.map((one, i) => formatNumber(of(one, i), digits)) ?? ['–']);
+  const medianOf = (system: string, digits: number, of: (one: Measurement) => number) =>
     results.has(system) ? formatNumber(median(results.get(system)!.map(of)), digits) : '–';
   const rates = SYSTEMS.map(({ name }) => {
     const failures = (results.get(name) ?? []).reduce((sum, one) => sum + one.failures, 0);
-    return medianOf(name, 0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`);
+    return rangeOf(name, 0, throughput) + (failures === 0 ? '' : ` (${failures} failed)`);
   });
   const both = (digits: number, of: (one: Measurement) => number) =>
     ['ringsim', 'etcd'].map((system) => medianOf(system, digits, of)).join('/');
   const ours = results.get('ringsim')!;
   return [
     ...rates,
-    medianOf('etcd', 2, (one, round) => throughput(ours[round]!) / throughput(one)),
+    rangeOf('etcd', 2, (one, round) => throughput(ours[round]!) / throughput(one)),
     both(1, (one) => one.p99Ms),
     both(0, (one) => one.serverCpuUs / one.operations),
   ];
@@ -54,7 +62,7 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
     const results = new Map(
       clusters.filter(isCapable).map(({ system }) => [system.name, new Array<Measurement>()]),
     );
-    for (let round = 0; round < PLAN.rounds; round++) {
+    for (let round = 0; round < ROUNDS; round++) {
       for (const cluster of order.filter(isCapable)) {
         results
           .get(cluster.system.name)!

@@ -6,12 +6,12 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { RespClient } from '../../src/server/client/resp-client';
 import { loadRocksDb } from '../../src/server/host/rocksdb';
-import { formatNumber, IS_QUICK, printHeader, printRow } from '../report';
+import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 import { freePorts, listens, Processes, until } from './processes';
 import { HOST } from './systems';
 
 const ENGINES = ['log', 'lsm'];
-const KEYS = IS_QUICK ? 500 : 500_000;
+const KEYS = IS_QUICK ? 500 : 200_000;
 const READS = KEYS / 5;
 const VALUE_BYTES = 100;
 const IN_FLIGHT = 100;
@@ -118,13 +118,16 @@ async function measure(processes: Processes, engine: string): Promise<Record<str
 
 async function main(): Promise<void> {
   await loadRocksDb();
-  const results: Record<string, string>[] = [];
-  for (const engine of ENGINES) {
-    const processes = new Processes();
-    results.push(await measure(processes, engine).finally(() => processes.end()));
+  const results = ENGINES.map(() => new Array<Record<string, string>>());
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [i, engine] of ENGINES.entries()) {
+      const processes = new Processes();
+      results[i]!.push(await measure(processes, engine).finally(() => processes.end()));
+    }
   }
   printHeader(['Measurement', ...ENGINES.map((engine) => `\`${engine}\``)]);
-  for (const name of Object.keys(results[0]!)) printRow([name, ...results.map((of) => of[name]!)]);
+  for (const name of Object.keys(results[0]![0]!))
+    printRow([name, ...results.map((rounds) => withRanges(rounds.map((round) => round[name]!)))]);
 }
 
 main().catch((error: unknown) => {

@@ -11,11 +11,10 @@ import type { Browser } from 'playwright-core';
 import { loadScenario } from '../../src/io/load-scenario';
 import { renderViewerHtml } from '../../src/io/viewer-html';
 import { BROWSER, startBrowser } from '../../tests/support/browser';
-import { formatNumber, median, printHeader, printRow } from '../report';
+import { formatNumber, printHeader, printRow, ROUNDS, withRanges } from '../report';
 
 const FILES = ['testcases/minority.yaml', 'bench/page/thousand-nodes.yaml'];
 const SEED = '1';
-const ROUNDS = 3;
 const WINDOW = { width: 1280, height: 900 };
 /** How long to wait after loading, so that the page's background work finishes. */
 const REST_MS = 1500;
@@ -100,13 +99,14 @@ async function main(): Promise<void> {
       );
       const measured: Measured[] = [];
       for (let round = 0; round < ROUNDS; round++) measured.push(await measure(browser, path));
-      const of = (figure: (one: Measured) => number) => Math.round(median(measured.map(figure)));
+      const of = (figure: (one: Measured) => number, digits = 0) =>
+        withRanges(measured.map((one) => formatNumber(figure(one), digits)));
       printRow([
         `\`${file}\``,
-        `${formatNumber(of(({ opening }) => opening) / 1000, 1)} s`,
+        `${of(({ opening }) => opening / 1000, 1)} s`,
         `${of(({ moment }) => moment)} ms`,
-        `${of(({ standstill }) => standstill) || 'Under 50'} ms`,
-        String(of(({ pictures }) => pictures)),
+        `${of(({ standstill }) => standstill)} ms`,
+        of(({ pictures }) => pictures),
       ]);
     }
   } finally {
