@@ -1,7 +1,6 @@
 /** Entry point of the CLI and of its worker threads. */
 
 import { isMainThread } from 'node:worker_threads';
-import { exitWithParent } from './process/exit-with-parent';
 import { runProgram } from './program';
 import { handleWriteErrors } from './terminal/terminal';
 
@@ -18,4 +17,14 @@ if (isMainThread) {
   void import('./workers/worker-main.js').then(({ runWorker }) => {
     runWorker();
   });
+}
+
+/**
+ * Sends SIGTERM to this process when its parent exits, even if the parent is killed. This relies on
+ * the IPC channel to the parent, and does nothing if there is none.
+ */
+function exitWithParent(): void {
+  process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
+  // The IPC channel must not keep this process alive.
+  process.channel?.unref();
 }

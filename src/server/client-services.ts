@@ -8,17 +8,23 @@ import { nodeName } from '../node/base/address';
 import type { RecordedEvent } from '../node/base/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
-import { libraryHandler } from './library-handler';
 import { nodeStore } from './node-store';
 import { RespServer } from './resp/resp-server';
 import { RingOperator } from './admin/ring-operator';
 import { fsyncOf } from './config/describe-settings';
 import type { ServeOptions } from './config/serve-options';
 import type { TrafficCounter } from './net/traffic-counter';
-import { type LatencyObserver, InstrumentedStore } from './metrics/instrumented-store';
+import {
+  type LatencyObserver,
+  InstrumentedStore,
+  type OperationName,
+} from './metrics/instrumented-store';
 import type { MetricsSnapshot } from './metrics/metrics';
 import { clusterInfo, findHealthProblem } from './metrics/health';
 import type { ServingNode } from './serving-node';
+import { type ClientRequestMessage, isCancellation } from '../node/messages/client-messages';
+import { deferredStepBytes } from '../node/cluster/client-service/client-operations';
+import type { LibraryHandler } from '../node/redis/commands/command-store';
 
 export class ClientServices {
   private readonly operator: RingOperator;
@@ -122,4 +128,33 @@ export class ClientServices {
   disconnect(): void {
     for (const socket of this.sockets) socket.destroy();
   }
+}
+
+/** Passes the requests of the client library to the node, and counts them in its metrics. */
+function libraryHandler(
+  node: ServingNode,
+  metrics: Pick<InstrumentedStore, 'instrument'>,
+): LibraryHandler {
+  return (request, done) => {
+    const operation = operationOf(request);
+    const count = operation && metrics.instrument(operation);
+    return node.execute('library', request, (reply) => {
+      if (reply.kind === 'clientCacheable') count?.(reply.outcome);
+      // A write whose prepare step succeeds is counted when it is committed.
+      if (
+        reply.kind === 'clientReply' &&
+        deferredStepBytes(reply) === undefined &&
+        (reply.step !== 'clientPrepare' || reply.outcome !== 'ok')
+      )
+        count?.(reply.outcome);
+      done(reply);
+    });
+  };
+}
+
+function operationOf(request: ClientRequestMessage): OperationName | undefined {
+  if (request.kind === 'clientRead') return 'read';
+  if (!('operation' in request)) return undefined;
+  if (request.kind === 'clientPrepare' && isCancellation(request)) return undefined;
+  return request.operation === 'change' ? 'put' : request.operation;
 }

@@ -13,7 +13,7 @@ import type { RecordedEvent } from '../node/base/message';
 import { ClientServices } from './client-services';
 import { maxClientConnections } from './net/connection-limit';
 import type { RocksTable } from './host/rocks-table';
-import { runtimeOptions } from './config/runtime-options';
+import { runtimeOptions } from './config/settings';
 import { NodeListener } from './net/listener';
 import { type SessionExit, MachineHost } from './host/machine-host';
 import { RecordingWriter } from './host/recording-writer';

@@ -4,7 +4,10 @@ import type { LogEntry } from '../dbg-log';
 import type { Rubric } from '../../scenario/model/scenario';
 import { MembershipGrader } from './membership-rubric';
 import type { RubricRow } from './rubric-row';
-import { StoreGrader } from './store-rubric';
+import type { CourseTest } from '../../scenario/parts/workload';
+import { createRows, deleteRows } from './create-delete-tests';
+import { failureRows } from './read-update-tests';
+import { StoreLines } from './store-lines';
 
 /** A log's grade: one row per test, the total `points` earned, and the maximum possible in `of`. */
 export interface Grade {
@@ -39,5 +42,31 @@ export class Grader {
     const points = rows.reduce((sum, graded) => sum + graded.points, 0);
     const of = rows.reduce((sum, graded) => sum + graded.of, 0);
     return { rows, points, of };
+  }
+}
+
+/** Grades a store scenario's dbg.log like the course's MP2 grader. */
+export class StoreGrader {
+  private readonly lines: StoreLines;
+
+  constructor(private readonly test: CourseTest) {
+    this.lines = new StoreLines(test);
+  }
+
+  add(entry: LogEntry): void {
+    this.lines.add(entry);
+  }
+
+  rows(): RubricRow[] {
+    switch (this.test) {
+      case 'CREATE':
+        return createRows(this.lines);
+      case 'DELETE':
+        return deleteRows(this.lines);
+      case 'READ':
+        return failureRows('read', this.lines);
+      case 'UPDATE':
+        return failureRows('update', this.lines);
+    }
   }
 }

@@ -1,5 +1,4 @@
 import { type LogLines, LineSample, sanitizeLine } from './line-sample';
-import { purposeOf } from './test-purposes';
 
 /** The result of one test in a rubric. */
 export interface RubricRow {
@@ -42,7 +41,7 @@ export function createRow(
   if (points < of) explain(lines);
   return {
     test,
-    purpose: purposeOf(test),
+    purpose: PURPOSES[test]!,
     points,
     of,
     expected: sanitizeLine(expected),
@@ -50,3 +49,19 @@ export function createRow(
     ...lines,
   };
 }
+
+/** For each test of the rubric, a clause that completes "This test verifies that". */
+const PURPOSES: Readonly<Record<string, string>> = {
+  join: 'every node learns of every other node',
+  completeness: 'every live node removes each failed node',
+  accuracy: 'no live node is removed',
+  create: 'each key is created on all three of its replicas',
+  delete: 'each key is deleted from all three of its replicas',
+  'delete invalid': 'the deletion of a missing key fails on every replica',
+  T1: 'an operation succeeds while all three replicas are up',
+  T2: 'an operation succeeds with a quorum after one replica fails',
+  'T3 part 1': 'an operation fails without a quorum after two replicas fail',
+  'T3 part 2': 're-replication (stabilization) replaces the two failed replicas',
+  T4: 'the re-replicated key is still available after a non-replica fails',
+  T5: 'an operation on a missing key fails',
+};

@@ -14,6 +14,7 @@ import type { Problem } from '../../scenario/schema/core/tree';
 import { formatKeyPath } from '../../scenario/schema/core/value-resolver';
 import { defaultMaxMemory } from './memory-limit';
 import { findSimulationOnlySettings } from './simulation-only';
+import type { ReplicaRuntimeOptions } from '../../node/replica/replica';
 
 export type { ClusterSettings };
 
@@ -60,4 +61,17 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   if ('problems' in result) throw toInputErrors({ place: file, linesOf }, result.problems);
   const { settings } = result;
   return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), ...settings.store! } };
+}
+
+const CACHE_BYTES_MAX = 32 * 1024 * 1024;
+
+/** The options in which a real node differs from a simulated one, and that no config file sets. */
+export function runtimeOptions({ store }: ClusterSettings): ReplicaRuntimeOptions {
+  return {
+    // Only the simulator's checks need the replaced values and the list of recovered keys.
+    reportsReplaced: false,
+    reportsRecovered: false,
+    guardsFiles: true,
+    cacheBytes: Math.min(CACHE_BYTES_MAX, Math.ceil((store!.maxMemoryBytes ?? Infinity) / 2)),
+  };
 }

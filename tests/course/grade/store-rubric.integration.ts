@@ -1,4 +1,4 @@
-import { StoreGrader } from '../../../src/course/grade/store-rubric';
+import { StoreGrader } from '../../../src/course/grade/grade';
 import type { LogEntry } from '../../../src/course/dbg-log';
 import type { CourseTest } from '../../../src/scenario/parts/workload';
 import {

@@ -5,11 +5,24 @@ import {
 } from '../trackers/stale-read-detector';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 
+/** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
+export function deletesStayDeleted(ledger: StaleReadDetector): RawVerdict {
+  return noStaleReads('deletesStayDeleted', ledger, true);
+}
+
+/**
+ * Durability check: a read that starts after a write was acknowledged must not return an older
+ * value or find the key missing.
+ */
+export function acknowledgedWritesSurvive(ledger: StaleReadDetector): RawVerdict {
+  return noStaleReads('acknowledgedWritesSurvive', ledger, false);
+}
+
 /**
  * Returns a verdict that fails if stale reads were detected. If `byDelete` is true, it considers
  * only reads that returned a deleted value. Otherwise it considers all other stale reads.
  */
-export function noStaleReads(
+function noStaleReads(
   check: string,
   ledger: StaleReadDetector,
   byDelete: boolean,

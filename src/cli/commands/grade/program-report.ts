@@ -9,12 +9,12 @@ import type { RubricRow } from '../../../course/grade/rubric-row';
 import type { Part } from '../../../scenario/formats/conf/read';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
-import { type PointSpread, computeSpread } from './point-spread';
 import type { GradedRun, ScenarioRuns } from './program-runs';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import { formatAllRuns } from '../run/sweep';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine } from '../../terminal/terminal';
+import { medianOf } from '../../../analysis/measures/confidence-intervals';
 
 interface TestReport extends PointSpread {
   readonly test: string;
@@ -183,4 +183,30 @@ function printWorst(scenario: string, of: number, worst: WorstReport): void {
   }
   if (again !== undefined)
     printLine(`The log of this run was saved. To grade it again, run: ${again}`);
+}
+
+export interface PointSpread {
+  readonly of: number;
+  readonly min: number;
+  readonly median: number;
+  readonly max: number;
+  /** Number of runs that earned full points. */
+  readonly passed: number;
+  readonly runs: number;
+}
+
+/**
+ * Computes summary statistics of the points earned.
+ * @param points the points of each run; must not be empty
+ */
+function computeSpread(points: readonly number[], of: number): PointSpread {
+  const rising = [...points].sort((a, b) => a - b);
+  return {
+    of,
+    min: rising[0]!,
+    median: medianOf(rising),
+    max: rising.at(-1)!,
+    passed: points.filter((earned) => earned === of).length,
+    runs: points.length,
+  };
 }

@@ -1,5 +1,7 @@
-import { acknowledgedWritesSurvive } from '../../../../src/analysis/checks/store/acknowledged-writes-survive';
-import { deletesStayDeleted } from '../../../../src/analysis/checks/store/deletes-stay-deleted';
+import {
+  acknowledgedWritesSurvive,
+  deletesStayDeleted,
+} from '../../../../src/analysis/checks/store/stale-reads';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
 import { ClientHistoryBuilder } from '../../../support/client-histories';

@@ -1,7 +1,9 @@
 /** Tests `StaleReadDetector` with more unknown-outcome writes than it can retain. */
 
-import { acknowledgedWritesSurvive } from '../../../../src/analysis/checks/store/acknowledged-writes-survive';
-import { deletesStayDeleted } from '../../../../src/analysis/checks/store/deletes-stay-deleted';
+import {
+  acknowledgedWritesSurvive,
+  deletesStayDeleted,
+} from '../../../../src/analysis/checks/store/stale-reads';
 import {
   StaleReadDetector,
   UNKNOWN_MAX,
