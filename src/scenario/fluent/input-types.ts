@@ -30,7 +30,7 @@ export type MoveSpec = ActionSpec['addOwner'];
 
 /**
  * The event that triggers a fault step: an event kind such as `removed`, or a pattern that also
- * names a node, member or key.
+ * names a node, member, key or message kinds.
  */
 export type EventSpec = string | EventPatternSpec;
 

@@ -7,6 +7,7 @@ import {
   RENAMED_EVENTS,
   type EventName,
 } from '../../node/base/events';
+import type { Message } from '../../node/base/message';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import type { RecordedStoreEvent } from '../../node/custom-store/custom-store-events';
 import { APP_EVENT_KINDS } from './app-events';
@@ -23,12 +24,14 @@ export function eventKindsOf(storeEvents: readonly string[] = []): string[] {
   return [...new Set([...storeEvents, ...EVENT_KINDS])];
 }
 
-/** Matches events by kind and, optionally, by node, member or key. */
+/** Matches events by kind and, optionally, by node, member, key or message kind. */
 export interface EventPattern {
   readonly kind: string;
   readonly node?: Address;
   readonly member?: Address;
   readonly key?: string;
+  /** The message kinds that a `sent` event may have. */
+  readonly messages?: readonly string[];
 }
 
 /**
@@ -46,6 +49,7 @@ export function matchesPattern({ kind, node, data }: EventView, pattern: EventPa
   const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
   if (pattern.node !== undefined && pattern.node !== node) return false;
   if (pattern.key !== undefined && pattern.key !== key) return false;
+  if (pattern.messages?.includes((data as Message).kind) === false) return false;
   if (kind !== 'storeEvent') return pattern.member === undefined || pattern.member === member;
   const { name, fields } = data as RecordedStoreEvent;
   return (

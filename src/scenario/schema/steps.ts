@@ -137,8 +137,9 @@ function buildEventPattern(
   setting: BuildContext,
 ): EventPattern {
   const { values } = setting;
-  const { event, node, member, key } =
-    'event' in when ? when : { event: when, node: undefined, member: undefined, key: undefined };
+  const pattern: Extract<typeof when, { event: unknown }> =
+    'event' in when ? when : { event: when };
+  const { event, node, member, key, messages } = pattern;
   const kind = event.value;
   const known = eventKindsOf(setting.storeEvents);
   if (!known.includes(kind)) {
@@ -150,6 +151,7 @@ function buildEventPattern(
       node: mapDefined(node, (found) => values.host(found, setting)),
       member: mapDefined(member, (found) => values.host(found, setting)),
       key,
+      messages,
     }),
   };
 }

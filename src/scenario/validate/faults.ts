@@ -154,9 +154,12 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
     const count = Math.floor((step.last - step.first) / step.every) + 1;
     requireInteger(withDetail(place, 'number of occurrences'), count, 1, OCCURRENCES_MAX);
   } else {
-    const { kind, node, member } = step.when;
+    const { kind, node, member, messages } = step.when;
     requireEvent(withDetail(place, 'when'), kind, limits);
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
+    if (messages !== undefined && kind !== 'sent')
+      throw new InputError(withDetail(place, 'when.messages'), 'applies only with `event: sent`');
+    requireMessages(withDetail(place, 'when.messages'), messages ?? [], limits);
     const { first = 0 } = step;
     requireInteger(withDetail(place, 'first'), first, 0, last);
     requireInteger(withDetail(place, 'last'), step.last ?? last, first, last);

@@ -50,6 +50,7 @@ const event = object({
   node: optional(natural),
   member: optional(natural),
   key: optional(text),
+  messages: optional(list(text)),
 });
 const TRIGGERS: Readonly<Record<string, Fields>> = {
   at: { at: natural },

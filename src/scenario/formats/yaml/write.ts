@@ -102,12 +102,13 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
   if ('every' in step) {
     return { every: ticks(step.every), from: ticks(step.first), to: ticks(step.last) };
   }
-  const { kind, node, member, key } = step.when;
+  const { kind, node, member, key, messages } = step.when;
   const when = omitUndefined({
     event: kind,
     node: node && nodeName(node),
     member: member && nodeName(member),
     key,
+    messages,
   });
   const [from, to] = [step.first, step.last].map((tick) =>
     tick === undefined ? tick : ticks(tick),

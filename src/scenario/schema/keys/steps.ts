@@ -1,7 +1,7 @@
 /** The keys of a fault step other than its action: its id and trigger options. */
 
 import { count, duration, moment, node, locatedText, text } from '../core/scalar-kinds';
-import { map } from '../core/container-kinds';
+import { list, map } from '../core/container-kinds';
 import { lines } from './operations';
 
 const OCCURRENCES_MAX = 100_000;
@@ -38,5 +38,6 @@ export const event = map(
     node: node('Match only events that occur on this node.'),
     member: node('Match only events whose `member` is this node, such as its removal by a peer.'),
     key: text('Match only events about this key.'),
+    messages: list('Match only `sent` events of these message kinds.', text('A message kind.')),
   },
 );
