@@ -32,6 +32,8 @@ export interface FaultTargets {
   readonly keys: readonly string[];
   /** The message kinds of the membership protocol. */
   readonly membershipMessages: readonly string[];
+  /** The message kinds that the store declares, whether it is built in or custom. */
+  readonly storeMessages: readonly string[];
   /** The message kinds and the events of a custom store; undefined for the built-in store. */
   readonly custom:
     { readonly messages: readonly string[]; readonly events: readonly string[] } | undefined;
@@ -42,6 +44,11 @@ export interface FaultTargets {
   readonly spacing: { readonly gapTicks: number; readonly taken: readonly number[] } | undefined;
   /** Set if loss and delay must not make live nodes seem dead: the longest delay that does not. */
   readonly mildDelayTicks: number | undefined;
+  /** False if there is no store, or if the search tests `apps`. */
+  readonly testsStore: boolean;
+  readonly writeQuorum: number;
+  /** Whether `slow-disk` is among the selected kinds. */
+  readonly maySlowDisks: boolean;
   readonly hasLog: boolean;
   /** Whether the nodes use `lsm` storage. */
   readonly hasTable: boolean;

@@ -9,6 +9,7 @@ import {
   type Focus,
   FOCUSES,
 } from './fault-kind';
+import { AIMED_KINDS } from './aimed-kinds';
 import { BASIC_KINDS } from './basic-kinds';
 import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
@@ -26,6 +27,7 @@ const KINDS: FaultKinds = {
   ...MEMBERSHIP_KINDS,
   ...SERVING_KINDS,
   ...STORE_EVENT_KINDS,
+  ...AIMED_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
@@ -48,6 +50,8 @@ const TICKS_MIN = 3;
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 /** The least number of the named kinds that an average run has. */
 const NAMED_PER_RUN = 2;
+/** One recovery run in this many tests only a rebuild, which other faults usually interrupt. */
+const RUNS_PER_REBUILD = 8;
 
 export interface FaultSettings {
   /** Prepended to every step ID. */
@@ -98,10 +102,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(table)) {
-    const { focuses = [], conflicts, appliesTo, isSevere } = kind;
-    if (!isTolerated(kind, tolerance)) continue;
-    if (isSevere === true && targets.mildDelayTicks !== undefined) continue;
-    if (appliesTo?.(targets) === false) continue;
+    const { focuses = [], conflicts } = kind;
+    if (!isPossible(kind, tolerance, targets)) continue;
     const draw = random.stream(`search: ${name}`);
     const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';
     const isChosen =
@@ -114,7 +116,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       const since = periods[i - 1]?.at ?? targets.firstTick;
       const own = random.stream(`search: ${name} ${i + 1}`);
       const fault = kind.steps(own, { id, since, ...period }, targets);
-      if (period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
+      if (fault.length === 0 || period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
       steps.push(...fault);
       return id;
     });
@@ -122,6 +124,11 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   }
   const last = isSingle ? [] : blackout(random, settings);
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
+}
+
+function isPossible(kind: FaultKind, tolerance: FaultTolerance, targets: FaultTargets): boolean {
+  if (kind.isSevere === true && targets.mildDelayTicks !== undefined) return false;
+  return isTolerated(kind, tolerance) && kind.appliesTo?.(targets) !== false;
 }
 
 function isTolerated(
@@ -141,9 +148,18 @@ export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [strin
 /** Returns the kinds that a run of this shape may have, and those that it must have. */
 function kindsFor(
   draw: Stream,
-  { shape, required, tolerance }: FaultSettings,
+  { shape, required, tolerance, targets }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
-  if (shape === 'recovery') return { table: KINDS, required };
+  if (shape === 'recovery') {
+    const rebuild = 'rebuild with a stale source';
+    if (draw.below(RUNS_PER_REBUILD) > 0 || !isPossible(KINDS[rebuild]!, tolerance, targets))
+      return { table: KINDS, required };
+    const names = [rebuild, ...required];
+    return {
+      table: Object.fromEntries(names.map((name) => [name, KINDS[name]!])),
+      required: names,
+    };
+  }
   const isSingle = shape === 'single fault';
   const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));
   // A distant node and a join matter most in combination with other load and faults.

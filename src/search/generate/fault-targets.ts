@@ -7,6 +7,8 @@ import { hasWal } from '../../node/storage/storage-options';
 import { storeBehind } from '../../node/custom-store/attached-store';
 import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
 import type { Address } from '../../node/base/address';
+import { storeMessages } from '../../node/messages/store-messages';
+import { atomicMessages } from '../../node/requests/linearizable/messages';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import { appMachines, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { clientsOf } from '../../scenario/parts/clients';
@@ -71,6 +73,8 @@ export function faultTargetsOf(
   const isMild = isPlugin && kinds?.includes('partition') === false;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, cluster.nodes);
   const crashTicks = faults.flatMap((step) => ('crash' in step && 'at' in step ? step.at : []));
+  const builtIn = store?.atomic === true ? [storeMessages, atomicMessages] : [storeMessages];
+  const catalogs = custom === undefined ? builtIn : [custom.messages.catalog];
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
@@ -88,6 +92,7 @@ export function faultTargetsOf(
     membershipMessages: protocolOf(membership)
       .messages.kinds()
       .map(({ name }) => name),
+    storeMessages: catalogs.flatMap((catalog) => catalog.kinds().map(({ name }) => name)),
     custom: custom && {
       messages: custom.messages.catalog.kinds().map(({ name }) => name),
       events: custom.events.names,
@@ -97,6 +102,9 @@ export function faultTargetsOf(
       taken: crashTicks.sort((a, b) => a - b),
     },
     mildDelayTicks: isMild ? Math.ceil(noticeTicks / DELAYS_PER_DETECTION) : undefined,
+    testsStore: store !== undefined && scenario.apps === undefined,
+    writeQuorum: store?.writeQuorum ?? 0,
+    maySlowDisks: kinds?.includes('slow-disk') !== false,
     hasLog: hasWal(cluster.storage) || custom?.records !== undefined,
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,

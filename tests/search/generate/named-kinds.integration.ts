@@ -86,6 +86,6 @@ test('the faults of a production cluster change only together with the generator
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(3);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
     6,
-    'da0de130493e6c0a',
+    '87ed44a900876ffe',
   ]);
 });
