@@ -3,8 +3,7 @@
  * and ring changes. In contrast, `explain` draws only the causes of one event.
  */
 
-import { renderDiagram } from '../src/analysis/explain/format/diagram';
-import type { DiagramMark } from '../src/analysis/explain/types';
+import { renderDiagram } from '../src/analysis/explain/diagram/text';
 import { LIFECYCLE_LABELS } from '../src/analysis/explain/format/node-state';
 import { messageTypeOf } from '../src/history/event';
 import { nodeName } from '../src/node/base/address';
@@ -12,6 +11,7 @@ import { compareVersions, NO_VERSION, type Version } from '../src/node/data/reco
 import type { OperationName } from '../src/node/messages/store-messages';
 import type { Outcome } from '../src/node/messages/store-events';
 import type { EventSink, EventView, EventName } from '../src/node/base/events';
+import type { DiagramMark } from '../src/analysis/explain/diagram/model';
 
 type Weight = DiagramMark['weight'];
 

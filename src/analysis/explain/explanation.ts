@@ -12,13 +12,11 @@ import { formatCausalChain } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
 import { cutAtOtherRequest } from './trace/own-causes';
-import { renderDiagram } from './format/diagram';
+import { renderDiagram } from './diagram/text';
 import type {
   EventAnalysis,
   ExplainContext,
-  Drawing,
   Explainer,
-  DiagramMark,
   Section,
   RenderedExplanation,
 } from './types';
@@ -33,6 +31,7 @@ import { findDisruptions } from './disruptions/disruptions';
 import type { Passes } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import { wrapLine } from './format/wrap-line';
+import type { DiagramMark, Drawing } from './diagram/model';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */

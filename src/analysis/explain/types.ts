@@ -4,37 +4,9 @@ import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
-import type { TrackedMessage } from './trace/message-tracker';
 import type { Outage } from '../state/lifecycles';
-import type { Moment, TickLength, TimedPlan } from './format/times';
-
-/** One entry in a space-time diagram. */
-export interface DiagramMark {
-  readonly time: number;
-  /** Node name, such as `n5`. */
-  readonly node: string;
-  /** Short label, such as `x5`. */
-  readonly text: string;
-  /**
-   * Priority when the diagram is cropped: 4 is always shown, 3 is a key event, 2 is a contributing
-   * event, and 1 is routine.
-   */
-  readonly weight: 1 | 2 | 3 | 4;
-  /** The message that this diagram entry represents, if any. */
-  readonly message?: Pick<TrackedMessage, 'id' | 'from' | 'to' | 'sentAt' | 'fate' | 'fateAt'>;
-}
-
-/** The input for rendering a space-time diagram. */
-export interface Drawing extends TickLength {
-  /** Node names, most relevant first. */
-  readonly nodes: readonly string[];
-  readonly marks: readonly DiagramMark[];
-  /**
-   * Returns the symbol to draw in a node's column when it has no event at that tick: `|` if the
-   * node is up, `:` if paused, empty if down.
-   */
-  readonly stateAt: (node: string, time: number) => string;
-}
+import type { Moment, TimedPlan } from './format/times';
+import type { DiagramMark, Drawing } from './diagram/model';
 
 /** A titled section of an explanation. Sections without lines are not printed. */
 export interface Section {

@@ -3,7 +3,7 @@
  * For example, `-3` becomes `removed n3`.
  */
 
-import type { DiagramMark } from '../../analysis/explain/types';
+import type { DiagramMark } from '../../analysis/explain/diagram/model';
 
 /** Maps each symbol that precedes a node number to its label. In `-3`, the `-` means "removed". */
 const NODE_SIGN_LABELS: Readonly<Record<string, string>> = {

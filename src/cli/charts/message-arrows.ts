@@ -1,7 +1,7 @@
 /** Draws the messages of a space-time diagram as SVG arrows between host lines. */
 
-import type { DiagramMark } from '../../analysis/explain/types';
 import { element, type Markup } from './markup';
+import type { DiagramMark } from '../../analysis/explain/diagram/model';
 
 export type DiagramMessage = NonNullable<DiagramMark['message']>;
 

@@ -4,14 +4,14 @@
  */
 
 import { scaleBand, scaleLinear } from 'd3-scale';
-import { cropDiagram } from '../../analysis/explain/format/crop-diagram';
-import type { Drawing, DiagramMark } from '../../analysis/explain/types';
+import { cropDiagram } from '../../analysis/explain/diagram/grid';
 import { escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
 import { labelMarks } from './mark-labels';
 import { element, type Markup } from './markup';
 import { ARROW_STYLE, drawArrow, type DiagramMessage, type DiagramLayout } from './message-arrows';
 import { truncateText } from './text-wrap';
+import type { DiagramMark, Drawing } from '../../analysis/explain/diagram/model';
 
 /** The x coordinate of the first host's line. The time labels are to its left. */
 const FIRST_HOST = 104;

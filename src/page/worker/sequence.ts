@@ -7,7 +7,7 @@
 import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
-import type { DiagramMark, Findings, Picture } from '../../analysis/explain/types';
+import type { Findings, Picture } from '../../analysis/explain/types';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import type { History } from '../../history/history';
 import type { EventView } from '../../node/base/events';
@@ -20,6 +20,7 @@ import type {
   ViewerCheck,
 } from './protocol';
 import { isOperationBoundary, labelOfEvent, labelOfMessage, toneOf } from './sequence-labels';
+import type { DiagramMark } from '../../analysis/explain/diagram/model';
 
 const LANES_MAX = 7;
 const CLIENTS_MAX = 2;

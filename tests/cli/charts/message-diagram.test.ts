@@ -1,5 +1,5 @@
-import type { DiagramMark } from '../../../src/analysis/explain/types';
 import { messageDiagram } from '../../../src/cli/charts/message-diagram';
+import type { DiagramMark } from '../../../src/analysis/explain/diagram/model';
 
 const FRAME = { left: 24, top: 40, right: 776 };
 

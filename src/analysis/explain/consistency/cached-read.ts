@@ -11,8 +11,9 @@ import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker, type TrackedEntry } from '../../checks/trackers/invalidation-tracker';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { durationOf, eventTimeOf, type Moment, timeOf } from '../format/times';
-import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { OperationEndEvent } from './stale-read';
+import type { DiagramMark } from '../diagram/model';
 
 /** The read that filled a cache entry. */
 interface Fill {

@@ -7,7 +7,7 @@ import { nodeName } from '../../../node/base/address';
 import { compareTimes, compareVersions, type Version } from '../../../node/data/record';
 import type { EventView } from '../../../node/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
-import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import type { Holding, KeyHolders } from './key-holders';
@@ -16,6 +16,7 @@ import { MissedWrite } from './missed-write';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import type { RecordedWrite } from '../operations/write-versions';
+import type { DiagramMark } from '../diagram/model';
 
 /** Where a key should be stored, and where else it is stored. */
 export interface KeyPlacement {

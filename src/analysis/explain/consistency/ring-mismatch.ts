@@ -2,11 +2,12 @@
 
 import type { RingChangedEvent } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
-import type { DiagramMark, Section, ExplainContext } from '../types';
+import type { Section, ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Attempt } from '../operations/operation-trace';
 import { RingHistory } from '../operations/ring-history';
 import { eventTimeOf, timeOf } from '../format/times';
+import type { DiagramMark } from '../diagram/model';
 
 /** An operation name, such as `read`, and one of its attempts. */
 export type NamedAttempt = readonly [operation: string, attempt: Attempt];

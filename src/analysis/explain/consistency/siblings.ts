@@ -9,7 +9,8 @@ import { abridge } from '../format/abridge';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf, type Moment, timeOf } from '../format/times';
-import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { DiagramMark } from '../diagram/model';
 
 interface Attempt extends Moment {
   readonly node: string;

@@ -7,7 +7,7 @@ import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
 import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
 import { type NamedAttempt, RingMismatch } from './ring-mismatch';
-import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { MissedWrite } from './missed-write';
@@ -17,6 +17,7 @@ import { lifecycleOf, describeNodeState } from '../format/node-state';
 import { type Attempt, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation, quoteValue } from '../format/describe-event';
+import type { DiagramMark } from '../diagram/model';
 
 /** When a replica applied a write. */
 interface Stored {

@@ -2,11 +2,12 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
-import type { DiagramMark, ExplainContext } from '../types';
+import type { ExplainContext } from '../types';
 import { stepOf } from '../../state/fault-steps';
 import { timeOf } from './times';
 import { describeEventWithTime } from './describe-event';
 import { stateAfter } from '../../state/lifecycles';
+import type { DiagramMark } from '../diagram/model';
 
 /** Number of a host's most recent lifecycle events that an explanation mentions. */
 const EVENTS_MAX = 4;

@@ -1,8 +1,9 @@
 /** Describes hinted handoff in text and in the space-time diagram. */
 
-import type { DiagramMark, Section, ExplainContext } from '../types';
+import type { Section, ExplainContext } from '../types';
 import type { HintEnd, TrackedHint } from './hint-tracker';
 import { eventTimeOf } from '../format/times';
+import type { DiagramMark } from '../diagram/model';
 
 /**
  * Builds the section that lists which nodes stored hints for a write and what happened to them.

@@ -12,7 +12,7 @@ import {
 } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
-import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
@@ -22,6 +22,7 @@ import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../format/node-state';
 import { timeOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
+import type { DiagramMark } from '../diagram/model';
 
 /** Diagram symbols for the events in which the observer changes a member's status. */
 const STATUS_SYMBOLS: Readonly<Record<string, string>> = {

@@ -7,7 +7,7 @@ import type { LifecycleEvent, MemberEvent } from '../../../history/event';
 import { type NodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { PROTOCOLS } from '../../../node/membership/protocols';
-import type { EventAnalysis, Explainer, DiagramMark, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { lastLifecycleMark } from '../format/node-state';
@@ -16,6 +16,7 @@ import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';
 import { timeOf } from '../format/times';
+import type { DiagramMark } from '../diagram/model';
 
 export class MissingMemberExplainer implements Explainer {
   private readonly ofMember: Exclusions;

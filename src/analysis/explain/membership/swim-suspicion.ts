@@ -7,12 +7,13 @@ import type { MemberEvent, SuspicionEvent } from '../../../history/event';
 import { type NodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { LivenessTracker } from './heartbeat-timeout';
-import type { EventAnalysis, Explainer, DiagramMark, Section, ExplainContext } from '../types';
+import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { marksOf } from '../network/message-fates';
 import type { DetectorTraits } from './detector-traits';
 import { type SuspicionRecord, SuspicionTracker } from './suspicion-tracker';
 import { durationOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
+import type { DiagramMark } from '../diagram/model';
 
 export class SwimSuspicionExplainer implements Explainer {
   private readonly suspicions: SuspicionTracker;

@@ -2,13 +2,14 @@
 
 import { parseAddress } from '../../../node/base/address';
 import { formatPercent } from '../format/describe-fault';
-import type { DiagramMark, ExplainContext } from '../types';
+import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
 import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../format/node-state';
 import { formatStepName } from '../../state/fault-steps';
 import { timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
+import type { DiagramMark } from '../diagram/model';
 
 /** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {

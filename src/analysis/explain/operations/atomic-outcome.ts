@@ -25,8 +25,9 @@ import {
   summarizeFates,
 } from '../network/message-fates';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
-import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
+import type { DiagramMark } from '../diagram/model';
 
 /** The fields by which a message or event refers to a key, or a reply to its request. */
 interface References {

@@ -14,8 +14,9 @@ import { describeEvent, describeEventWithTime, describeResult } from '../format/
 import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../format/times';
 import { isSameOperation } from '../slice/threads';
-import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { StoreEventLog } from './store-events';
+import type { DiagramMark } from '../diagram/model';
 
 /** Maximum number of earlier events to list. */
 const LISTED_MAX = 12;

@@ -1,7 +1,7 @@
 /** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
 
 import type { Outcome } from '../../../node/messages/store-events';
-import type { DiagramMark, ExplainContext } from '../types';
+import type { ExplainContext } from '../types';
 import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { marksOfHints } from '../hints/describe-hints';
@@ -19,6 +19,7 @@ import {
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import type { OperationResultEvent } from './write-versions';
+import type { DiagramMark } from '../diagram/model';
 
 /**
  * Explains an attempt's outcome in complete sentences.

@@ -3,7 +3,8 @@
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
-import type { DiagramMark, EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { DiagramMark } from '../diagram/model';
 
 /** Events kept per name, so that frequent events do not crowd out rare ones. */
 const KEPT_PER_NAME = 4;

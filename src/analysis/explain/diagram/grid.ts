@@ -1,6 +1,6 @@
 /** Selects the most relevant nodes and ticks of a space-time diagram to fit the available space. */
 
-import type { Drawing, DiagramMark } from '../types';
+import type { DiagramMark, Drawing } from './model';
 
 /**
  * A diagram with fewer rows than this is padded with rows of routine events, such as normal

@@ -1,5 +1,5 @@
-import { renderDiagram } from '../../../../src/analysis/explain/format/diagram';
-import type { DiagramMark } from '../../../../src/analysis/explain/types';
+import { renderDiagram } from '../../../../src/analysis/explain/diagram/text';
+import type { DiagramMark } from '../../../../src/analysis/explain/diagram/model';
 
 const up = () => '|';
 

@@ -1,9 +1,9 @@
 /** Renders a space-time diagram as plain text, with one column per node and one row per tick. */
 
-import { cropDiagram } from './crop-diagram';
-import type { Drawing, DiagramMark } from '../types';
-import { timeOf } from './times';
-import { WIDTH } from './wrap-line';
+import { cropDiagram } from './grid';
+import { timeOf } from '../format/times';
+import { WIDTH } from '../format/wrap-line';
+import type { DiagramMark, Drawing } from './model';
 
 /** Maximum height of a diagram, including its header and legend. */
 const LINES_MAX = 25;
