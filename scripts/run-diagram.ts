@@ -4,14 +4,15 @@
  */
 
 import { renderDiagram } from '../src/analysis/explain/diagram/text';
-import { LIFECYCLE_LABELS } from '../src/analysis/explain/format/node-state';
-import { messageTypeOf } from '../src/history/event';
-import { nodeName } from '../src/node/base/address';
+import { messageTypeOf, toSimulationEvent } from '../src/history/event';
+import { nodeName, parseAddress } from '../src/node/base/address';
 import { compareVersions, NO_VERSION, type Version } from '../src/node/data/record';
 import type { OperationName } from '../src/node/messages/store-messages';
 import type { Outcome } from '../src/node/messages/store-events';
 import type { EventSink, EventView, EventName } from '../src/node/base/events';
-import type { DiagramMark } from '../src/analysis/explain/diagram/model';
+import { type DiagramMark, abbreviate } from '../src/analysis/explain/diagram/model';
+import { Lifecycles } from '../src/analysis/state/lifecycles';
+import { labelOf } from '../src/analysis/explain/diagram/marks';
 
 type Weight = DiagramMark['weight'];
 
@@ -83,7 +84,7 @@ export class RunDiagram implements EventSink {
     ...Object.keys(NODE_LABELS),
   ] as EventName[];
   private readonly marks: PendingMark[] = [];
-  private readonly lifecycle: { node: string; time: number; kind: string }[] = [];
+  private readonly lifecycles = new Lifecycles();
   private readonly written: WrittenValue[] = [];
   /** Whether the operation that is about to end is a cache hit. */
   private isCacheHit = false;
@@ -95,16 +96,13 @@ export class RunDiagram implements EventSink {
   ) {}
 
   on(event: EventView): void {
-    const { kind, time, node } = event;
+    const { kind } = event;
     const data = event.data as unknown as EventData;
     if (LIFECYCLE_EVENTS.includes(kind)) {
-      this.lifecycle.push({ node: nodeName(node), time, kind });
+      this.lifecycles.on(event);
+      const text = abbreviate(labelOf(toSimulationEvent(event)));
       // A first boot is routine.
-      this.addMark(
-        event,
-        kind === 'started' && event.boot === 1 ? 1 : 2,
-        () => LIFECYCLE_LABELS[kind]!,
-      );
+      this.addMark(event, kind === 'started' && event.boot === 1 ? 1 : 2, () => text);
     } else if (kind === 'dropped') this.onDropped(event);
     else if (kind === 'cacheRead') this.isCacheHit = data.result !== 'miss';
     else if (kind === 'answered') {
@@ -138,7 +136,7 @@ export class RunDiagram implements EventSink {
     const [header = '', ...rows] = renderDiagram({
       nodes: [...new Set(marks.map(({ node }) => node))],
       marks: shareRows(marks),
-      stateAt: (node, time) => this.columnAt(node, time),
+      stateAt: (node, time) => this.lifecycles.stateOf(parseAddress(node)!, time),
       tickMicros: this.tickMicros,
     });
     const timed = rows.filter((row) => /^[\d.]+ m?s /.test(row));
@@ -201,20 +199,11 @@ export class RunDiagram implements EventSink {
     });
     return before.length === 0 ? value : `${value} (${before.length + 1})`;
   }
-
-  /** Returns `|` for a node that is up, `:` if it is paused, and nothing if it is down. */
-  private columnAt(node: string, time: number): string {
-    const state = this.lifecycle
-      .filter((one) => one.node === node && one.time <= time)
-      .at(-1)?.kind;
-    if (state === undefined || state === 'crashed' || state === 'stopped') return '';
-    return state === 'paused' ? ':' : '|';
-  }
 }
 
 /** Puts consecutive marks of one kind, such as the replies of several replicas, in one row. */
 function shareRows(marks: readonly DiagramMark[]): DiagramMark[] {
-  const kindOf = ({ text }: DiagramMark) => text.split(' ')[0];
+  const kindOf = ({ text }: DiagramMark) => text?.split(' ')[0];
   let row: DiagramMark[] = [];
   return marks.map((mark) => {
     // A dropped reply stays next to the event that sent it.

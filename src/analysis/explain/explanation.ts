@@ -20,8 +20,7 @@ import type {
   Section,
   RenderedExplanation,
 } from './types';
-import { hintLabel } from './hints/describe-hints';
-import { columnAt, LIFECYCLE_LABELS, lifecycleOf } from './format/node-state';
+import { lifecycleOf } from './format/node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from '../state/fault-steps';
@@ -31,7 +30,8 @@ import { findDisruptions } from './disruptions/disruptions';
 import type { Passes } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import { wrapLine } from './format/wrap-line';
-import type { DiagramMark, Drawing } from './diagram/model';
+import type { Drawing } from './diagram/model';
+import { markOf } from './diagram/marks';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
@@ -205,13 +205,16 @@ export class Explanation {
       .filter(
         (cause, i) => !isCoveredByFindings(cause, analysis) && !isRepeated(cause, causes[i - 1]),
       )
-      .flatMap((cause) => markOf(cause, cause === causes[0] ? 4 : 2, this.trace.causes));
+      .flatMap((cause) =>
+        markOf(cause, cause === causes[0] ? 4 : 2, this.trace.causes.get(cause.cause)),
+      );
     const lifecycleMarks = nodes
       .flatMap((node) => lifecycleOf(node, context))
       .filter(({ time }) => time >= first)
-      .flatMap((event) => markOf(event, 3, this.trace.causes));
+      .flatMap((event) => markOf(event, 3));
     const marks = [...causeMarks, ...lifecycleMarks, ...analysis.marks];
-    const stateAt = (node: string, time: number) => columnAt(node, context, time);
+    const stateAt = (node: string, time: number) =>
+      this.trace.lifecycles.stateOf(parseAddress(node)!, time);
     return { nodes, marks, stateAt, tickMicros: context.tickMicros };
   }
 }
@@ -265,96 +268,3 @@ function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis
 }
 
 const COVERED_KINDS = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
-
-const SIGNS: Readonly<Record<string, string>> = {
-  ...LIFECYCLE_LABELS,
-  timer: '*',
-  stored: 'disk',
-  diskFailed: 'disk fails',
-  storageNewer: 'too new',
-  invoked: 'request',
-  command: 'request',
-  copied: 'copy',
-  removed: '-',
-  left: '-',
-  suspected: '?',
-  joined: '+',
-  returned: '+',
-  aliveAgain: '+',
-  changed: 'CHANGED',
-  groupStarted: 'group',
-  joinTried: 'join',
-  handedOff: 'deleted',
-  clockSkewed: 'skewed',
-  clockRecovered: 'clock ok',
-  cacheRead: 'cache',
-  cacheFilled: 'cached',
-  cacheInvalidated: 'uncached',
-  prefetching: 'prefetch',
-  memoryFull: 'OOM',
-  replyForgotten: 'evicted',
-  hintDelivered: 'delivered',
-  hintExpired: 'expired',
-  repairing: 'repair',
-  purged: 'purged',
-  synced: 'compared',
-  invariantViolated: 'VIOLATION',
-};
-
-/**
- * Returns the diagram entry for an event, or nothing if the event did not happen on a node.
- * @param causes the events of the causal chain, by id
- */
-function markOf(
-  event: SimulationEvent,
-  weight: DiagramMark['weight'],
-  causes: ReadonlyMap<number, SimulationEvent>,
-): DiagramMark[] {
-  const { kind, node, time } = event;
-  if (node === undefined) return [];
-  const message = messageOf(event, causes);
-  const text = textOf(event, SIGNS[kind] ?? kind);
-  return [{ time, node, text, weight, ...(message && { message }) }];
-}
-
-function messageOf(
-  event: SimulationEvent,
-  causes: ReadonlyMap<number, SimulationEvent>,
-): DiagramMark['message'] {
-  const { id, time } = event;
-  if (event.kind === 'sent') {
-    const { node, to } = event;
-    return { id, from: node, to, sentAt: time, fate: 'under way', fateAt: time };
-  }
-  const sent = event.kind === 'delivered' ? causes.get(event.cause) : undefined;
-  if (sent?.kind !== 'sent') return undefined;
-  const { node, to } = sent;
-  return { id: sent.id, from: node, to, sentAt: sent.time, fate: 'arrived', fateAt: time };
-}
-
-function textOf(event: SimulationEvent, sign: string): string {
-  switch (event.kind) {
-    case 'sent':
-      return `>${event.to.slice(1)}`;
-    case 'delivered':
-      return `<${event.from.slice(1)}`;
-    case 'completed':
-    case 'served':
-      return event.outcome;
-    case 'crashed':
-      return event.ending === undefined ? sign : 'END';
-    case 'answered':
-      return `=${event.outcome}`;
-    case 'command':
-      return sign;
-    case 'storeEvent':
-      return event.name;
-    case 'hinted':
-      return hintLabel(event.home);
-    case 'hintDelivered':
-    case 'hintExpired':
-      return `${hintLabel(event.home)} ${sign}`;
-    default:
-      return 'member' in event ? `${sign}${event.member.slice(1)}` : sign;
-  }
-}

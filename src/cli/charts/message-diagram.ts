@@ -4,14 +4,17 @@
  */
 
 import { scaleBand, scaleLinear } from 'd3-scale';
-import { cropDiagram } from '../../analysis/explain/diagram/grid';
+import { gridOf, type Row } from '../../analysis/explain/diagram/grid';
 import { escapeControlCharacters } from '../../common/input-error';
-import { formatTime } from '../../common/time-format';
-import { labelMarks } from './mark-labels';
 import { element, type Markup } from './markup';
 import { ARROW_STYLE, drawArrow, type DiagramMessage, type DiagramLayout } from './message-arrows';
 import { truncateText } from './text-wrap';
-import type { DiagramMark, Drawing } from '../../analysis/explain/diagram/model';
+import {
+  type DiagramMark,
+  type Drawing,
+  SIGNS,
+  spellOut,
+} from '../../analysis/explain/diagram/model';
 
 /** The x coordinate of the first host's line. The time labels are to its left. */
 const FIRST_HOST = 104;
@@ -44,16 +47,12 @@ export function messageDiagram(
   drawing: Drawing,
   frame: Frame,
 ): { readonly markup: readonly Markup[]; readonly bottom: number } {
-  const { nodes, ticks, marks } = cropDiagram(drawing, () => ROWS_MAX);
-  const { tickMicros } = drawing;
-  const timeOf = (tick: number) =>
-    tickMicros === undefined ? String(tick) : formatTime(tick, tickMicros);
-  const layout = new Grid(nodes, ticks, frame);
-  const shown = marks.filter(({ time }) => ticks.includes(time));
-  const ids = new Set(shown.map(({ message }) => message?.id));
+  const { nodes, marks, unit, rows, omitted } = gridOf(drawing, () => ROWS_MAX);
+  const ticks = rows.map(({ tick }) => tick);
+  const layout = new Scales(nodes, ticks, frame);
+  const ids = new Set(rows.flatMap(({ cells }) => cells.flat()).map(({ message }) => message?.id));
   // Search the hidden rows too, because a message sent in a visible row may arrive in a hidden one.
   const messages = messagesIn(marks, nodes).filter(({ id }) => ids.has(id));
-  const omitted = new Set(marks.map(({ time }) => time)).size - ticks.length;
   const notes = [
     ...(messages.some(({ fate }) => fate === 'under way')
       ? ['Dashed arrows show messages that are still in flight.']
@@ -67,10 +66,10 @@ export function messageDiagram(
     markup: [
       ...nodes.flatMap((node) => drawLifeline(node, ticks, drawing, layout)),
       ...messages.flatMap((message) => drawArrow(message, layout)),
-      tickAt(frame.top - 8, tickMicros === undefined ? 'tick' : 'time'),
-      ...ticks.flatMap((tick) => [
-        tickAt(layout.y(tick) + 4, timeOf(tick)),
-        ...drawLabels(tick, shown, layout),
+      tickAt(frame.top - 8, unit),
+      ...rows.flatMap((row) => [
+        tickAt(layout.y(row.tick) + 4, row.time),
+        ...drawLabels(row, layout),
       ]),
       ...(notes.length > 0 ? [tickAt(layout.bottom + 22, notes.join(' '))] : []),
     ],
@@ -78,7 +77,7 @@ export function messageDiagram(
   };
 }
 
-class Grid implements DiagramLayout {
+class Scales implements DiagramLayout {
   readonly bottom: number;
   readonly x: (node: string) => number;
   /**
@@ -108,16 +107,16 @@ function drawLifeline(
   node: string,
   ticks: readonly number[],
   { stateAt }: Drawing,
-  layout: Grid,
+  layout: Scales,
 ): Markup[] {
   const x = layout.x(node);
   const { top } = layout.frame;
   const ends = [top, ...ticks.map((tick) => layout.y(tick)), layout.bottom];
   const states = [ticks[0]! - 1, ...ticks].map((tick) => stateAt(node, tick));
   const lines = states.flatMap((state, i) => {
-    if (state === '') return [];
+    if (state === 'down') return [];
     const line = { x1: x, y1: ends[i]!, x2: x, y2: ends[i + 1]! };
-    return [element('line', { ...line, class: state === '|' ? 'life' : 'life paused' })];
+    return [element('line', { ...line, class: state === 'up' ? 'life' : 'life paused' })];
   });
   return [element('text', { x, y: top - 8, class: 'host' }, node), ...lines];
 }
@@ -141,15 +140,14 @@ function isArrow({ from, to }: DiagramMessage, nodes: readonly string[]): boolea
 }
 
 /** Draws the labels of one row. Each label is truncated so that it does not overlap the next. */
-function drawLabels(tick: number, marks: readonly DiagramMark[], layout: Grid): Markup[] {
+function drawLabels({ tick, cells }: Row, layout: Scales): Markup[] {
   const { nodes, frame } = layout;
   const y = layout.y(tick);
   const labels: Markup[] = [];
   let end = frame.right;
-  for (const node of [...nodes].reverse()) {
-    const here = marks.filter((mark) => mark.time === tick && mark.node === node);
+  for (const here of cells.toReversed()) {
     if (here.length === 0) continue;
-    const x = layout.x(node);
+    const x = layout.x(here[0]!.node);
     labels.push(element('circle', { cx: x, cy: y, r: 3.5, class: 'event' }));
     // Omit labels for messages that are drawn as arrows or that a host sent to itself.
     const labeled = here.filter(({ message }) => {
@@ -165,4 +163,17 @@ function drawLabels(tick: number, marks: readonly DiagramMark[], layout: Grid): 
     end = x - LABEL_OFFSET;
   }
   return labels;
+}
+
+/** Joins the labels of a cell. A timer is named only if nothing else happened. */
+function labelMarks(marks: readonly DiagramMark[]): { text: string; look: string } {
+  const results = marks.filter(({ sign }) => sign === 'result').map(({ text }) => text);
+  const significant = marks.filter(({ sign, text }) =>
+    sign === undefined ? !results.includes(text) : sign !== 'timer',
+  );
+  const isFault = marks.some(({ sign }) => sign !== undefined && SIGNS[sign].isFault === true);
+  return {
+    text: [...new Set((significant.length > 0 ? significant : marks).map(spellOut))].join(', '),
+    look: isFault ? 'fault' : results.length > 0 ? 'told' : 'plain',
+  };
 }

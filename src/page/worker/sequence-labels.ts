@@ -5,6 +5,9 @@ import { formatMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import type { SequenceNote } from './protocol';
+import { spellOut } from '../../analysis/explain/diagram/model';
+import { stateAfter } from '../../analysis/state/lifecycles';
+import { labelOf } from '../../analysis/explain/diagram/marks';
 
 const MESSAGE_NAMES: Readonly<Record<string, string>> = {
   replicaReply: 'reply',
@@ -15,11 +18,6 @@ const MESSAGE_NAMES: Readonly<Record<string, string>> = {
 const REQUESTS = ['operation', 'replicaRequest'];
 
 const EVENT_NAMES: Readonly<Record<string, string>> = {
-  crashed: 'crashes',
-  clientCrashed: 'crashes',
-  stopped: 'stops',
-  paused: 'pauses',
-  resumed: 'resumes',
   purged: 'purges tombstone',
   handedOff: 'drops the key',
   hintExpired: 'discards hint',
@@ -65,6 +63,7 @@ export function labelOfEvent(event: SimulationEvent, text: string): string {
     case 'invariantViolated':
       return `violates ${event.name}`;
     default:
+      if (stateAfter(event) !== undefined) return spellOut(labelOf(event));
       return EVENT_NAMES[event.kind] ?? text.replace(/^[nc]\d+('s|:)? /, '');
   }
 }

@@ -259,21 +259,12 @@ class StepFinder {
     }
     for (const { text, start, end } of faults.slice(-DISRUPTIONS_MAX / 2)) {
       const priority = hasSlice ? PRIORITY.note : PRIORITY.disruption;
-      this.found.set(start.id, {
-        ...start,
-        priority,
-        notes: [],
-        banner: { text: `Fault: ${text}`, tone: 'fault' },
-        text,
-      });
-      if (end !== undefined && !this.found.has(end.id))
-        this.found.set(end.id, {
-          ...end,
-          priority,
-          notes: [],
-          banner: { text: `Ended: ${text}`, tone: 'fault' },
-          text,
-        });
+      const add = (moment: typeof start, prefix: string) => {
+        const banner = { text: `${prefix}: ${text}`, tone: 'fault' } as const;
+        this.found.set(moment.id, { ...moment, priority, notes: [], banner, text });
+      };
+      add(start, 'Fault');
+      if (end !== undefined && !this.found.has(end.id)) add(end, 'Ended');
     }
   }
 

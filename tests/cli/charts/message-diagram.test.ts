@@ -4,7 +4,7 @@ import type { DiagramMark } from '../../../src/analysis/explain/diagram/model';
 const FRAME = { left: 24, top: 40, right: 776 };
 
 function drawn(nodes: readonly string[], marks: readonly DiagramMark[]) {
-  const { markup } = messageDiagram({ nodes, marks, stateAt: () => '|' }, FRAME);
+  const { markup } = messageDiagram({ nodes, marks, stateAt: () => 'up' }, FRAME);
   const source = markup.map((part) => part.source).join('');
   const texts = [...source.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
   const endsOf = (name: string) => source.split(`url(#${name})`).length - 1;
@@ -17,8 +17,8 @@ test('draws one arrow per message, whether one or both ends are marked', () => {
   const start = { ...SENT, fate: 'under way', fateAt: 1 } as const;
   const end = { ...SENT, fate: 'arrived', fateAt: 3 } as const;
   const marks: DiagramMark[] = [
-    { time: 1, node: 'n1', text: '>2', weight: 4, message: start },
-    { time: 3, node: 'n2', text: '<1', weight: 1, message: end },
+    { time: 1, node: 'n1', sign: 'sent', peer: 'n2', weight: 4, message: start },
+    { time: 3, node: 'n2', sign: 'received', peer: 'n1', weight: 1, message: end },
   ];
   const both = drawn(['n1', 'n2'], marks);
   expect(both).toEqual({ texts: ['n1', 'n2', 'tick', '1', '3'], arrived: 1, late: 0, lost: 0 });
@@ -38,7 +38,8 @@ test('labels an undelivered message with its destination and the reason', () => 
     return {
       time,
       node: 'n1',
-      text: 'x2',
+      sign: 'lost',
+      peer: 'n2',
       weight: 2,
       message: { ...SENT, id: time, fate, fateAt: time },
     };
@@ -53,12 +54,12 @@ test('labels an undelivered message with its destination and the reason', () => 
 test('expands marks into words, and names nodes that have no lifeline', () => {
   const message = { ...SENT, from: 'n9', fate: 'arrived', fateAt: 5 } as const;
   const marks: DiagramMark[] = [
-    { time: 5, node: 'n2', text: '<9', weight: 1, message },
-    { time: 5, node: 'n2', text: '-3', weight: 4 },
-    { time: 6, node: 'n1', text: '=ok', weight: 4 },
+    { time: 5, node: 'n2', sign: 'received', peer: 'n9', weight: 1, message },
+    { time: 5, node: 'n2', sign: 'removed', peer: 'n3', weight: 4 },
+    { time: 6, node: 'n1', sign: 'result', text: 'ok', weight: 4 },
     { time: 6, node: 'n1', text: 'ok', weight: 3 },
-    { time: 7, node: 'n1', text: 'CRASH', weight: 4 },
-    { time: 7, node: 'n2', text: '*', weight: 1 },
+    { time: 7, node: 'n1', sign: 'crashed', weight: 4 },
+    { time: 7, node: 'n2', sign: 'timer', weight: 1 },
   ];
   expect(drawn(['n1', 'n2'], marks).texts.filter((text) => !/^(n|tick|\d)/.test(text!))).toEqual([
     'removed n3, from n9',
@@ -66,4 +67,8 @@ test('expands marks into words, and names nodes that have no lifeline', () => {
     'timer',
     'crashes',
   ]);
+});
+
+test.each(['x2', 'CRASH', 'constructor'])('shows a store event named %s as it is', (text) => {
+  expect(drawn(['n1'], [{ time: 1, node: 'n1', text, weight: 3 }]).texts).toContain(text);
 });

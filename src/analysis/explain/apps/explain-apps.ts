@@ -4,7 +4,7 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import { pluralize } from '../../../common/pluralize';
 import { wordsOf, wrapWords } from '../../../common/word-wrap';
 import type { SimulationEvent } from '../../../history/event';
-import { nodeName } from '../../../node/base/address';
+import { nodeName, parseAddress } from '../../../node/base/address';
 import { appMachines, type Scenario } from '../../../scenario/model/scenario';
 import { formatHeadline } from '../format/describe-event';
 import { type TimedPlan, timeOf } from '../format/times';
@@ -14,6 +14,7 @@ import type { AppStory, Picture, RenderedExplanation, StoryStep } from '../types
 import { relevanceTo } from './relevance';
 import { isFailure, selectSteps, tellSteps } from './story';
 import { StoryRecorder } from './story-recorder';
+import type { Lifecycles } from '../../state/lifecycles';
 
 /** The headline lists the faults if there are at most this many. */
 const NAMED_FAULTS_MAX = 2;
@@ -51,7 +52,7 @@ export function* explainAppEvent(
   const outages = recorder.lifecycles.outagesSince(0);
   const story = { title, event: id, programs, steps, outages };
   const lines = [...wrapLine(escapeControlCharacters(title)), '', ...formatSteps(story, plan)];
-  return { lines, story, picture: pictureOf(story, plan) };
+  return { lines, story, picture: pictureOf(story, recorder.lifecycles, plan) };
 }
 
 function describeStuck({ node, time }: SimulationEvent, file: string, plan: TimedPlan): string {
@@ -109,8 +110,7 @@ function alignedTime(tick: number, plan: TimedPlan): string {
   return timeOf(tick, plan).replace(/^[\d.]+(?= s$)/, (seconds) => Number(seconds).toFixed(3));
 }
 
-function pictureOf(story: AppStory, plan: TimedPlan): Picture {
-  const { title, steps, outages } = story;
+function pictureOf({ title, steps }: AppStory, lifecycles: Lifecycles, plan: TimedPlan): Picture {
   const placed = steps.filter(({ host }) => host !== '');
   const lines = steps.map(({ time, host, source, text, result }) =>
     [timeOf(time, plan), host, source, text, result && `-> ${result}`].filter(Boolean).join(' '),
@@ -124,12 +124,7 @@ function pictureOf(story: AppStory, plan: TimedPlan): Picture {
       const label = role === 'call' ? text.split(' ')[0]! : role.toUpperCase();
       return role === 'note' || role === 'recovery' ? [] : { time, node, text: label, weight: 3 };
     }),
-    stateAt: (node, time) => {
-      const outage = outages.find(({ start, end }) => {
-        return start.node === node && start.time <= time && time < (end?.time ?? Infinity);
-      });
-      return outage === undefined ? '|' : outage.start.kind === 'paused' ? ':' : '';
-    },
+    stateAt: (node, time) => lifecycles.stateOf(parseAddress(node)!, time),
   };
 }
 

@@ -7,6 +7,7 @@ import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { OperationEndEvent } from './stale-read';
+import { resultMark } from '../diagram/marks';
 
 export class LostUpdateExplainer implements Explainer {
   private readonly traces: readonly OperationTrace[];
@@ -44,7 +45,7 @@ export class LostUpdateExplainer implements Explainer {
         },
       ],
       marks: [
-        ...ends.map(({ time, node }) => ({ time, node, text: '=ok', weight: 4 as const })),
+        ...ends.map((end) => resultMark({ ...end, outcome: 'ok' })),
         ...this.traces.flatMap((trace) => marksOfOperation(trace, context)),
       ],
       nodes: ends.map(({ node }) => node),

@@ -18,6 +18,7 @@ import { type Attempt, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
+import { resultMark } from '../diagram/marks';
 
 /** When a replica applied a write. */
 interface Stored {
@@ -171,9 +172,7 @@ export class StaleReadExplainer implements Explainer {
   private endMarks(): DiagramMark[] {
     const { event, newer } = this;
     const ends = [event, newer].filter(({ kind, id }) => kind !== 'served' && id <= event.id);
-    return ends.map(({ time, node, outcome }) => {
-      return { time, node, text: `=${outcome}`, weight: 4 };
-    });
+    return ends.map(resultMark);
   }
 }
 

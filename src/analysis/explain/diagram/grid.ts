@@ -1,6 +1,7 @@
-/** Selects the most relevant nodes and ticks of a space-time diagram to fit the available space. */
+/** Arranges the most relevant marks in a grid of hosts and ticks, for text and SVG diagrams. */
 
 import type { DiagramMark, Drawing } from './model';
+import { timeOf } from '../format/times';
 
 /**
  * A diagram with fewer rows than this is padded with rows of routine events, such as normal
@@ -9,32 +10,50 @@ import type { DiagramMark, Drawing } from './model';
 const ROUTINE_ROWS = 12;
 const NODES_MAX = 8;
 
-export interface CroppedDiagram {
+export interface Grid {
   /** The nodes to show as columns, sorted by node number. */
   readonly nodes: readonly string[];
   /** All diagram entries on the selected nodes, without duplicates. */
   readonly marks: readonly DiagramMark[];
-  readonly ticks: readonly number[];
+  /** The heading of the time column. */
+  readonly unit: 'tick' | 'time';
+  readonly rows: readonly Row[];
+  /** The number of ticks that have marks but no row. */
+  readonly omitted: number;
+}
+
+export interface Row {
+  readonly tick: number;
+  readonly time: string;
+  /** The marks of each column, most important first. */
+  readonly cells: readonly (readonly DiagramMark[])[];
 }
 
 /**
  * Selects the nodes and ticks to show.
  * @param rowsFor returns the number of rows available for a diagram with the given entries
  */
-export function cropDiagram(
-  { nodes, marks }: Pick<Drawing, 'nodes' | 'marks'>,
+export function gridOf(
+  { nodes, marks, tickMicros }: Drawing,
   rowsFor: (marks: readonly DiagramMark[]) => number,
-): CroppedDiagram {
+): Grid {
   const columns = [...new Set(nodes)].slice(0, NODES_MAX).sort(byNumber);
   const shown = deduplicateMarks(marks.filter(({ node }) => columns.includes(node)));
-  return { nodes: columns, marks: shown, ticks: chosenTicks(shown, rowsFor(shown)) };
+  const rows = chosenTicks(shown, rowsFor(shown)).map((tick) => {
+    const here = shown.filter(({ time }) => time === tick).sort((a, b) => b.weight - a.weight);
+    const time = tickMicros === undefined ? String(tick) : timeOf(tick, { tickMicros });
+    return { tick, time, cells: columns.map((node) => here.filter((mark) => mark.node === node)) };
+  });
+  const omitted = new Set(shown.map(({ time }) => time)).size - rows.length;
+  const unit = tickMicros === undefined ? 'tick' : 'time';
+  return { nodes: columns, marks: shown, unit, rows, omitted };
 }
 
 /** Removes duplicate diagram entries, keeping the one with the highest priority. */
 function deduplicateMarks(marks: readonly DiagramMark[]): DiagramMark[] {
   const once = new Map<string, DiagramMark>();
   for (const mark of marks) {
-    const key = `${mark.time} ${mark.node} ${mark.text}`;
+    const key = `${mark.time} ${mark.node} ${mark.sign} ${mark.peer} ${mark.text}`;
     const known = once.get(key);
     if (known === undefined || known.weight < mark.weight) once.set(key, mark);
   }

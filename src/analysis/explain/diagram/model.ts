@@ -5,14 +5,56 @@
 
 import type { TickLength } from '../format/times';
 import type { TrackedMessage } from '../trace/message-tracker';
+import type { HostState } from '../../state/lifecycles';
+
+export interface Notation {
+  /** The abbreviation in a text diagram. */
+  readonly symbol: string;
+  /** The label in an SVG or HTML diagram. */
+  readonly words: string;
+  /** An example for the legend, without its leading symbol. */
+  readonly legend?: string;
+  readonly isFault?: true;
+}
+
+const NOTATIONS = {
+  received: { symbol: '<', words: 'from', legend: '3 received from n3' },
+  sent: { symbol: '>', words: 'to', legend: '3 sent to n3' },
+  lost: { symbol: 'x', words: 'lost message to', legend: '3 message to n3 lost' },
+  blocked: { symbol: '/', words: 'blocked message to', legend: '3 message to n3 blocked' },
+  dropped: { symbol: '!', words: 'dropped message to', legend: '3 message to n3 dropped' },
+  removed: { symbol: '-', words: 'removed', legend: '3 removed n3' },
+  suspected: { symbol: '?', words: 'suspects', legend: '3 suspected n3' },
+  added: { symbol: '+', words: 'added', legend: '3 added n3' },
+  result: { symbol: '=', words: 'client received', legend: 'ok result returned to the client' },
+  hint: { symbol: '~', words: 'hint for', legend: '3 hint for n3' },
+  timer: { symbol: '*', words: 'timer', legend: ' timer fired' },
+  cut: { symbol: 'CUT', words: 'partitioned', isFault: true },
+  changed: { symbol: 'CHANGED', words: 'fault step', isFault: true },
+  crashed: { symbol: 'CRASH', words: 'crashes', isFault: true },
+  paused: { symbol: 'PAUSE', words: 'pauses', isFault: true },
+  resumed: { symbol: 'RESUME', words: 'resumes' },
+  started: { symbol: 'START', words: 'starts' },
+  stopped: { symbol: 'LEFT', words: 'leaves' },
+} as const;
+
+/** A kind of mark that has a fixed notation. */
+export type Sign = keyof typeof NOTATIONS;
+export const SIGNS: Readonly<Record<Sign, Notation>> = NOTATIONS;
+
+export interface Label {
+  readonly sign?: Sign;
+  /** The other host that the sign refers to, such as the member that was removed. */
+  readonly peer?: string;
+  /** Free text. It can come from the user, so renderers never interpret it. */
+  readonly text?: string;
+}
 
 /** One entry in a space-time diagram. */
-export interface DiagramMark {
+export interface DiagramMark extends Label {
   readonly time: number;
   /** Node name, such as `n5`. */
   readonly node: string;
-  /** Short label, such as `x5`. */
-  readonly text: string;
   /**
    * Priority when the diagram is cropped: 4 is always shown, 3 is a key event, 2 is a contributing
    * event, and 1 is routine.
@@ -27,9 +69,16 @@ export interface Drawing extends TickLength {
   /** Node names, most relevant first. */
   readonly nodes: readonly string[];
   readonly marks: readonly DiagramMark[];
-  /**
-   * Returns the symbol to draw in a node's column when it has no event at that tick: `|` if the
-   * node is up, `:` if paused, empty if down.
-   */
-  readonly stateAt: (node: string, time: number) => string;
+  readonly stateAt: (node: string, time: number) => HostState;
+}
+
+/** Formats a label for a narrow column: `-3`. */
+export function abbreviate({ sign, peer, text }: Label): string {
+  const rest = [peer?.replace('n', ''), text].filter(Boolean).join(' ');
+  return `${sign === undefined ? '' : SIGNS[sign].symbol}${rest}`;
+}
+
+/** Formats a label in words: `removed n3`. */
+export function spellOut({ sign, peer, text }: Label): string {
+  return [sign && SIGNS[sign].words, peer, text].filter(Boolean).join(' ');
 }

@@ -44,18 +44,10 @@ export function marksOfHints(
   context: ExplainContext,
 ): DiagramMark[] {
   const marks = hints.flatMap(({ id, time, node, home, end }) => {
-    const text = hintLabel(home);
-    const kept = { id, time, node, text, weight: 3 as const };
+    const kept = { id, time, node, sign: 'hint', peer: home, weight: 3 } as const;
     // Do not draw the loss of a hint, because the diagram already shows the restart that caused it.
     if (end === undefined || end.how === 'lost') return [kept];
-    return [kept, { ...kept, id: end.id, time: end.time, text: `${text} ${END_SIGNS[end.how]}` }];
+    return [kept, { ...kept, id: end.id, time: end.time, text: end.how }];
   });
   return marks.filter(({ id }) => id <= context.trace.last);
 }
-
-/** Returns the diagram label of a hint: `~3` for a hint destined for n3. */
-export function hintLabel(home: string): string {
-  return `~${home.slice(1)}`;
-}
-
-const END_SIGNS = { delivered: 'delivered', expired: 'expired', replaced: 'replaced' };

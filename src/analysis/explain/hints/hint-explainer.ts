@@ -8,7 +8,7 @@ import { parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
-import { describeHintEnd, hintLabel } from './describe-hints';
+import { describeHintEnd } from './describe-hints';
 import type { TrackedHint } from './hint-tracker';
 import { MessageTracker } from '../trace/message-tracker';
 import { describeNodeState } from '../format/node-state';
@@ -62,7 +62,7 @@ export class HintExplainer implements Explainer {
         },
       ],
       marks: [
-        ...(isOver ? [{ time, node, text: hintLabel(home), weight: 4 as const }] : []),
+        ...(isOver ? [{ time, node, sign: 'hint', peer: home, weight: 4 } as const] : []),
         ...marksOf(all, { arrived: 2, failed: 2 }),
         ...faultMarksOf(all, context),
       ],

@@ -23,14 +23,10 @@ import { lastLifecycleMark, describeNodeState } from '../format/node-state';
 import { timeOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
+import { markOf } from '../diagram/marks';
 
-/** Diagram symbols for the events in which the observer changes a member's status. */
-const STATUS_SYMBOLS: Readonly<Record<string, string>> = {
-  suspected: '?',
-  aliveAgain: '+',
-  joined: '+',
-  returned: '+',
-};
+/** Events in which the observer changes a member's status. */
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'];
 /**
  * Events in which the observer adds the member to its view. With direct heartbeats, these count as
  * hearing from the member.
@@ -79,7 +75,8 @@ export class LivenessTracker {
       const { usesDirectHeartbeats, carriers } = this.traits;
       const isBeat = usesDirectHeartbeats && isDirect && carriers.includes(messageTypeOf(event));
       if (kind === 'delivered' && isBeat) this.beginAt(time);
-    } else if (node === this.observerAddress && kind in STATUS_SYMBOLS) this.onStatusChange(event);
+    } else if (node === this.observerAddress && STATUS_KINDS.includes(kind))
+      this.onStatusChange(event);
   }
 
   /** Reports what happened to the tracked messages. */
@@ -117,7 +114,7 @@ export class LivenessTracker {
     return {
       parts: [{ title: 'Failure detection:', lines }],
       marks: [
-        ...marksOfStatusChanges(this.statusChanges),
+        ...this.statusChanges.flatMap((change) => markOf(change, 3)),
         ...marksOfLiveness(all, direct, context),
         ...[member, observer].flatMap((node) => lastLifecycleMark(node, context)),
       ],
@@ -213,14 +210,6 @@ function marksOfLiveness(
     ...marksOf(direct, { arrived: 2, failed: 3 }),
     ...faultMarksOf(direct, context).filter(({ text }) => text === 'CUT'),
   ];
-}
-
-function marksOfStatusChanges(statusChanges: readonly SimulationEvent[]): DiagramMark[] {
-  return statusChanges.flatMap((event) => {
-    if (!('member' in event)) return [];
-    const text = `${STATUS_SYMBOLS[event.kind] ?? ''}${event.member.slice(1)}`;
-    return [{ time: event.time, node: event.node, text, weight: 3 }];
-  });
 }
 
 function formatMessageCount(count: number, what: string, fates: string): string {

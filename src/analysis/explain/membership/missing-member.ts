@@ -108,7 +108,7 @@ export class MissingMemberExplainer implements Explainer {
     const { observer: node, member } = this;
     const removal = this.ofMember.byNode.get(node);
     if (removal === undefined) return [];
-    return [{ time: removal.time, node, text: `-${member.slice(1)}`, weight: 4 }];
+    return [{ time: removal.time, node, sign: 'removed', peer: member, weight: 4 }];
   }
 
   private describeOwnAbsence(context: ExplainContext): string {

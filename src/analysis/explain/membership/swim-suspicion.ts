@@ -136,7 +136,7 @@ function drawProbe(suspicion: SuspicionRecord | undefined): Pick<EventAnalysis, 
   if (suspicion?.probe === undefined) return { marks: [], nodes: [] };
   const { event, probe } = suspicion;
   const { time, node, member } = event;
-  const suspected: DiagramMark = { time, node, text: `?${member.slice(1)}`, weight: 3 };
+  const suspected: DiagramMark = { time, node, sign: 'suspected', peer: member, weight: 3 };
   const messages = probe.all;
   return {
     marks: [suspected, ...marksOf(messages, { arrived: 2, failed: 3 })],

@@ -9,7 +9,7 @@ import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../format/nod
 import { formatStepName } from '../../state/fault-steps';
 import { timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
-import type { DiagramMark } from '../diagram/model';
+import type { DiagramMark, Sign } from '../diagram/model';
 
 /** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {
@@ -142,11 +142,8 @@ function describeLossCause(
   return `${formatPercent(share)} loss set by ${formatStepName(deciding.step)}`;
 }
 
-/**
- * Diagram symbols for undelivered messages, by delivery outcome. Outcomes not listed here are
- * drops, shown as `!`.
- */
-const SIGNS: Readonly<Record<string, string>> = { 'under way': '>', lost: 'x', cut: '/' };
+/** The signs of undelivered messages. Every other fate is a drop. */
+const SIGNS: Readonly<Record<string, Sign>> = { 'under way': 'sent', lost: 'lost', cut: 'blocked' };
 
 /**
  * Returns diagram entries for messages: at the receiver if delivered, and otherwise at the sender.
@@ -160,9 +157,8 @@ export function marksOf(
     const weight = fate === 'arrived' ? weights.arrived : weights.failed;
     const common = { weight, message };
     if (fate === 'arrived')
-      return { time: fateAt, node: to, text: `<${nodeNumber(from)}`, ...common };
-    const sign = SIGNS[fate] ?? '!';
-    return { time: sentAt, node: from, text: `${sign}${nodeNumber(to)}`, ...common };
+      return { time: fateAt, node: to, sign: 'received', peer: from, ...common };
+    return { time: sentAt, node: from, sign: SIGNS[fate] ?? 'dropped', peer: to, ...common };
   });
 }
 
@@ -188,13 +184,9 @@ function cutMarks(message: TrackedMessage, { changes }: ExplainContext): Diagram
   const step = changes.findLinkRule('cut', linkOf(message), id)?.step;
   const change = step === undefined ? undefined : changes.changeOf(step);
   if (change === undefined) return [];
-  return [from, to].map((node) => ({ time: change.time, node, text: 'CUT', weight: 4 }));
+  return [from, to].map((node) => ({ time: change.time, node, sign: 'cut', weight: 4 }));
 }
 
 function linkOf({ from, to, type }: TrackedMessage) {
   return { from: parseAddress(from)!, to: parseAddress(to)!, kind: type };
-}
-
-function nodeNumber(node: string): string {
-  return node.replace('n', '');
 }

@@ -28,6 +28,7 @@ import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
 import type { DiagramMark } from '../diagram/model';
+import { resultMark } from '../diagram/marks';
 
 /** The fields by which a message or event refers to a key, or a reply to its request. */
 interface References {
@@ -129,7 +130,7 @@ export class AtomicOutcomeExplainer implements Explainer {
         },
       ],
       marks: [
-        { time: event.time, node: event.node, text: `=${event.outcome}`, weight: 4 },
+        resultMark(event),
         ...steps.map(({ time, node, kind }): DiagramMark => {
           return { time, node: node!, text: LABELS[kind]!, weight: 3 };
         }),

@@ -17,6 +17,7 @@ import { describeConditions } from '../format/node-condition';
 import { describeNodeState, lifecycleOf } from '../format/node-state';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
+import { resultMark } from '../diagram/marks';
 
 /** If an operation had many attempts, the report shows the first one and this many of the last. */
 const LAST_ATTEMPTS_SHOWN = 4;
@@ -47,10 +48,7 @@ export class ClientOutcomeExplainer implements Explainer {
         ...(last === undefined ? [] : [this.lastAttemptSection(last, context)]),
         hintsSection(operationTrace.hints(), context),
       ],
-      marks: [
-        { time: event.time, node: event.node, text: `=${event.outcome}`, weight: 4 },
-        ...marksOfOperation(operationTrace, context),
-      ],
+      marks: [resultMark(event), ...marksOfOperation(operationTrace, context)],
       nodes: [
         event.node,
         ...(last === undefined ? [] : [last.coordinator, ...replicas]),

@@ -16,7 +16,7 @@ import { eventTimeOf } from '../format/times';
 import { isSameOperation } from '../slice/threads';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { StoreEventLog } from './store-events';
-import type { DiagramMark } from '../diagram/model';
+import { resultMark } from '../diagram/marks';
 
 /** Maximum number of earlier events to list. */
 const LISTED_MAX = 12;
@@ -74,12 +74,7 @@ export class CustomStoreExplainer implements Explainer {
     return {
       why: why.join(' '),
       parts: [...recorded.parts, { title: 'Latest results for this key, oldest first:', lines }],
-      marks: [
-        ...recorded.marks,
-        ...ends.map(({ time, node, outcome }): DiagramMark => {
-          return { time, node, text: `=${outcome}`, weight: 4 };
-        }),
-      ],
+      marks: [...recorded.marks, ...ends.map(resultMark)],
       nodes: [...[...ends, ...served, ...applied].map(({ node }) => node), ...recorded.nodes],
       events: [...[...ends, ...served, ...applied].map(({ id }) => id), ...recorded.events],
     };

@@ -28,7 +28,7 @@ test('the time column of a diagram widens to fit its longest time', () => {
     text: 'ok',
     weight: 2 as const,
   }));
-  expect(renderDiagram({ nodes: ['n1'], marks, stateAt: () => '|', tickMicros: 1000 })).toEqual([
+  expect(renderDiagram({ nodes: ['n1'], marks, stateAt: () => 'up', tickMicros: 1000 })).toEqual([
     'time       n1',
     '250 ms     ok',
     '110.308 s  ok',
