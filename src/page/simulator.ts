@@ -145,7 +145,7 @@ function runOnce(given: ViewerRun): void {
       ...faultBands(run.plan.faults, scenario),
       ...outageBands(lifecycles, scenario),
       ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
-    ],
+    ].sort((a, b) => a.from - b.from),
     ring: ringOrder(scenario),
     columns,
     fingerprints: Int32Array.from(prints),
