@@ -9,7 +9,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { RunChecks } from '../checks/run-checks';
 import { explainAppEvent } from './apps/explain-apps';
-import { conflictLines } from './consistency/linearizability-conflict';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { OperationEndEvent } from './consistency/stale-read';
 import { ValueOrigins } from './consistency/value-origins';
@@ -27,6 +26,8 @@ import { MessageLoadCounter } from './network/message-load';
 import { healthyQuorumLines } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import type { RenderedExplanation } from './types';
+import { LinearizableCheck } from '../checks/store/linearizable';
+import { formatTimeline } from '../linearizability/format-conflict';
 
 /** A verdict together with its explanation. */
 export interface ExplainedVerdict extends RenderedExplanation {
@@ -180,4 +181,15 @@ function* explainAvailability(
   const explanation = (yield* explainEvidence(scenario, first?.id)) ?? NOTHING;
   const all = operations.lines(scenario).map(escapeControlCharacters).flatMap(wrapLine);
   return { ...explanation, lines: [...explanation.lines, '', ...all] };
+}
+
+/** Returns the timeline of the conflicting operations and a blank line, or nothing if none conflict. */
+function* conflictLines(
+  scenario: Scenario,
+  options: CheckOptions['linearizable'],
+): Passes<readonly string[]> {
+  const check = new LinearizableCheck(scenario, options);
+  yield { sinks: [check.recorder], isEnough: () => false };
+  const timeline = check.timeline();
+  return timeline === undefined ? [] : [...formatTimeline(timeline), ''];
 }

@@ -23,9 +23,8 @@ import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
 import type { Passes } from './passes';
-import type { Explainer, RenderedExplanation } from './types';
+import type { Explainer, RenderedExplanation, EventAnalysis, ExplainContext } from './types';
 import { Explanation, keyOf, type Scope } from './explanation';
-import { CombinedExplainer } from './combined-explainer';
 import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
@@ -255,4 +254,27 @@ export function* firstPass(
   const ancestry = new Ancestry(id, roundsToKeep(scenario));
   yield { sinks: [ancestry, ...others], isEnough: () => ancestry.event !== undefined };
   return ancestry;
+}
+
+/** Merges the findings of several explainers of the same event. */
+class CombinedExplainer implements Explainer {
+  /** @param explainers the most relevant explainer first */
+  constructor(private readonly explainers: readonly Explainer[]) {}
+
+  on(event: EventView, sendOrder: () => number): void {
+    for (const explainer of this.explainers) explainer.on(event, sendOrder);
+  }
+
+  analyze(context: ExplainContext): EventAnalysis {
+    const all = this.explainers.map((explainer) => explainer.analyze(context));
+    return {
+      why: all.flatMap(({ why }) => (why === '' ? [] : why)).join(' '),
+      parts: all.flatMap(({ parts }) => parts),
+      marks: all.flatMap(({ marks }) => marks),
+      nodes: all.flatMap(({ nodes }) => nodes),
+      events: all.flatMap(({ events = [] }) => events),
+      slice: all.flatMap(({ slice = [] }) => slice),
+      start: all[0]!.start,
+    };
+  }
 }

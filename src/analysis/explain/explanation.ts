@@ -11,7 +11,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { formatCausalChain } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
-import { cutAtOtherRequest } from './trace/own-causes';
 import { renderDiagram } from './diagram/text';
 import type {
   EventAnalysis,
@@ -268,3 +267,23 @@ function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis
 }
 
 const COVERED_KINDS = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
+
+/**
+ * Returns the latest part of the chain, up to where it turns to another request. Returns undefined
+ * if the chain leads back to the operation itself.
+ * @param start the event with which the operation began
+ */
+function cutAtOtherRequest(
+  { chain, causes }: EventTrace,
+  start: SimulationEvent,
+): number[] | undefined {
+  if (chain.includes(start.id) || chain.includes(start.cause)) return undefined;
+  const kindAt = (i: number) => causes.get(chain[i] ?? 0)?.kind;
+  const isOther = (id: number, i: number) =>
+    id < start.id ||
+    kindAt(i) === 'asked' ||
+    kindAt(i) === 'command' ||
+    (kindAt(i - 1) === 'timer' && kindAt(i) !== 'timer');
+  const end = chain.findIndex(isOther);
+  return end < 0 ? [...chain] : chain.slice(0, end);
+}

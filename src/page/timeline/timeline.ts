@@ -7,7 +7,7 @@ import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { formatTime } from '../../common/time-format';
 import { formatCount, membersLane, operationsLane, BAR_PITCH } from './count-lanes';
-import { findPart } from '../ui/dom';
+import { findPart, element } from '../ui/dom';
 import { faultLane } from './fault-lane';
 import { formatAxisTime } from '../ui/format';
 import type { Lane } from './lane';
@@ -18,7 +18,6 @@ import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
 import { COUNTED, type TimelineCounts, countByBucket } from '../data/time-counts';
 import { storeEventLanes } from './store-event-lanes';
-import { attachTooltip } from './tooltip';
 import { axisTicks, type TimeScale } from '../ui/time-scale';
 
 /** Side margin in pixels: half the slider's thumb, so that the timeline aligns with the slider. */
@@ -149,4 +148,27 @@ function drawAxis(
     context.fillText(text, middle - half, top + 13);
   }
   context.stroke();
+}
+
+/**
+ * Shows a tooltip while the mouse is over the canvas.
+ * @param linesAt returns the tooltip lines for an x coordinate, starting with the time
+ */
+function attachTooltip(canvas: HTMLCanvasElement, linesAt: (x: number) => string[]): void {
+  const hint = element('div', 'hint');
+  // Hide the tooltip from screen readers, which read the slider and the canvas label instead.
+  hint.ariaHidden = 'true';
+  hint.hidden = true;
+  canvas.after(hint);
+  canvas.addEventListener('pointermove', ({ offsetX, pointerType }) => {
+    if (pointerType !== 'mouse') return;
+    hint.hidden = false;
+    hint.style.left = `${offsetX}px`;
+    hint.classList.toggle('before', offsetX > canvas.clientWidth / 2);
+    const lines = linesAt(offsetX).map((line) => element('p', '', line));
+    hint.replaceChildren(element('div', '', ...lines));
+  });
+  canvas.addEventListener('pointerleave', () => {
+    hint.hidden = true;
+  });
 }
