@@ -35,9 +35,9 @@ export interface ExplainedVerdict extends RenderedExplanation {
 }
 
 const NOTHING: RenderedExplanation = { lines: [] };
-/** Checks that cite the write or ring change at stake, although the failure comes later. */
+/** Checks whose evidence is a write or ring change that precedes the actual failure. */
 const FAILS_AFTER_EVIDENCE = ['replicated', 'quorumsKeepAcknowledged', 'ringChangesFinish'];
-/** Checks that accept any number of siblings, so that a pass can still surprise. */
+/** Checks that pass despite duplicate siblings. Their explanations report such siblings. */
 const ACCEPTS_SIBLINGS = ['acknowledgedWritesSurvive', 'noLostUpdates'];
 
 /**
@@ -117,7 +117,7 @@ export function* explainSiblings(scenario: Scenario): Passes<RenderedExplanation
   return yield* explainEvidence(scenario, finder.event);
 }
 
-/** Applies the explainer of a check whose evidence is missing or does not tell the story. */
+/** Explains the checks that cite no event, or whose failure no single event shows. */
 function* explainByCheck(
   scenario: Scenario,
   verdict: Verdict,

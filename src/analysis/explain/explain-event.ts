@@ -59,11 +59,11 @@ export function* explainEvent(
   const ancestry = yield* firstPass(scenario, id, sinks);
   const { event } = ancestry;
   if (event === undefined) return { events: ancestry.count };
-  // The causes of `appServed` are the cluster's side of a call.
+  // `appServed` happens in the cluster, so the nodes' messages explain it, not the app's calls.
   if (isAppEvent(event) && event.kind !== 'appServed') return yield* explainAppEvent(scenario, id);
   // The evidence of a check can span several violations, so keep only the events on the same key.
   const citedKey = keyOf(found.find((each) => each.id === cited[0]));
-  // A copy of any key shows that a node has rejoined without the cited write.
+  // A `copied` event may only show that the node rejoined, so prefer the key of the cited write.
   const key = event.kind === 'copied' ? (citedKey ?? event.key) : (keyOf(event) ?? citedKey);
   const earlier = found.filter((each) => (keyOf(each) ?? key) === key);
   const specific = yield* explainWrongRead(scenario, event, reads);
@@ -75,7 +75,7 @@ export function* explainEvent(
     explainers.push(new KeyStory(key, earlier, earlier[0]?.id ?? id));
   const explainer = new CombinedExplainer(explainers);
   const write = main instanceof CustomStoreExplainer ? main.write : undefined;
-  // An explainer of one event says nothing about its conflict with others.
+  // An explainer covers one event, so it cannot explain a conflict among several cited events.
   const isUnexplained =
     evidence !== undefined &&
     specific === undefined &&
@@ -84,7 +84,7 @@ export function* explainEvent(
   return yield* explainWith(scenario, event, ancestry, explainer, scope);
 }
 
-/** What the consistency checks find about an event, if it is the end of a read. */
+/** Runs the consistency checks during a replay, and keeps their findings about one read. */
 class ReadFindings {
   readonly sinks: readonly EventSink[];
   /** An earlier read that returned a newer version. */
@@ -149,7 +149,7 @@ function* explainWrongRead(
   return new ReadRegressionExplainer(read, missed, hints);
 }
 
-/** Returns the explainer for any other event. */
+/** Returns the explainer for an event that is not a cached or inconsistent read. */
 function* explainOutcome(scenario: Scenario, ancestry: Ancestry): Passes<Explainer> {
   const event = ancestry.event!;
   const { store, customStore } = scenario.cluster;

@@ -35,10 +35,10 @@ import { markOf } from './diagram/marks';
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
 const DRAWN_MAX = 40;
-/** Events that do not depend on the state of the ring or the store. */
+/** Membership events. Their explanations omit the state of the ring and the store. */
 const MEMBERSHIP_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain', 'removed', 'left'];
 
-/** Events that depend on every node, unless they concern one key. */
+/** Unless such an event names a key, its explanation lists the disruptions of every node. */
 const CLUSTER_KINDS = ['command', 'ringChanged', 'moveRefused', 'scanned'];
 
 /** What an explanation covers besides the event itself. */
@@ -49,9 +49,9 @@ export interface Scope {
   readonly key?: string | undefined;
   /** Earlier events that belong to the same failure, oldest first. */
   readonly earlier?: readonly SimulationEvent[];
-  /** The write that the event is compared with. */
+  /** The write that the failed check cites, such as one that a read missed. */
   readonly write?: SimulationEvent | undefined;
-  /** Whether no explainer knows the failure, so that even built-in code needs a causal slice. */
+  /** Set if no explainer covers this failure. The report then lists the handler calls behind it. */
   readonly isUnexplained?: boolean;
 }
 
@@ -92,7 +92,7 @@ export class Explanation {
     const nodes = this.nodesOf(analysis, causes);
     const since = this.startOf(analysis, causes);
     const isMembership = MEMBERSHIP_KINDS.includes(event.kind);
-    // A custom store may keep a key on any node.
+    // A custom store's replica placement is unknown, so a disruption of any node may matter.
     const isClusterWide =
       scenario.cluster.customStore === undefined
         ? key === undefined && CLUSTER_KINDS.includes(event.kind)
@@ -103,7 +103,7 @@ export class Explanation {
     const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
     const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
-    // The only disruption at the instant of a crash, for example, is that crash.
+    // Omit the disruptions of a single tick, or a crash would be listed in its own explanation.
     const isAlone = since === trace.now && analysis.why === '';
     const circumstances: Section[] = [
       { title: `Disruptions ${interval}:`, lines: isAlone ? [] : disruptions.lines },
@@ -116,7 +116,7 @@ export class Explanation {
     const { slice = [] } = analysis;
     const isCustom = scenario.cluster.customStore !== undefined;
     const evidence = isCustom ? [...slice, ...analysis.parts] : [...analysis.parts, ...slice];
-    // A slice replaces the causal chain.
+    // The causal slice lists the handler calls behind the event, so the causal chain is redundant.
     const sections = [...evidence, ...(slice.length > 0 ? circumstances : parts)];
     const prose = [title, ...sections.flatMap(formatSection)];
     const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
@@ -142,7 +142,7 @@ export class Explanation {
 
   /** Returns the tick at which the interval that the explanation covers begins. */
   private startOf({ marks, start }: EventAnalysis, causes: readonly SimulationEvent[]): number {
-    // A mark that is always shown can be an old fault, which should not stretch the interval.
+    // Ignore marks of weight 4: they include faults that began long before the failure.
     const times = marks.flatMap(({ time, weight, message }) => {
       return message?.sentAt ?? (weight < 4 ? time : []);
     });
@@ -269,8 +269,8 @@ function isCoveredByFindings({ kind }: SimulationEvent, { marks }: EventAnalysis
 const COVERED_KINDS = ['sent', 'delivered', 'lost', 'dropped', 'answered', 'command', 'invoked'];
 
 /**
- * Returns the latest part of the chain, up to where it turns to another request. Returns undefined
- * if the chain leads back to the operation itself.
+ * Truncates a causal chain where it reaches another request, which happens because requests share
+ * timers and rounds of consensus. Returns undefined if the chain stays within the operation.
  * @param start the event with which the operation began
  */
 function cutAtOtherRequest(

@@ -20,7 +20,7 @@ import type { Lifecycles } from '../../state/lifecycles';
 const NAMED_FAULTS_MAX = 2;
 const SOURCE_WIDTH_MAX = 24;
 
-/** @param isEvidence whether `appsPass` cites the event, perhaps as the last of a stuck program */
+/** @param isEvidence whether `appsPass` cites the event, which may be a stuck app's last event */
 export function* explainAppEvent(
   scenario: Scenario,
   id: number,
@@ -59,7 +59,7 @@ function describeStuck({ node, time }: SimulationEvent, file: string, plan: Time
   return `${node} (${file}) had not finished when the run ended. It was last active at ${timeOf(time, plan)}.`;
 }
 
-/** States the faults as facts. Only shrinking shows that the failure needs them. */
+/** Lists the faults without calling them the cause, which only shrinking can establish. */
 function describeFaults(steps: readonly StoryStep[], id: number, plan: TimedPlan): string {
   const faults = steps.filter((step) => step.role === 'fault' && step.id !== id);
   if (faults.length === 0) return 'No fault came before that.';

@@ -1,12 +1,12 @@
-/** Uses the keys that a process accessed last to tell clues from background traffic. */
+/** Ranks the calls of all apps by their relevance to the keys that the failed process used. */
 
 import type { SimulationEvent } from '../../../history/event';
 import { keysOf, mayWrite } from '../../../node/redis/programs/command-keys';
 import type { RecordedStep } from './story-recorder';
 
-/** Steps, by event ID. */
+/** Event IDs of the steps that a report always shows (`clues`) and never shows (`polls`). */
 export interface Relevance {
-  /** The last write before each of those accesses, and the last logged errors. */
+  /** The writes that preceded the process's latest key accesses, and the last logged errors. */
   readonly clues: readonly number[];
   /** Reads of keys that the process never accessed. */
   readonly polls: ReadonlySet<number>;

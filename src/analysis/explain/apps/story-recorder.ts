@@ -11,11 +11,11 @@ import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
 import { Lifecycles } from '../../state/lifecycles';
 import { isAppEvent } from './describe-app-event';
 
-/** A call with what became of it, or any other event. */
+/** One step of the report: a call and its reply, or any other event. */
 export interface RecordedStep {
-  /** For a call, the event at which it took effect, because that order explains the replies. */
+  /** For a call, its execution on the server, so that calls are listed in execution order. */
   event: SimulationEvent;
-  /** The call that the step is, or that its fault hit. */
+  /** The step's call or, for an interrupt, the call that it interrupted. */
   readonly call?: AppCalledEvent | undefined;
   reply?: string;
   isReceived?: true;
@@ -71,7 +71,7 @@ export class StoryRecorder implements EventSink {
     if (event.kind === 'appInterrupted') {
       this.latestInterrupt = event;
       this.all.add({ event, call: step?.call });
-      // The call is part of the story only if it is sent after all.
+      // Hide a call that was interrupted before it was sent. A later reply adds it again.
       if (step !== undefined && event.before === 'send') this.all.delete(step);
     } else if (step !== undefined) {
       if (step.reply === undefined) step.event = event;

@@ -1,4 +1,4 @@
-/** Selects and words the steps that lead to an event of a user's program. */
+/** Selects and describes the calls and faults that led to an event of a user's program. */
 
 import type { SimulationEvent } from '../../../history/event';
 import { loggedBug } from '../../../scenario/model/app-events';
@@ -12,12 +12,12 @@ import type { Relevance } from './relevance';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
 
 const STEPS_MAX = 20;
-/** The number of first faults, and of last faults, whose surroundings are shown. */
+/** The report shows the steps around this many of the earliest and of the latest faults. */
 const FAULTS_MAX = 3;
 /** Steps that are farther than this from the failure and from every fault are omitted. */
 const DISTANCE_MAX = 3;
 
-/** Returns every step that can bear on the subject, oldest first. */
+/** Describes the recorded steps, oldest first, omitting unrelated assertions that held. */
 export function tellSteps(
   recorded: readonly RecordedStep[],
   subject: SimulationEvent,
@@ -95,7 +95,7 @@ export function selectSteps(
   const ends = cited.map((id) => steps.findLastIndex((step) => step.id <= id));
   const nearest = (i: number, anchors: readonly number[]) =>
     Math.min(...anchors.map((anchor) => Math.abs(i - anchor)));
-  // The steps before the failure matter most.
+  // Halving the distance shows twice as many steps around the failure as around a fault.
   const distanceOf = (i: number) =>
     clues.includes(steps[i]!.id)
       ? 0
@@ -106,7 +106,7 @@ export function selectSteps(
     .sort((a, b) => a.distance - b.distance || b.i - a.i)
     .slice(0, STEPS_MAX)
     .map(({ i }) => i);
-  // A single step takes no more space than the note that it was omitted.
+  // Fill gaps of one step, because a note about the omission would also take one line.
   const isKept = (i: number) => i < 0 || nearby.includes(i);
   return indexes
     .filter((i) => isKept(i) || (isKept(i - 1) && isKept(i + 1)))

@@ -86,7 +86,7 @@ export class KeyStory implements Explainer {
     if (holding?.id !== view.id || view.id < this.first) return;
     if (holding.version === undefined) losses.push(holding);
     else if (view.kind === 'recalled') {
-      // A recovery counts as a loss until the version turns out to be among the recovered records.
+      // WAL replay is first recorded as a loss of the key. Undo that if the key was recovered.
       const i = losses.findLastIndex(({ node }) => node === holding.node);
       if (i >= 0 && compareVersions(holding.version, losses[i]!.lost!) >= 0) losses.splice(i, 1);
     }

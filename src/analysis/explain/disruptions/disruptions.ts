@@ -16,7 +16,7 @@ import type { Disruptions, ExplainContext } from '../types';
 import type { Outage } from '../../state/lifecycles';
 import { HeldMessages } from './held-messages';
 
-/** What an explanation is about. The interval ends with the last event of the replay. */
+/** Selects the disruptions to report, from tick `since` to the end of the replay. */
 export interface Subject {
   /** The nodes and clients involved; undefined for all of them. */
   readonly nodes: readonly Address[] | undefined;

@@ -11,7 +11,7 @@ import { formatStepName } from '../../state/fault-steps';
 import type { ExplainContext } from '../types';
 
 interface InFlight {
-  /** The key that the message names, or that the message it answers named. */
+  /** The message's key or, for a reply, the key of its request. */
   readonly key: string | undefined;
   readonly type: string;
   readonly sentAt: number;

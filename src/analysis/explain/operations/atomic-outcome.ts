@@ -52,7 +52,7 @@ const LABELS: Readonly<Record<string, string>> = {
   copied: 'stored',
   roundEnded: 'round ends',
 };
-/** What each reason means. A reason is the system's own claim, so the report only quotes it. */
+/** Descriptions of the failure reasons. The report quotes a node's reason without verifying it. */
 const MEANINGS: Readonly<Partial<Record<Reason, string>>> = {
   'no quorum': 'there was no result in time',
   stale: 'it was not known whether an earlier attempt had taken effect',
@@ -174,7 +174,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     return this.describeReplicaWork();
   }
 
-  /** A success does not show how it came about, so this reports only what the replicas recorded. */
+  /** Describes the replicas' events for a successful operation, without inferring its path. */
   private describeReplicaWork(): string {
     const { steps, event } = this;
     const facts = [...new Set(steps.flatMap((step) => workOf(step) ?? []))].map((work) => {
@@ -194,7 +194,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     return new Set([...this.messages.all.values()].filter(isHeard).map(({ from }) => from));
   }
 
-  /** Describes what stood in the way: failed rounds, silent nodes and undelivered messages. */
+  /** Describes failed rounds of consensus, unresponsive nodes and undelivered messages. */
   private describeObstacles(context: ExplainContext): string[] {
     const failed = this.steps.flatMap((step) => {
       return step.kind === 'roundEnded' && step.reason !== '' ? step : [];

@@ -90,7 +90,7 @@ export class CustomStoreExplainer implements Explainer {
     ];
   }
 
-  /** Names the nodes that went down since the write. Replicas that report nothing may be any node. */
+  /** Names the replicas that went down since the write, or all such nodes if none reported it. */
   private describeOutages({ trace }: ExplainContext): string[] {
     const { write, applied } = this;
     if (write === undefined) return [];

@@ -1,5 +1,5 @@
 /**
- * Explains events in code of unknown meaning, by listing the handler calls behind each of them:
+ * Explains events without knowing the protocol, by listing the handler calls behind each of them:
  * their messages, retries and disk operations, and the faults that touched those.
  */
 
@@ -53,7 +53,7 @@ export class CausalSlice implements Explainer {
       this.event.kind === 'invariantViolated' ? repeatedReply(calls, graph, context) : [],
     ].flatMap((found) => found.slice(0, 1));
     const suspects = hazards.flatMap((hazard) => hazard.calls);
-    // A search prints only the start of an explanation, so the likeliest thread comes first.
+    // A search truncates explanations, so put the thread most likely to show the bug first.
     const rank = (thread: Thread) =>
       suspects.some((call) => thread.calls.has(call)) ? 0 : thread.subject === this.event ? 1 : 2;
     threads.sort((a, b) => rank(a) - rank(b) || a.subject.id - b.subject.id);

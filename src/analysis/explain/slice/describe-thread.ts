@@ -40,7 +40,7 @@ export class ThreadDescriber {
         call.trigger.id === context.trace.last ? '' : `: ${this.describeEffects(call)}`;
       const text = this.describeTrigger(call) + effects;
       const node = call.trigger.node ?? '';
-      // Nodes that handle one broadcast alike share the line of the first.
+      // Nodes that handle a broadcast identically share one line.
       const alike = rows.find((row) => {
         return row.text === text && call.input && row.call.input?.sender === call.input.sender;
       });
@@ -83,7 +83,7 @@ export class ThreadDescriber {
     return `on ${name} from ${input.from}${remarks.length === 0 ? '' : ` (${remarks.join('; ')})`}`;
   }
 
-  /** Names the faults that touched a message that arrived. */
+  /** Names the faults and outages that delayed a delivered message. */
   private describeTransit(message: Message, arrival: SimulationEvent): string[] {
     const { context } = this;
     const outages = context.trace.lifecycles

@@ -21,7 +21,7 @@ export function isSameOperation(a: object, b: object | undefined): boolean {
   return request !== undefined && request === second?.request && client === second.client;
 }
 
-/** One call can serve several operations. The thread of one omits the others. */
+/** Whether an effect belongs to a different operation that shares the same handler call. */
 export function isOfOtherOperation(effect: object, subject: object): boolean {
   return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
 }
@@ -41,7 +41,7 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph, until = sub
   const calls = new Map(path.map((call) => [call, 0]));
   const attempts = own.filter(({ kind }) => kind === 'invoked');
   const results = own.filter((each) => each.kind === 'completed' && each.outcome !== 'unknown');
-  // An attempt without a result has no path to follow backward.
+  // An attempt without a result has no final event from which to trace its causes.
   const isUnfinished = results.length < attempts.length;
   const isRead = 'operation' in subject && subject.operation === 'read';
   const isRelevant = ({ trigger, effects }: Call) =>
@@ -77,7 +77,7 @@ export function relatedTo({ subject, calls }: Thread, graph: CallGraph): Simulat
     ...storeEventsOf(path).map(({ fields }) => fields),
   ];
   const recorded = storeEventsOf(earlier).reverse();
-  // An event with the same term, ballot or key, for example.
+  // Look for an earlier event that shares a field value, such as a term, ballot or key.
   const alike = recorded.find(({ fields }) => {
     return Object.entries(fields).every(([name, value]) =>
       facts.some((all) => all[name] === value),
