@@ -23,7 +23,7 @@ export class CourseOutput implements EventSink {
     this.kinds = rubric === undefined ? ['note'] : ['started', 'note'];
   }
 
-  on({ kind, node, data }: EventView): void {
+  on({ kind, node, data }: EventView<'started' | 'note'>): void {
     if (kind === 'started') {
       if (++this.starts > STARTS_PRINTED_MAX) {
         if (this.starts === STARTS_PRINTED_MAX + 1)
@@ -32,6 +32,6 @@ export class CourseOutput implements EventSink {
       }
       const address = formatIdAndPort(node);
       this.print(`${node - 1}-th introduced node is assigned with the address: ${address}`);
-    } else if (node === 0) this.print((data as { text: string }).text);
+    } else if (node === 0) this.print(data.text);
   }
 }

@@ -1,7 +1,6 @@
 /** Generates the course's dbg.log from a run's events. */
 
 import { type Address, formatDottedAddress } from '../node/base/address';
-import type { MembershipEvent } from '../node/membership/core/membership-events';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
@@ -9,7 +8,7 @@ import type {
 } from '../node/messages/store-events';
 import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, EventView } from '../node/base/events';
+import type { EventSink, ViewFor } from '../node/base/events';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';
@@ -35,13 +34,6 @@ export function dbgLogLine({ address, time, text }: LogEntry): string {
 export function isStatistic({ text }: LogEntry): boolean {
   return text.startsWith(STATS_PREFIX);
 }
-
-type LoggedPayload =
-  | MembershipEvent
-  | StoreInvokedEvent
-  | StoreServedEvent
-  | StoreCompletedEvent
-  | { readonly kind: 'note'; readonly text: string };
 
 /** Converts simulation events to dbg.log entries, in the order in which they happen. */
 export class DbgLog implements EventSink {
@@ -73,39 +65,34 @@ export class DbgLog implements EventSink {
     this.failed = isMulti ? 'Node failed at time = ' : 'Node failed at time=';
   }
 
-  on(event: EventView): void {
+  on(event: ViewFor<DbgLog>): void {
     if (event.node === 0) return;
     const { time } = event;
     const text = this.textOf(event);
     this.onEntry({ address: this.nameOf(event.node), time, text });
   }
 
-  private textOf({ kind, data, time }: EventView): string {
+  private textOf({ kind, data, time }: ViewFor<DbgLog>): string {
     if (kind === 'crashed') return `${this.failed}${time}`;
     if (kind === 'stopped') return `Node stopped at time=${time}`;
-    const payload = (
-      kind === 'note' ? { kind, ...(data as { text: string }) } : data
-    ) as LoggedPayload;
-    switch (payload.kind) {
+    switch (kind) {
       case 'note':
-        return payload.text;
+        return data.text;
       case 'groupStarted':
         return 'Starting up group...';
       case 'joinTried':
         return 'Trying to join...';
       case 'joined':
-        return this.joinText(payload.member, time);
+        return this.joinText(data.member, time);
       case 'removed':
       case 'left':
-        return `Node ${this.nameOf(payload.member)} ${payload.kind} at time ${time}`;
+        return `Node ${this.nameOf(data.member)} ${data.kind} at time ${time}`;
       case 'invoked':
-        return invocation(payload, time);
+        return invocation(data, time);
       case 'served':
-        return outcome('server', payload, time);
+        return outcome('server', data, time);
       case 'completed':
-        return outcome('coordinator', payload, time);
-      default:
-        throw new Error(`no dbg.log line for ${payload.kind}`);
+        return outcome('coordinator', data, time);
     }
   }
 

@@ -7,8 +7,7 @@ import type { Passes } from '../analysis/explain/passes';
 import { explainWholeRun } from '../analysis/explain/explanation';
 import type { RenderedExplanation } from '../analysis/explain/types';
 import type { RunRecord } from '../history/run';
-import type { EventSink, EventView } from '../node/base/events';
-import type { StoreCompletedEvent } from '../node/messages/store-events';
+import type { EventSink, ViewFor } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** The checks that find the same problems as each membership test, most specific first. */
@@ -41,12 +40,12 @@ class OperationResults implements EventSink {
   readonly kinds = ['invoked', 'served', 'completed'] as const;
   private readonly byRequest = new Map<number, { event: number; successes: number }>();
 
-  on({ kind, id, data }: EventView): void {
-    const { request, outcome } = data as StoreCompletedEvent;
+  on({ kind, id, data }: ViewFor<OperationResults>): void {
+    const { request } = data;
     const result = this.byRequest.get(request) ?? { event: id, successes: 0 };
     this.byRequest.set(request, result);
     if (kind === 'completed') result.event = id;
-    if (outcome === 'ok') result.successes++;
+    if (kind !== 'invoked' && data.outcome === 'ok') result.successes++;
   }
 
   /** Returns the event of the test's operation or, if it has many, of the first that went wrong. */

@@ -1,15 +1,12 @@
 /** The course's msgcount.log: messages sent and received per node and tick. */
 
 import type { Scenario } from '../scenario/model/scenario';
-import { DROP_REASONS, type EventSink, type EventView } from '../node/base/events';
+import { type DropReason, type EventSink, type ViewFor } from '../node/base/events';
 
 const PER_LINE = 10;
 const LINE_BREAK = `\n${' '.repeat(9)}`;
 /** The reasons for which a message is dropped at the receiver rather than at the sender. */
-const AT_ARRIVAL = ['nobody there', 'unknown kind', 'mailbox full'] as const;
-const AT_ARRIVAL_NUMBERS: readonly number[] = AT_ARRIVAL.map((reason) =>
-  DROP_REASONS.indexOf(reason),
-);
+const AT_ARRIVAL: DropReason[] = ['nobody there', 'unknown kind', 'mailbox full'];
 
 export class MessageCounts implements EventSink {
   readonly kinds = ['sent', 'lost', 'dropped', 'delivered'] as const;
@@ -27,7 +24,8 @@ export class MessageCounts implements EventSink {
     this.received = new Int32Array(this.nodes * this.ticks);
   }
 
-  on({ kind, node, time, b }: EventView): void {
+  on(event: ViewFor<MessageCounts>): void {
+    const { kind, node, time } = event;
     // The counts of one tick are adjacent, so that they stay in the CPU cache.
     const cell = time * this.nodes + node - 1;
     if (kind === 'sent') this.sent[cell]!++;
@@ -35,7 +33,7 @@ export class MessageCounts implements EventSink {
     else if (kind === 'lost') this.sent[cell]!--;
     // Uncount only messages that were dropped at the sender. The course counts a message as sent
     // once it enters the network buffer, even if its destination is down.
-    else if (!AT_ARRIVAL_NUMBERS.includes(b)) this.sent[cell]!--;
+    else if (!AT_ARRIVAL.includes(event.reason)) this.sent[cell]!--;
   }
 
   /** Yields the file's contents, one node at a time. */

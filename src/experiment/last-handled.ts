@@ -2,7 +2,7 @@
 
 import { nodeName } from '../node/base/address';
 import type { Catalog } from '../node/base/message';
-import type { EventSink, EventView } from '../node/base/events';
+import { type EventSink, type EventView, createView } from '../node/base/events';
 
 /** The kinds of event for which a node's handler is called. */
 export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'] as const;
@@ -11,15 +11,7 @@ export class LastHandled implements EventSink {
   readonly kinds = HANDLER_KINDS;
   private readonly types: ReadonlyMap<number, string>;
   /** A copy of the latest event's fields. It is formatted only on demand, because that is slow. */
-  private readonly last = {
-    id: 0,
-    time: 0,
-    node: 0,
-    kind: '',
-    a: 0,
-    c: 0,
-    data: undefined as unknown,
-  };
+  private readonly last = createView({});
 
   constructor(messages: Catalog) {
     this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
@@ -38,7 +30,7 @@ export class LastHandled implements EventSink {
   }
 
   on(event: EventView): void {
-    const { last } = this;
+    const last: Omit<EventView, 'kind' | 'data'> & { kind: string; data: unknown } = this.last;
     last.id = event.id;
     last.time = event.time;
     last.node = event.node;
@@ -49,16 +41,16 @@ export class LastHandled implements EventSink {
   }
 
   private describe(): string {
-    const { kind, a, c, data } = this.last;
-    switch (kind) {
+    const { last } = this;
+    switch (last.kind) {
       case 'delivered':
-        return `received ${this.types.get(c) ?? 'a message'} from ${nodeName(a)}`;
+        return `received ${this.types.get(last.messageType) ?? 'a message'} from ${nodeName(last.from)}`;
       case 'timer':
-        return `ran its timer ${String(data)}`;
+        return `ran its timer ${last.data}`;
       case 'started':
-        return `started, boot ${a}`;
+        return `started, boot ${last.boot}`;
       default:
-        return kind === 'stored' ? 'received a disk result' : 'received a client request';
+        return last.kind === 'stored' ? 'received a disk result' : 'received a client request';
     }
   }
 }

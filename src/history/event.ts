@@ -745,11 +745,13 @@ type Narrowed<E, K> = E extends { readonly kind: infer Own }
   : never;
 
 /** Copies an event out of the simulator's reusable `EventView` buffer into a standalone object. */
-export function toSimulationEvent(view: EventView): SimulationEvent {
+export function toSimulationEvent<View extends EventView>(
+  view: View,
+): EventOf<View['kind'] & EventKind> {
   const { id, time, cause, kind } = view;
   const node = view.node === 0 ? undefined : nodeName(view.node);
   // The compiler cannot tell that the details match `kind`, hence the cast.
-  return { kind, id, time, node, cause, ...detailsOf(view) } as SimulationEvent;
+  return { kind, id, time, node, cause, ...detailsOf(view) } as EventOf<View['kind'] & EventKind>;
 }
 
 function detailsOf(view: EventView): object {
@@ -831,6 +833,9 @@ function namesOf(named: NodeReference | readonly NodeReference[]): unknown {
 }
 
 /** The type name of the message that an event refers to. */
-export function messageTypeOf({ c: number, messages = nodeMessages }: EventView): string {
-  return messages.nameOf(number);
+export function messageTypeOf({
+  messageType,
+  messages = nodeMessages,
+}: EventView<'sent' | 'delivered' | 'lost' | 'dropped'>): string {
+  return messages.nameOf(messageType);
 }

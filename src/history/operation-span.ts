@@ -4,14 +4,18 @@
  * never retried, and lasts from `invoked` to `completed`.
  */
 
+import type { EventData } from '../node/base/events';
 import type { StoreCompletedEvent } from '../node/messages/store-events';
 import type { RequestId } from '../node/messages/store-messages';
 
-export function startEventKind({ client }: RequestId): string {
+export type OperationStart = EventData['asked' | 'invoked'];
+export type OperationEnd = EventData['answered' | 'completed'];
+
+export function startEventKind({ client }: RequestId): OperationStart['kind'] {
   return client > 0 ? 'asked' : 'invoked';
 }
 
-export function endEventKind({ client }: RequestId): string {
+export function endEventKind({ client }: RequestId): OperationEnd['kind'] {
   return client > 0 ? 'answered' : 'completed';
 }
 

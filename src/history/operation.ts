@@ -6,7 +6,7 @@ import { requestKey, type RequestKey } from './request-key';
 import { type Address, nodeName, type NodeName } from '../node/base/address';
 import type { StoreCompletedEvent, Outcome } from '../node/messages/store-events';
 import type { OperationName, Reason } from '../node/messages/store-messages';
-import type { EventSink, EventView } from '../node/base/events';
+import type { EventSink, ViewFor, EventName, EventView } from '../node/base/events';
 import type { History } from './history';
 
 /** An operation issued by a scenario step, by library code, or by a workload client. */
@@ -83,14 +83,12 @@ type IssuedOperation = Omit<
 >;
 
 /** The payload of an operation event, with its tick. */
-interface TimedPayload extends StoreCompletedEvent {
-  readonly time: number;
-}
+type Timed<K extends EventName> = EventView<K>['data'] & { readonly time: number };
 
 function withEnd(
   asked: IssuedOperation,
   coordinator: Address | undefined,
-  end: Partial<TimedPayload> | undefined,
+  end: Partial<Timed<'answered' | 'completed'>> | undefined,
   replaced: StoreCompletedEvent['replaced'],
 ): ClientOperation {
   const isUnsent = end === undefined && coordinator === undefined;
@@ -116,24 +114,23 @@ const UNFINISHED = { outcome: 'unknown' } as const;
 class OperationEvents implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   /** Client operations, in the order issued. */
-  readonly asked: TimedPayload[] = [];
+  readonly asked: Timed<'asked'>[] = [];
   /**
    * The coordinator of each request. For a retried request, this is the node that returned the
    * final result, or the last node tried if none did.
    */
   readonly coordinators = new Map<RequestKey, Address>();
-  readonly completed = new Map<RequestKey, TimedPayload>();
+  readonly completed = new Map<RequestKey, Timed<'completed'>>();
   /** The result of each client operation, as the client saw it. */
-  readonly answered = new Map<RequestKey, TimedPayload>();
+  readonly answered = new Map<RequestKey, Timed<'answered'>>();
 
-  on({ kind, node, time, data }: EventView): void {
-    const payload = { ...(data as StoreCompletedEvent), time };
-    const name = requestKey(payload);
-    if (kind === 'asked') this.asked.push(payload);
-    else if (kind === 'answered') this.answered.set(name, payload);
+  on({ kind, node, time, data }: ViewFor<OperationEvents>): void {
+    const name = requestKey(data);
+    if (kind === 'asked') this.asked.push({ ...data, time });
+    else if (kind === 'answered') this.answered.set(name, { ...data, time });
     else if (!this.hasAnswer(name)) {
       this.coordinators.set(name, node);
-      if (kind === 'completed') this.completed.set(name, payload);
+      if (kind === 'completed') this.completed.set(name, { ...data, time });
     }
   }
 

@@ -12,7 +12,6 @@ import { isBurstRequest } from '../experiment/workload/burst-runner';
 import { clientAddress } from '../node/base/address';
 import type { EventSink, EventView } from '../node/base/events';
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
-import type { StoreAnsweredEvent } from '../node/messages/store-events';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
@@ -73,8 +72,8 @@ export class GeneratedRun {
     } = generate(written, seed, options));
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
-    const on = ({ data }: EventView) => {
-      if (this.keys.size < FINAL_READS_MAX) this.keys.add((data as { readonly key: string }).key);
+    const on = ({ data }: EventView<'invoked'>) => {
+      if (this.keys.size < FINAL_READS_MAX) this.keys.add(data.key);
     };
     const isAvailable = this.scenario.expect.some(({ check }) => check === 'healthyQuorumServes');
     this.health = isAvailable ? new ClusterHealth(this.scenario) : undefined;
@@ -196,9 +195,11 @@ export class GeneratedRun {
     return tick;
   }
 
-  private onResponse({ kind, data }: EventView): void {
-    const { client, request } = data as StoreAnsweredEvent;
-    if (kind === 'scanned' || (kind === 'completed' ? client === 0 : isBurstRequest(request)))
+  private onResponse({ kind, data }: EventView<'completed' | 'answered' | 'scanned'>): void {
+    if (
+      kind === 'scanned' ||
+      (kind === 'completed' ? data.client === 0 : isBurstRequest(data.request))
+    )
       this.responses++;
   }
 

@@ -13,7 +13,7 @@ import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
-import { EventLog, type EventSink, KERNEL_EVENTS } from '../node/base/events';
+import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../node/base/events';
 import { withLeakGuard } from './leak-guard';
 import { Prefetcher } from './prefetch';
 import type { NodeClock } from './node-clock';
@@ -143,7 +143,7 @@ export class Kernel {
     return up;
   }
 
-  subscribe(sink: EventSink): void {
+  subscribe<K extends EventName>(sink: EventSink<K>): void {
     this.log.subscribe(sink);
   }
 

@@ -2,6 +2,7 @@ import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../../src/course/
 import type { LogEntry } from '../../src/course/dbg-log';
 import { createView } from '../../src/node/base/events';
 import { COURSE_SCENARIOS, type CourseScenario, recorded, shipped } from '../support/course-runs';
+import { feed } from '../support/feed-event';
 
 const SEEDS = ['1', 'two'];
 
@@ -14,7 +15,7 @@ function linesOf(
   let text = '';
   const log = new DbgLog(shipped(name), (entry) => (text += dbgLogLine(entry)));
   const view = { id: 1, time: 7, node: 3, cause: 0, a: 0, b: 0, c: 0, kind: data.kind, data };
-  log.on(createView({ ...view, ...at }));
+  feed(log, { ...view, ...at });
   return text;
 }
 

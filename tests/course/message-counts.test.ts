@@ -1,11 +1,12 @@
 import { MessageCounts } from '../../src/course/message-counts';
-import { DROP_REASONS, type DropReason, createView } from '../../src/node/base/events';
+import { DROP_REASONS, type DropReason } from '../../src/node/base/events';
 import { COURSE_SCENARIOS, quiet, recorded, shipped } from '../support/course-runs';
+import { feed } from '../support/feed-event';
 
 function counting(nodes: number, ticks: number) {
   const counts = new MessageCounts(quiet(nodes, ticks));
   const show = (kind: string, node: number, time: number, b = 0) => {
-    counts.on(createView({ kind, node, time, b, id: 1, cause: 0, a: 0, c: 0, data: undefined }));
+    feed(counts, { kind, node, time, b, id: 1, cause: 0, a: 0, c: 0, data: undefined });
   };
   const drop = (node: number, time: number, reason: DropReason) => {
     show('dropped', node, time, DROP_REASONS.indexOf(reason));

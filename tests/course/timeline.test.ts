@@ -9,7 +9,7 @@ import {
 import { range } from '../support/course-logs';
 import { confOf } from '../support/course-runs';
 import { scaledTrials } from '../support/trials';
-import { createView } from '../../src/node/base/events';
+import { feed } from '../support/feed-event';
 
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 const TIMES = ['150', '175', '225', '275', '285'];
@@ -41,7 +41,7 @@ function linesOf(step: OperationStep, request: number): string[] {
   const { at, operation, key, value } = step;
   const show = (kind: string, time: number, outcome?: string) => {
     const data = { kind, client: 0, request, operation, key, value, outcome };
-    log.on(createView({ kind, time, data, node: 1, id: 1, cause: 0 }));
+    feed(log, { kind, time, data, node: 1, id: 1, cause: 0 });
   };
   show('invoked', at);
   for (const outcome of ['ok', 'fail', 'unknown']) {

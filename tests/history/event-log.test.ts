@@ -4,7 +4,7 @@ import { EventLogComparer } from '../../src/history/event-log-comparer';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { runScenario } from '../../src/index';
 import { cluster } from '../../src/scenario/builder/cluster';
-import { type EventView, createView } from '../../src/node/base/events';
+import { type EventView, createView, type EventName } from '../../src/node/base/events';
 import { ALL_KINDS } from '../support/course-runs';
 import { EVERY_ACTION } from '../support/every-action';
 import { runWith } from '../support/random-plans';
@@ -73,8 +73,8 @@ test('a rerun is compared with a saved log, even a truncated one', () => {
   expect(compared(longer).difference).toEqual({ before: other, now: undefined });
 });
 
-const view = (kind: string, id: number, cause: number, time: number): EventView => {
-  return createView({ kind, id, cause, time, node: 1, a: 2, b: 4, c: 3, data: undefined });
+const view = <K extends EventName>(kind: K, id: number, cause: number, time: number) => {
+  return createView({ kind, id, cause, time, node: 1, a: 2, b: 4, c: 3 }) as EventView<K>;
 };
 
 test('a delivered message stays delivered when its duplicate is dropped', () => {

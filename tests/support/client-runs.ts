@@ -107,7 +107,7 @@ export class ClientRun {
       kinds: ['asked', 'answered'],
       on: ({ kind, time, node, data }) => {
         if (kind === 'asked') this.asked.push({ ...(data as unknown as Operation), time, node });
-        else this.answered.push({ ...(data as ClientResult), time, node });
+        else this.answered.push({ ...(data as unknown as ClientResult), time, node });
       },
     });
     for (let node = 1; node <= nodes; node++) {

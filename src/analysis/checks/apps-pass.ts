@@ -9,14 +9,12 @@ import {
   reportProblems,
 } from '../../history/verdict';
 import { type Address, nodeName } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
-import type { StoreAskedEvent, StoreInvokedEvent } from '../../node/messages/store-events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,
   type AppCalled,
   loggedBug,
-  type RecordedAppEvent,
   SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
@@ -82,8 +80,7 @@ export class AppsPass implements EventSink {
       this.sources.set(formatSite(site), false);
   }
 
-  on({ id, time, node, data }: EventView): void {
-    const event = data as RecordedAppEvent | StoreAskedEvent | StoreInvokedEvent;
+  on({ id, time, node, data: event }: ViewFor<AppsPass>): void {
     if (event.kind === 'asked' || event.kind === 'invoked') {
       if (event.operation !== 'read') this.activity.written.add(event.key);
       return;

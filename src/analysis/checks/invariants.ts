@@ -2,9 +2,8 @@
 
 import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../history/verdict';
 import { nodeName } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 import { storeBehind } from '../../node/custom-store/attached-store';
-import type { RecordedViolation } from '../../node/custom-store/custom-store-events';
 import type { Scenario } from '../../scenario/model/scenario';
 
 const CHECK = 'invariants';
@@ -16,8 +15,8 @@ export class Invariants implements EventSink {
 
   constructor(private readonly scenario: Scenario) {}
 
-  on({ id, time, node, data }: EventView): void {
-    const { name, detail } = data as RecordedViolation;
+  on({ id, time, node, data }: ViewFor<Invariants>): void {
+    const { name, detail } = data;
     const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
     this.problems.push(`${nodeName(node)} violated ${name} at tick ${time}${suffix}`);
     this.evidence.push(id);

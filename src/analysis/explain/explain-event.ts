@@ -14,7 +14,6 @@ import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/base/events';
 import { customProtocolOf } from '../../node/membership/protocols';
-import type { RequestId } from '../../node/messages/store-messages';
 import type { Version } from '../../node/data/record';
 import { isAppEvent } from './apps/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
@@ -180,8 +179,8 @@ function* findResponse(
   if (event.kind !== 'sent' || event.type !== 'answer') return undefined;
   const { id, time, node, cause, message } = event;
   let asked: SimulationEvent | undefined;
-  const on = (view: EventView) => {
-    const { client, request } = view.data as RequestId;
+  const on = (view: EventView<'asked'>) => {
+    const { client, request } = view.data;
     if (client === message?.['client'] && request === message['request'])
       asked = toSimulationEvent(view);
   };

@@ -73,7 +73,7 @@ export class Explanation {
     this.key = scope.key ?? keyOf(event);
     const on = (view: EventView, sendOrder: () => number) => {
       const isHeld = view.kind === 'served' || view.kind === 'copied';
-      if (isHeld && keyOf(view.data as object) === this.key) this.keyHolders.add(view.node);
+      if (isHeld && view.data.key === this.key) this.keyHolders.add(view.node);
       explainer.on(view, sendOrder);
     };
     this.trace = new EventTrace(scenario, chain, { on }, scope.last ?? event.id);

@@ -1,7 +1,6 @@
 /** Measures the read caches of the clients that run the client library. */
 
-import type { CacheEvent } from '../../node/client/cache/cache-events';
-import type { EventSink, EventView, EventName } from '../../node/base/events';
+import { type EventSink, type EventView, type EventName, hasKind } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { type MeasuredRead, StalenessTracker } from '../checks/trackers/staleness-tracker';
 
@@ -53,8 +52,8 @@ export class CacheMeasureCollector implements EventSink {
   on(event: EventView): void {
     const { kind } = event;
     if (kind === 'cacheInvalidated' || kind === 'prefetching') this.counts[kind]++;
-    else if (kind !== 'cacheRead') this.staleness.on(event);
-    else this.counts[(event.data as Extract<CacheEvent, { kind: 'cacheRead' }>).result]++;
+    else if (kind === 'cacheRead') this.counts[event.data.result]++;
+    else if (hasKind(event, this.staleness.kinds)) this.staleness.on(event);
   }
 
   finish(): CacheMeasures {

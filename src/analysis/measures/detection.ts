@@ -9,7 +9,7 @@
  */
 
 import type { Address } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 import { NodeSet } from './node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
@@ -104,10 +104,10 @@ export class DetectionTracker implements EventSink {
 
   constructor(private readonly trackedMax = TRACKED_MAX) {}
 
-  on({ kind, node, time, data }: EventView): void {
+  on({ kind, node, time, data }: ViewFor<DetectionTracker>): void {
     if (kind === 'started') this.onStart(node, time);
     else if (kind === 'crashed' || kind === 'stopped') this.onEnd(node, time, kind === 'crashed');
-    else this.onMember(kind, node, (data as { readonly member: Address }).member, time);
+    else this.onMember(kind, node, data.member, time);
   }
 
   /** The tracked crashes, in chronological order. */

@@ -5,8 +5,7 @@
 
 import type { Address } from '../../node/base/address';
 import { compareVersions, type Version } from '../../node/data/record';
-import type { StoreEvent } from '../../node/messages/store-events';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor, EventView } from '../../node/base/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {
@@ -33,10 +32,7 @@ export interface HintCounts {
   readonly left: number;
 }
 
-type HintPayload = Extract<
-  StoreEvent,
-  { readonly kind: 'hinted' | 'hintDelivered' | 'hintExpired' }
->;
+type HintPayload = EventView<'hinted' | 'hintDelivered' | 'hintExpired'>['data'];
 
 export class HintCounter implements EventSink {
   readonly kinds = ['started', 'storageDamaged', 'hinted', 'hintDelivered', 'hintExpired'] as const;
@@ -45,10 +41,11 @@ export class HintCounter implements EventSink {
   private readonly hints = new Map<Address, Map<string, Version>>();
   private readonly storages = new Map<Address, number>();
 
-  on({ kind, node, b: storage, data }: EventView): void {
-    if (kind === 'started') this.onStarted(node, storage);
+  on(event: ViewFor<HintCounter>): void {
+    const { kind, node, data } = event;
+    if (kind === 'started') this.onStarted(node, event.storageId);
     else if (kind === 'storageDamaged') this.loseHints(node);
-    else this.onHint(node, data as HintPayload);
+    else this.onHint(node, data);
   }
 
   counts(): HintCounts {

@@ -5,9 +5,10 @@
  */
 
 import type { Address } from '../../node/base/address';
-import type { StoreCompletedEvent, Outcome } from '../../node/messages/store-events';
+import type { Outcome } from '../../node/messages/store-events';
 import type { Reason } from '../../node/messages/store-messages';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../node/base/events';
+import type { OperationEnd } from '../../history/operation-span';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
@@ -60,20 +61,19 @@ export class OperationCounter implements EventSink {
    */
   private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
 
-  on({ kind, node, time, data }: EventView): void {
+  on({ kind, node, time, data }: ViewFor<OperationCounter>): void {
     if (kind === 'crashed' || kind === 'stopped') {
       this.abandon(node);
       return;
     }
-    const payload = data as StoreCompletedEvent;
     const isClientEvent = kind === 'asked' || kind === 'answered';
     // Count a client's operation once, from the client's own events, and ignore the coordinator's
     // events for each attempt.
-    if (isClientEvent !== payload.client > 0) return;
-    const id = `${payload.client} ${payload.request}`;
+    if (isClientEvent !== data.client > 0) return;
+    const id = `${data.client} ${data.request}`;
     if (kind === 'asked') this.inFlight.set(id, { since: time, coordinator: undefined });
     else if (kind === 'invoked') this.inFlight.set(id, { since: time, coordinator: node });
-    else this.end(id, payload, time);
+    else this.end(id, data, time);
   }
 
   finish(): OperationCounts {
@@ -97,7 +97,7 @@ export class OperationCounter implements EventSink {
     return { count, latencyTicks: percentiles(histogram, count) };
   }
 
-  private end(id: string, { outcome, reason }: StoreCompletedEvent, time: number): void {
+  private end(id: string, { outcome, reason }: OperationEnd, time: number): void {
     const operation = this.inFlight.get(id);
     if (operation === undefined) return;
     this.inFlight.delete(id);

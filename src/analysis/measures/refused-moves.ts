@@ -1,8 +1,8 @@
 /** Collects the ring changes that were rejected or abandoned. */
 
 import type { Address } from '../../node/base/address';
-import type { RingRejectionReason, RingEvent } from '../../node/ring/consensus/ring-events';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { RingRejectionReason } from '../../node/ring/consensus/ring-events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 
 /** An operator's ring change that a node rejected or abandoned. */
 export interface RefusedMove {
@@ -15,15 +15,13 @@ export interface RefusedMove {
   readonly at: number;
 }
 
-type Refused = Extract<RingEvent, { readonly kind: 'moveRefused' }>;
-
 export class RefusedMoves implements EventSink {
   readonly kinds = ['moveRefused'] as const;
   /** The rejected and abandoned ring changes, in chronological order. */
   readonly all: RefusedMove[] = [];
 
-  on({ node, time: at, data }: EventView): void {
-    const { member, reason } = data as Refused;
+  on({ node, time: at, data }: ViewFor<RefusedMoves>): void {
+    const { member, reason } = data;
     this.all.push({ node, member, reason, at });
   }
 }

@@ -3,8 +3,7 @@
 import type { Address } from '../../node/base/address';
 import type { DiskOperation } from '../../node/host/host';
 import type { LogFile } from '../../node/storage/file-names';
-import type { StorageEvent } from '../../node/storage/storage-events';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 
 /** A disk error that stopped a node. */
 export interface FailedDisk {
@@ -48,8 +47,6 @@ export interface Damage {
   readonly rebuilt: readonly RebuiltReplica[];
 }
 
-type DamagePayload = StorageEvent | { readonly kind: 'rebuilt' };
-
 export class DamageCollector implements EventSink {
   readonly kinds = ['diskFailed', 'storageDamaged', 'tornTail', 'rebuilt'] as const;
   private readonly failedDisks: FailedDisk[] = [];
@@ -57,13 +54,12 @@ export class DamageCollector implements EventSink {
   private readonly tornTails: TornTail[] = [];
   private readonly rebuilt: RebuiltReplica[] = [];
 
-  on({ node, time: at, data }: EventView): void {
-    const payload = data as DamagePayload;
-    if (payload.kind === 'diskFailed') {
-      this.failedDisks.push({ node, at, operation: payload.operation });
-    } else if (payload.kind === 'storageDamaged')
-      this.damagedFiles.push({ node, at, file: payload.file });
-    else if (payload.kind === 'tornTail') this.tornTails.push({ node, at, bytes: payload.bytes });
+  on({ node, time: at, data }: ViewFor<DamageCollector>): void {
+    if (data.kind === 'diskFailed') {
+      this.failedDisks.push({ node, at, operation: data.operation });
+    } else if (data.kind === 'storageDamaged')
+      this.damagedFiles.push({ node, at, file: data.file });
+    else if (data.kind === 'tornTail') this.tornTails.push({ node, at, bytes: data.bytes });
     else this.rebuilt.push({ node, at });
   }
 

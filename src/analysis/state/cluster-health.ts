@@ -6,7 +6,6 @@
 import type { RunRecord } from '../../history/run';
 import { type Address, isClient } from '../../node/base/address';
 import type { EventSink, EventView, EventName } from '../../node/base/events';
-import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import {
   changedRanges,
@@ -102,7 +101,7 @@ export class ClusterHealth implements EventSink {
     else if (kind === 'resumed' || kind === 'clientStarted') this.setState(node, time);
     else if (kind === 'rebuilt') this.rebuilt.add(node);
     else if (kind === 'ringChanged') {
-      const { epoch } = event.data as RingChangedEvent;
+      const { epoch } = event.data;
       if (epoch > this.epochs.at(-1)!.epoch) this.epochs.push({ epoch, at: time });
     } else {
       const state = this.current.get(node)?.cause;

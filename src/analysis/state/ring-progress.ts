@@ -132,8 +132,7 @@ export class RingProgress implements EventSink {
     return this.newest ?? firstState(this.initial);
   }
 
-  private onCommand({ id, node, time, data }: EventView): void {
-    const command = data as RingCommand | ForceCommand | { readonly kind: 'operation' };
+  private onCommand({ id, node, time, data: command }: EventView<'command'>): void {
     if (command.kind === 'operation' || this.cluster.ring.policy === 'auto') return;
     // A server ignores commands until it has passed its startup checks.
     if (this.nodes.of(node).some(({ kind }) => kind === 'starting')) return;
@@ -144,16 +143,15 @@ export class RingProgress implements EventSink {
     this.dropAccepted();
   }
 
-  private onRejected({ node, data }: EventView): void {
-    const { member } = data as { readonly member: Address };
+  private onRejected({ node, data }: EventView<'moveRefused'>): void {
+    const { member } = data;
     const own = this.requests.filter((request) => request.node === node);
     // A rejection may name a node that the command did not, such as another owner that is down.
     const rejected = own.find((request) => request.member === member) ?? own[0];
     this.drop((request) => request.command === rejected?.command);
   }
 
-  private onRingChanged({ time, data }: EventView): void {
-    const event = data as RingChangedEvent;
+  private onRingChanged({ time, data: event }: EventView<'ringChanged'>): void {
     if (this.states.has(event.epoch)) return;
     const state = this.stateOf(event);
     this.states.set(event.epoch, state);

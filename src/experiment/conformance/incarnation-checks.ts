@@ -3,12 +3,7 @@
 import { reportProblems, pass, type Verdict } from '../../history/verdict';
 import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { nodeName } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
-
-interface MemberData {
-  readonly member: number;
-  readonly incarnation: number;
-}
+import type { EventSink, ViewFor } from '../../node/base/events';
 
 /**
  * Checks that a node adds a removed member back only if the member's incarnation number has
@@ -21,12 +16,12 @@ export class NewerIncarnations implements EventSink {
   private readonly problems: string[] = [];
   private readonly evidence: number[] = [];
 
-  on({ kind, id, node, data }: EventView): void {
+  on({ kind, id, node, data }: ViewFor<NewerIncarnations>): void {
     if (kind === 'started') {
       this.known.set(node, new Map());
       return;
     }
-    const { member, incarnation } = data as MemberData;
+    const { member, incarnation } = data;
     const known = this.known.get(node)!;
     const before = known.get(member);
     known.set(member, incarnation);
@@ -51,8 +46,8 @@ export class Unsuspected implements EventSink {
 
   constructor(private readonly subject: number) {}
 
-  on({ id, data }: EventView): void {
-    if ((data as MemberData).member === this.subject) this.evidence.push(id);
+  on({ id, data }: ViewFor<Unsuspected>): void {
+    if (data.member === this.subject) this.evidence.push(id);
   }
 
   verdict(): Verdict {

@@ -2,9 +2,7 @@
 
 import { type Address, isClient, nodeName } from '../../node/base/address';
 import { ObservedRing, type RingPlan } from '../../node/ring/observed-ring';
-import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
 import type { ForceCommand, RingCommand } from '../../node/ring/consensus/ring-messages';
-import type { StoreInvokedEvent } from '../../node/messages/store-events';
 import type { TokenRing } from '../../node/ring/placement/token-ring';
 import type { EventSink, EventView } from '../../node/base/events';
 import { cutBetween, type LinkRule } from '../../simulation/network/links';
@@ -104,12 +102,12 @@ export class FaultInjector {
   ) {
     simulation.subscribe({
       kinds: ['invoked'],
-      on: ({ node, data }) => this.coordinators.set((data as StoreInvokedEvent).key, node),
+      on: ({ node, data }) => this.coordinators.set(data.key, node),
     });
     this.ring = new ObservedRing(cluster.ring);
     simulation.subscribe({
       kinds: ['ringChanged'],
-      on: ({ data }) => this.ring.onRingChanged(data as RingChangedEvent),
+      on: ({ data }) => this.ring.onRingChanged(data),
     });
     simulation.subscribe({
       kinds: ['diskFailed'],

@@ -82,7 +82,7 @@ export class ClientRunner {
     simulation.subscribe({
       kinds: ['answered'],
       on: ({ data }) => {
-        this.onAnswered(data as StoreAnsweredEvent);
+        this.onAnswered(data);
       },
     });
     simulation.subscribe({

@@ -54,7 +54,7 @@ export class ScriptRunner {
       simulation.subscribe({
         kinds: ['completed'],
         on: ({ data }) => {
-          this.see(data as StoreCompletedEvent);
+          this.see(data);
         },
       });
     }

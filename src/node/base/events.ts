@@ -56,6 +56,7 @@ export type DropReason = (typeof DROP_REASONS)[number];
 /** The `data` of each kind of event. Higher layers add their kinds by declaration merging. */
 export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Fate, undefined> {
   crashed: { readonly ending: 'exited' | 'unrecorded' } | undefined;
+
   /** Undefined if the message's content was not kept. */
   sent: Message | undefined;
   /** The timer's name. */
@@ -173,24 +174,29 @@ export function withoutMessage(event: EventView): EventView {
   return event.kind === 'sent' ? Object.assign(event.copy(), { data: undefined }) : event;
 }
 
+/** The key that an event or its message refers to, if any. */
+export function eventKey({ data }: EventView): string | undefined {
+  return (data as { readonly key?: string } | undefined)?.key;
+}
+
 export function eventNamesOf(events: Catalog): EventName[] {
   return events.kinds().map(({ name }) => name as EventName);
 }
 
 /** A subscriber to events of certain kinds, such as a check or a log writer. */
-export interface EventSink {
-  readonly kinds: readonly EventName[];
-  on(event: EventView): void;
+export interface EventSink<K extends EventName = EventName> {
+  readonly kinds: readonly K[];
+  on(event: EventView<K>): void;
 }
 
 /** The events to which a sink subscribes. Declare its `kinds` with `as const`. */
 export type ViewFor<Sink extends Pick<EventSink, 'kinds'>> = EventView<Sink['kinds'][number]>;
 
-export function isFor<K extends EventName>(
-  sink: { readonly kinds: readonly K[] },
+export function hasKind<K extends EventName>(
   event: PackedEvent,
+  kinds: readonly K[],
 ): event is EventView<K> {
-  return sink.kinds.includes(event.kind as K);
+  return kinds.includes(event.kind as K);
 }
 
 export class EventLog {

@@ -2,10 +2,10 @@
  * Stores a run's events in typed arrays, which a worker can transfer to the page without copying.
  */
 
-import type { EventView, EventName } from '../../node/base/events';
+import { type EventView, type EventName, hasKind, eventKey } from '../../node/base/events';
 import type { History } from '../../history/history';
-import type { Outcome, Reason } from '../../node/messages/store-messages';
 import { classifyOutcome, OUTCOMES } from './outcomes';
+import { endEventKind, startEventKind } from '../../history/operation-span';
 
 /**
  * A run's events in columnar form. An event has the same index in every array, and its id is that
@@ -63,16 +63,9 @@ export interface EventColumns {
 const BLOCK = 1024;
 
 /** The fields of an event's payload that are needed to fill the columns. */
-interface EventPayload {
-  readonly key?: string;
-  readonly member?: number;
-  readonly client?: number;
-  readonly request?: number;
-  readonly outcome?: Outcome;
-  readonly reason?: Reason;
-}
 
-const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'];
+const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'] as const;
+const OPERATIONS = ['asked', 'invoked', 'answered', 'completed'] as const;
 
 export function buildColumns(history: History): EventColumns {
   const { length, kinds } = history;
@@ -91,8 +84,9 @@ export function buildColumns(history: History): EventColumns {
   /** The index of the event that started each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
   const keys = new Map([['', 0]]);
-  const keyOf = ({ kind, data, cause: before }: EventView) => {
-    const { key: own } = typeof data === 'object' ? (data as EventPayload) : {};
+  const keyOf = (event: EventView) => {
+    const { kind, cause: before } = event;
+    const own = eventKey(event);
     // An event without a key inherits the key of its cause. Timer events do not, because a timer
     // may work on any key.
     if (own === undefined) return before === 0 || kind === 'timer' ? 0 : key[before - 1]!;
@@ -106,26 +100,25 @@ export function buildColumns(history: History): EventColumns {
     columns.kind[i] = numberOf.get(event.kind)!;
     cause[i] = event.cause - 1;
     key[i] = keyOf(event);
-    if (MESSAGES.includes(event.kind)) {
-      peer[i] = event.a;
-      columns.subtype[i] = event.c;
-      types[event.c] ??= event.messages!.nameOf(event.c);
+    if (hasKind(event, MESSAGES)) {
+      peer[i] = event.kind === 'delivered' ? event.from : event.to;
+      columns.subtype[i] = event.messageType;
+      types[event.messageType] ??= event.messages!.nameOf(event.messageType);
       if (event.kind !== 'sent') end[event.cause - 1] = i;
     } else if (event.kind === 'storeEvent') {
-      const { name } = event.data as { readonly name: string };
+      const { name } = event.data;
       columns.subtype[i] = storeEvents.indexOf(name) + 1 || storeEvents.push(name);
-    } else if (typeof event.data === 'object') {
-      const payload = event.data as EventPayload;
-      peer[i] = payload.member ?? 0;
-      const id = `${payload.client} ${payload.request}`;
-      if (isCountedEvent('asked', 'invoked', event.kind, payload)) begun.set(id, i);
-      else if (isCountedEvent('answered', 'completed', event.kind, payload)) {
-        columns.subtype[i] =
-          OUTCOMES.indexOf(classifyOutcome(payload.outcome!, payload.reason!)) + 1;
+    } else if (hasKind(event, OPERATIONS)) {
+      const { kind, data } = event;
+      const id = `${data.client} ${data.request}`;
+      if (kind === startEventKind(data)) begun.set(id, i);
+      else if (kind === endEventKind(data)) {
+        columns.subtype[i] = OUTCOMES.indexOf(classifyOutcome(data.outcome, data.reason)) + 1;
         end[begun.get(id) ?? i] = i;
         begun.delete(id);
       }
-    }
+    } else if (typeof event.data === 'object' && 'member' in event.data)
+      peer[i] = event.data.member;
     i++;
   };
   history.replayInto({ kinds, on });
@@ -143,20 +136,6 @@ export function buildColumns(history: History): EventColumns {
     keys: [...keys.keys()],
     types: Array.from(types, (type) => type ?? ''),
   };
-}
-
-/**
- * Whether an event marks the start or end of an operation for the viewer. The client and the
- * coordinator both log an operation, so only the client's event counts, or the coordinator's if
- * there is no client.
- */
-function isCountedEvent(
-  clientKind: string,
-  nodeKind: string,
-  kind: string,
-  { client = 0 }: EventPayload,
-): boolean {
-  return kind === (client > 0 ? clientKind : nodeKind);
 }
 
 /** Spreads the events of each tick evenly over that tick, so that every event has a unique time. */

@@ -10,7 +10,6 @@ import type { History } from '../../history/history';
 import type { Address } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
 import { compareVersions, NO_VERSION, type Version } from '../../node/data/record';
-import type { StoreEvent } from '../../node/messages/store-events';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
 /** One version of a key and the nodes that hold it. */
@@ -59,9 +58,8 @@ export class KeyHoldings {
     private readonly scenario: Scenario,
   ) {
     this.copies = this.emptyCopies();
-    const on = ({ id, data }: EventView) => {
-      const payload = data as StoreEvent;
-      if (payload.kind === 'served' || payload.kind === 'completed') this.writes.on(id, payload);
+    const on = ({ id, data }: EventView<'served' | 'completed'>) => {
+      this.writes.on(id, data);
     };
     history.replayInto({ kinds: ['served', 'completed'], on });
   }

@@ -10,7 +10,7 @@ import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
 import type { Findings, Picture } from '../../analysis/explain/types';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import type { History } from '../../history/history';
-import type { EventView } from '../../node/base/events';
+import { type EventView, eventKey, FATES } from '../../node/base/events';
 import type {
   Sequence,
   SequenceArrow,
@@ -170,9 +170,9 @@ class StepFinder {
     const { since, last, key } = findings;
     const subject = this.eventOf(findings.event);
     const found: SimulationEvent[] = [];
-    const on = ({ id, time, data }: EventView) => {
-      if (time < since || (data as { readonly key?: string }).key !== key) return;
-      const event = this.eventOf(id);
+    const on = (view: EventView) => {
+      if (view.time < since || eventKey(view) !== key) return;
+      const event = this.eventOf(view.id);
       if ('operation' in event && event.operation === 'read') return;
       const isOwnView = 'member' in subject && 'member' in event && event.member === subject.member;
       if (key !== undefined || (isOwnView && event.node === subject.node)) found.push(event);

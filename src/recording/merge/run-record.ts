@@ -5,7 +5,7 @@ import {
   DROP_REASONS,
   type DropReason,
   type EventSink,
-  type EventView,
+  type ViewFor,
 } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 
@@ -16,10 +16,10 @@ export class RunRecordBuilder implements EventSink {
     DROP_REASONS.map((reason) => [reason, 0]),
   ) as Record<DropReason, number>;
 
-  on({ kind, b }: EventView): void {
-    if (kind === 'dropped') this.dropped[DROP_REASONS[b]!]++;
-    else this.counts[kind as 'sent' | 'delivered' | 'lost']++;
-    if (kind === 'sent') this.counts.bytes += b;
+  on(event: ViewFor<RunRecordBuilder>): void {
+    if (event.kind === 'dropped') this.dropped[event.reason]++;
+    else this.counts[event.kind]++;
+    if (event.kind === 'sent') this.counts.bytes += event.bytes;
   }
 
   /** A recorded run has no seed, no plan and no fingerprint. */

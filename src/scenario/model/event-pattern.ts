@@ -9,7 +9,6 @@ import {
 } from '../../node/base/events';
 import type { Message } from '../../node/base/message';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
-import type { RecordedStoreEvent } from '../../node/custom-store/custom-store-events';
 import { APP_EVENT_KINDS } from './app-events';
 
 const EVENT_KINDS = [
@@ -51,7 +50,7 @@ export function matchesPattern({ kind, node, data }: EventView, pattern: EventPa
   if (pattern.key !== undefined && pattern.key !== key) return false;
   if (pattern.messages?.includes((data as Message).kind) === false) return false;
   if (kind !== 'storeEvent') return pattern.member === undefined || pattern.member === member;
-  const { name, fields } = data as RecordedStoreEvent;
+  const { name, fields } = data;
   return (
     (pattern.kind === kind || pattern.kind === name) &&
     (pattern.member === undefined || nodeName(pattern.member) === fields['member'])

@@ -4,7 +4,6 @@
  */
 
 import type { EventView } from '../../node/base/events';
-import type { AppInterrupted } from '../../scenario/model/app-events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 
@@ -32,8 +31,8 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
       ...plain
     } = step;
     const candidates: FaultStep[] = [];
-    const on = ({ node, time, data }: EventView) => {
-      const { step: id, command, key } = data as AppInterrupted;
+    const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
+      const { step: id, command, key } = data;
       if (id !== step.id) return;
       // A step is armed after the calls of its own tick.
       for (const at of [0, step.at, Math.max(0, time - 1)])

@@ -3,9 +3,8 @@
  * one run executed.
  */
 
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../node/base/events';
 import { isClient } from '../../node/base/address';
-import type { StoreInvokedEvent } from '../../node/messages/store-events';
 import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';
@@ -50,8 +49,8 @@ export class ClientRequestRecorder implements EventSink {
   readonly kinds = ['invoked'] as const;
   readonly operations: OperationStep[] = [];
 
-  on({ node, time, data }: EventView): void {
-    const { client, operation, key, value, options } = data as StoreInvokedEvent;
+  on({ node, time, data }: ViewFor<ClientRequestRecorder>): void {
+    const { client, operation, key, value, options } = data;
     if (client === 0) return;
     const { quorum, ttlTicks, expected = '' } = options ?? {};
     this.operations.push({

@@ -1,6 +1,6 @@
 import { DetectionTracker, type MeasuredFailure } from '../../../src/analysis/measures/detection';
 import { HistoryBuilder } from '../../support/history-builder';
-import { createView } from '../../../src/node/base/events';
+import { feed } from '../../support/feed-event';
 
 function story(followedMax?: number): HistoryBuilder<DetectionTracker> {
   return new HistoryBuilder(new DetectionTracker(followedMax));
@@ -128,20 +128,24 @@ test('tracks 100 failures among 100,000 nodes in under 8 MB', () => {
   const detection = new DetectionTracker();
   const view = { id: 1, cause: 0, a: 1, b: 0, c: 0, data: undefined };
   for (let node = 1; node <= nodes; node++) {
-    detection.on(createView({ ...view, time: 0, node, kind: 'started' }));
+    feed(detection, { ...view, time: 0, node, kind: 'started' });
   }
   const before = process.memoryUsage();
   for (let node = 1; node <= failures; node++) {
-    detection.on(createView({ ...view, time: 100, node, kind: 'crashed' }));
+    feed(detection, { ...view, time: 100, node, kind: 'crashed' });
   }
   const after = process.memoryUsage();
   const held = after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers;
   expect(held).toBeLessThan(8_000_000);
   const data = { kind: 'removed', member: 7, incarnation: 0 };
   for (let node = failures + 1; node <= nodes; node++) {
-    detection.on(
-      createView({ ...view, time: 101 + Math.floor(node / 20_000), node, kind: 'removed', data }),
-    );
+    feed(detection, {
+      ...view,
+      time: 101 + Math.floor(node / 20_000),
+      node,
+      kind: 'removed',
+      data,
+    });
   }
   const removed = { by: nodes - failures, missing: 0, first: 1, all: 6 };
   expect(detection.failures()[6]).toMatchObject({ node: 7, removed });

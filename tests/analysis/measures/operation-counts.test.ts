@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import type { Outcome } from '../../../src/node/messages/store-events';
-import { createView } from '../../../src/node/base/events';
+import { feed } from '../../support/feed-event';
 
 const OF = { client: 0, operation: 'read', key: 'k', value: '' } as const;
 const NONE = { count: 0, latencyTicks: undefined };
@@ -13,7 +13,7 @@ function failures(other: object): object {
 
 function emitterFor(outcomes: OperationCounter) {
   const show = (kind: string, node: number, time: number, data: unknown) => {
-    outcomes.on(createView({ kind, node, time, data, id: 1, cause: 0 }));
+    feed(outcomes, { kind, node, time, data, id: 1, cause: 0 });
   };
   return {
     invoked: (request: number, time: number, node = 1, client = 0) => {

@@ -15,7 +15,7 @@ import { RingProgress } from '../../../src/analysis/state/ring-progress';
 import type { StoreMeasures } from '../../../src/analysis/measures/store-measures';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { storeRows } from '../../../src/analysis/summary/store-rows';
-import { createView } from '../../../src/node/base/events';
+import { feed } from '../../support/feed-event';
 
 const STORE: Partial<ClusterOptions> = { store: true, ring: 'operator', durationTicks: 300 };
 
@@ -97,7 +97,7 @@ describe('hints', () => {
     const fates = new HintCounter();
     const tell = (kind: string, data: object = {}, node = 1, storage = 1) => {
       const event = { id: 0, time: 0, cause: 0, a: 0, c: 0, kind, node, b: storage };
-      fates.on(createView({ ...event, data: { kind, key: 'k', home: 3, ...data } }));
+      feed(fates, { ...event, data: { kind, key: 'k', home: 3, ...data } });
     };
     const keep = (timestamp: number, data: object = {}, node = 1) => {
       tell('hinted', { version: { timestamp, storageId: 1, counter: 1 }, ...data }, node);
@@ -211,12 +211,10 @@ test('an old ring version from a lagging node does not reopen a completed ring c
     { epoch: 3, moving: [] },
     { epoch: 2, moving: [4] },
   ]) {
-    moves.on(
-      createView({
-        kind: 'ringChanged',
-        data: { added: [], taken: [], places: [], ...data },
-      }),
-    );
+    feed(moves, {
+      kind: 'ringChanged',
+      data: { added: [], taken: [], places: [], ...data },
+    });
   }
   expect(moves.moving).toEqual([]);
 });

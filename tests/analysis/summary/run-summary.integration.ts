@@ -3,7 +3,7 @@ import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-sum
 import { runScenario } from '../../../src/experiment/application';
 import type { Reason } from '../../../src/node/messages/store-messages';
 import { confOf, quiet, shipped } from '../../support/course-runs';
-import { createView } from '../../../src/node/base/events';
+import { feed } from '../../support/feed-event';
 
 function summary(scenario = shipped('create'), seed = '7') {
   const outcomes = new OperationCounter();
@@ -81,8 +81,8 @@ function countFailures(...failures: [Reason, number][]) {
   const event = { node: 1, id: 1, cause: 0, a: 0, b: 0, c: 0 };
   for (const [request, [reason, time]] of failures.entries()) {
     const data = { client: 1, request, outcome: 'fail', reason };
-    outcomes.on(createView({ ...event, kind: 'asked', time: 0, data }));
-    outcomes.on(createView({ ...event, kind: 'answered', time, data }));
+    feed(outcomes, { ...event, kind: 'asked', time: 0, data });
+    feed(outcomes, { ...event, kind: 'answered', time, data });
   }
   return outcomes.finish();
 }

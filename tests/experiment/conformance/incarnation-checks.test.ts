@@ -5,6 +5,7 @@ import {
 } from '../../../src/experiment/conformance/incarnation-checks';
 import { ViewTracker } from '../../../src/analysis/checks/membership/view-tracker';
 import { type EventView, createView } from '../../../src/node/base/events';
+import { feed } from '../../support/feed-event';
 
 let id = 0;
 
@@ -15,9 +16,9 @@ function event(kind: string, node: number, data: object = {}, time = id): EventV
 describe('NewerIncarnations', () => {
   const fold = (...incarnations: number[]) => {
     const checked = new NewerIncarnations();
-    checked.on(event('started', 1));
+    feed(checked, event('started', 1));
     for (const incarnation of incarnations) {
-      checked.on(event('joined', 1, { member: 2, incarnation }));
+      feed(checked, event('joined', 1, { member: 2, incarnation }));
     }
     return checked;
   };
@@ -36,24 +37,24 @@ describe('NewerIncarnations', () => {
 
   test('a restart clears the incarnations that the node has seen', () => {
     const checked = fold(3);
-    checked.on(event('started', 1));
-    checked.on(event('joined', 1, { member: 2, incarnation: 3 }));
+    feed(checked, event('started', 1));
+    feed(checked, event('joined', 1, { member: 2, incarnation: 3 }));
     expect(checked.verdict().verdict).toBe('pass');
   });
 });
 
 test('Unsuspected fails if any node suspects the given member', () => {
   const fold = new Unsuspected(3);
-  fold.on(event('suspected', 1, { member: 2 }));
+  feed(fold, event('suspected', 1, { member: 2 }));
   expect(fold.verdict().verdict).toBe('pass');
-  fold.on(event('suspected', 1, { member: 3 }));
+  feed(fold, event('suspected', 1, { member: 3 }));
   expect(fold.verdict()).toMatchObject({ verdict: 'fail', reason: 'n3 was suspected once' });
 });
 
 test('checkRestartsKnown fails until every other node learns of a restart', () => {
   const views = new ViewTracker();
   const tell = (time: number, kind: string, node: number, data?: object) => {
-    views.on(event(kind, node, data, time));
+    feed(views, event(kind, node, data, time));
   };
   for (const node of [1, 2]) tell(0, 'started', node);
   for (const [node, member] of [

@@ -1,7 +1,7 @@
 /** Tracks which nodes added a given node (the subject) to their views, and when. */
 
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 export class JoinTracker implements EventSink {
@@ -22,12 +22,12 @@ export class JoinTracker implements EventSink {
 
   constructor(private readonly subject: Address) {}
 
-  on({ kind, node, time, data }: EventView): void {
+  on({ kind, node, time, data }: ViewFor<JoinTracker>): void {
     if (kind === 'knewAll') {
       for (const observer of this.first.addTo(this.subject, node))
         this.joinedAt.set(observer, time);
     } else if (kind === 'joined' || kind === 'returned') {
-      const { member } = data as { readonly member: Address };
+      const { member } = data;
       if (member === this.subject && !this.joinedAt.has(node)) this.joinedAt.set(node, time);
     } else if (node === this.subject) {
       this.failedAt = kind === 'started' ? undefined : time;

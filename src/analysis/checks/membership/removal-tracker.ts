@@ -1,14 +1,14 @@
 /** Tracks which nodes removed a given node (the subject) from their views, and when. */
 
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView, EventName } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
-
-const LIFECYCLE_KINDS: EventName[] = ['started', 'crashed', 'stopped'];
 
 export class RemovalTracker implements EventSink {
   readonly kinds = [
-    ...LIFECYCLE_KINDS,
+    'started',
+    'crashed',
+    'stopped',
     'knewAll',
     'joined',
     'returned',
@@ -29,11 +29,12 @@ export class RemovalTracker implements EventSink {
 
   constructor(private readonly subject: Address) {}
 
-  on({ kind, node, time, data }: EventView): void {
-    if (LIFECYCLE_KINDS.includes(kind)) this.onLifecycle(kind, node, time);
+  on({ kind, node, time, data }: ViewFor<RemovalTracker>): void {
+    if (kind === 'started' || kind === 'crashed' || kind === 'stopped')
+      this.onLifecycle(kind, node, time);
     else if (kind === 'knewAll') {
       for (const observer of this.first.addTo(this.subject, node)) this.onKnown(observer);
-    } else if ((data as { member: Address }).member === this.subject && node !== this.subject) {
+    } else if (data.member === this.subject && node !== this.subject) {
       this.observers.add(node);
       if (kind === 'removed' || kind === 'left') this.removedAt.set(node, time);
       else this.removedAt.delete(node);

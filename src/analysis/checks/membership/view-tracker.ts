@@ -2,7 +2,7 @@
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
 import { isClient } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { InitialViews } from './initial-views';
 
 /** The state of a node since its most recent start. */
@@ -73,7 +73,7 @@ export class ViewTracker implements EventSink {
   private readonly talliesByMember = new Map<number, FalseRemovalTally>();
   private readonly first = new InitialViews();
 
-  on(event: EventView): void {
+  on(event: ViewFor<ViewTracker>): void {
     const { kind, node, time, id } = event;
     if (kind === 'paused' || kind === 'resumed' || kind === 'changed') {
       this.lastChange = time;
@@ -105,7 +105,7 @@ export class ViewTracker implements EventSink {
       this.onKnewAll(node, boot, time);
       return;
     }
-    const { member } = event.data as { readonly member: number };
+    const { member } = event.data;
     if (kind === 'removed' || kind === 'left') {
       if (kind === 'removed' && this.knowsCurrentBoot(boot, member))
         this.addFalseRemoval(event, member);

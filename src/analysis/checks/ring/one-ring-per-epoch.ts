@@ -2,7 +2,7 @@
 
 import type { RawVerdict } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import { Violations } from '../violations';
 import { hasSameContent } from './adopted-ring';
@@ -18,8 +18,7 @@ export class OneRingPerEpoch implements EventSink {
   private readonly firstAdoptions = new Map<number, Adoption>();
   private readonly violations = new Violations();
 
-  on({ id, node, time, data }: EventView): void {
-    const ring = data as RingChangedEvent;
+  on({ id, node, time, data: ring }: ViewFor<OneRingPerEpoch>): void {
     const first = this.firstAdoptions.get(ring.epoch);
     this.violations.hasChecked = true;
     if (first === undefined) this.firstAdoptions.set(ring.epoch, { node, event: id, ring });

@@ -11,8 +11,7 @@ import {
   reportPendingProblems,
 } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { RingCommand } from '../../../node/ring/consensus/ring-messages';
 import type { RunRecord } from '../../../history/run';
 import type { ClusterHealth } from '../../state/cluster-health';
@@ -73,7 +72,7 @@ export class RingChangesFinish implements EventSink {
 
   constructor(private readonly initialOwners: readonly Address[]) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<RingChangesFinish>): void {
     const { kind, node } = event;
     if (kind === 'joined' || kind === 'knewAll') {
       if (!this.rings.has(node)) this.rings.set(node, INITIAL_RING);
@@ -138,18 +137,17 @@ export class RingChangesFinish implements EventSink {
     return problems;
   }
 
-  private onCommand({ id, node, time, data }: EventView): void {
-    const command = data as RingCommand;
+  private onCommand({ id, node, time, data: command }: EventView<'command'>): void {
     const ring = this.rings.get(node);
-    if (!(command.kind in COMMANDS) || ring === undefined) return;
+    if (command.kind === 'operation' || command.kind === 'forceRemove' || ring === undefined)
+      return;
     this.hasChecked = true;
     this.lastChange = time;
     if (this.reflects(ring, command) || this.reflects(this.newest, command)) return;
     this.pending.push({ command, node, event: id });
   }
 
-  private onRingChanged({ id, node, time, data }: EventView): void {
-    const ring = data as RingChangedEvent;
+  private onRingChanged({ id, node, time, data: ring }: EventView<'ringChanged'>): void {
     this.hasChecked = true;
     this.rings.set(node, ring);
     this.pending = this.pending.filter(({ command }) => !this.reflects(ring, command));
@@ -159,8 +157,8 @@ export class RingChangesFinish implements EventSink {
     this.lastChange = time;
   }
 
-  private onRejected({ node, data }: EventView): void {
-    const { member } = data as { readonly member: Address };
+  private onRejected({ node, data }: EventView<'moveRefused'>): void {
+    const { member } = data;
     this.pending = this.pending.filter(({ node: receiver, command }) => {
       const replaced = command.kind === 'replaceOwner' ? command.replaced : undefined;
       return receiver !== node || (command.member !== member && replaced !== member);

@@ -11,7 +11,7 @@
 import type { Address } from '../../../node/base/address';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { Reason } from '../../../node/messages/store-messages';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
@@ -42,26 +42,25 @@ export class AvailabilityCheck implements EventSink {
    */
   constructor(
     private readonly options: CheckOptions['availability'],
-    private readonly onUnanswered?: (event: EventView) => void,
+    private readonly onUnanswered?: (event: EventView<'answered' | 'completed'>) => void,
   ) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<AvailabilityCheck>): void {
     const { kind, node, data } = event;
     if (kind === 'crashed' || kind === 'stopped') {
       this.abandon(node);
       return;
     }
-    const payload = data as StoreCompletedEvent;
     const isClientEvent = kind === 'asked' || kind === 'answered';
     // Count a client's operation once, from the client's own events, and ignore the coordinator's
     // events for each attempt.
-    if (isClientEvent !== payload.client > 0) return;
-    const id = requestKey(payload);
+    if (isClientEvent !== data.client > 0) return;
+    const id = requestKey(data);
     if (kind === 'asked' || kind === 'invoked') {
       if (this.isInWindow(event.time)) this.inFlight.set(id, isClientEvent ? CLIENT : node);
     } else if (this.inFlight.delete(id)) {
       this.ended++;
-      if (isAnswered(payload)) this.answered++;
+      if (isAnswered(data)) this.answered++;
       else this.onUnanswered?.(event);
     }
   }

@@ -2,9 +2,8 @@
 
 import type { RawVerdict } from '../../../history/verdict';
 import { clientAddress, clientNumber, nodeName } from '../../../node/base/address';
-import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import { type EventSink, type EventView, type EventName, isFor } from '../../../node/base/events';
+import { type EventSink, type EventView, type EventName, hasKind } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
@@ -39,8 +38,8 @@ export class CacheCoherent implements EventSink {
 
   on(event: EventView): void {
     if (event.kind === 'cacheRead') this.onCacheRead(event);
-    else if (isFor(this.staleness, event)) this.staleness.on(event);
-    else this.invalidations.on(event);
+    else if (hasKind(event, this.staleness.kinds)) this.staleness.on(event);
+    else if (hasKind(event, this.invalidations.kinds)) this.invalidations.on(event);
   }
 
   verdict(): RawVerdict {
@@ -48,8 +47,8 @@ export class CacheCoherent implements EventSink {
     return this.violations.verdict(CHECK, passed, 'reads to check');
   }
 
-  private onCacheRead({ node, time, data }: EventView): void {
-    const { key, result } = data as Extract<CacheEvent, { kind: 'cacheRead' }>;
+  private onCacheRead({ node, time, data }: EventView<'cacheRead'>): void {
+    const { key, result } = data;
     const client = clientNumber(node);
     if (result === 'miss' || cacheOf(this.clients, client)?.policy !== 'invalidate') return;
     const { from, outdated, isInvalidated } = this.invalidations.entryOf(client, key)!;

@@ -8,14 +8,18 @@ import { requestKey } from '../../../history/request-key';
 import type { RunRecord } from '../../../history/run';
 import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
 import { type Address, clientAddress, isClient, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
-import type { ScannedEvent } from '../../../node/cluster/cluster-events';
-import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/messages/store-events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
 import { isAnswered } from './availability';
+import type {
+  Operation,
+  OperationResponse,
+  RequestId,
+} from '../../../node/messages/store-messages';
 
 const CHECK = 'healthyQuorumServes';
 /** Rejections that are due to the cluster's settings, not to its health. */
@@ -64,13 +68,13 @@ export class HealthyQuorumServes implements EventSink {
     this.deadlineTicks = 2 * Math.max(CALL_TIMEOUT_TICKS, cluster.store!.operationTimeoutTicks);
   }
 
-  on(event: EventView): void {
-    const { id, kind, node, a: to } = event;
-    const data = event.data as StoreAnsweredEvent;
+  on(event: ViewFor<HealthyQuorumServes>): void {
+    const { id, kind, node, data } = event;
     if (kind === 'sent') {
-      const { kind: message } = event.data as { readonly kind: string };
-      if (message === 'operation' && isClient(node)) this.begin(event, data, to);
-      else if (message === 'answer' && isClient(to)) this.end(event, data, node);
+      if (data?.kind === 'operation' && isClient(node))
+        this.begin(event, data as Operation, event.to);
+      else if (data?.kind === 'answer' && isClient(event.to))
+        this.end(event, data as OperationResponse, node);
     } else if (kind === 'completed') {
       const request = this.pending.get(nameOf(data, node));
       if (request !== undefined) request.event = id;
@@ -108,7 +112,7 @@ export class HealthyQuorumServes implements EventSink {
 
   private begin(
     { id, time }: EventView,
-    data: StoreAnsweredEvent,
+    data: Operation | StoreAskedEvent,
     node: Address | undefined,
   ): void {
     const { client, operation, key } = data;
@@ -131,7 +135,11 @@ export class HealthyQuorumServes implements EventSink {
     if (this.pending.size > OVERLOAD_REQUESTS) this.overloadedAt = time;
   }
 
-  private end({ id, time }: EventView, data: StoreAnsweredEvent, node: Address | undefined): void {
+  private end(
+    { id, time }: EventView,
+    data: OperationResponse | StoreAnsweredEvent,
+    node: Address | undefined,
+  ): void {
     const request = this.pending.get(nameOf(data, node));
     if (request === undefined) return;
     const { reason } = data;
@@ -144,8 +152,8 @@ export class HealthyQuorumServes implements EventSink {
     this.remove(nameOf(data, node), request);
   }
 
-  private onScanned({ id, node: client, time, data }: EventView): void {
-    const { ticks, error } = data as ScannedEvent;
+  private onScanned({ id, node: client, time, data }: EventView<'scanned'>): void {
+    const { ticks, error } = data;
     const scan = {
       client,
       node: undefined,
@@ -179,7 +187,7 @@ export class HealthyQuorumServes implements EventSink {
   }
 }
 
-function nameOf(request: StoreAnsweredEvent, node: Address | undefined): string {
+function nameOf(request: RequestId, node: Address | undefined): string {
   return `${requestKey(request)} ${node}`;
 }
 

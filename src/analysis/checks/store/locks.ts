@@ -2,8 +2,7 @@
 
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { ClockBounds } from '../trackers/clock-bounds';
 import { Violations } from '../violations';
@@ -42,30 +41,29 @@ export class LockChecks implements EventSink {
     this.clocks = new ClockBounds(scenario);
   }
 
-  on(event: EventView): void {
-    const { kind, time, id } = event;
+  on(event: ViewFor<LockChecks>): void {
+    const { kind, time, id, data } = event;
     if (kind === 'changed') {
       this.clocks.on(event);
       return;
     }
-    const payload = event.data as StoreAnsweredEvent;
-    const { client, command, result } = payload;
+    const { client, command } = data;
     if (command?.name === 'unlock' && !this.releases.has(command.change.expected))
       this.releases.set(command.change.expected, time);
     if (command?.name !== 'lock' && command?.name !== 'extendLock') return;
-    const name = requestKey(payload);
+    const name = requestKey(data);
     if (kind === 'asked') {
       this.inFlight.set(name, { at: time, highest: this.highest });
       return;
     }
     const { at: askedAt, highest } = this.inFlight.get(name)!;
     this.inFlight.delete(name);
-    if (result?.status !== 'applied') return;
+    if (data.result?.status !== 'applied') return;
     const { operand, expected, time: ttlTicks } = command.change;
     const owner = command.name === 'lock' ? operand : expected;
     this.grants.push({ client, owner, ttlTicks, askedAt, answeredAt: time, event: id });
     if (command.name === 'lock')
-      this.onToken({ token: BigInt(result.number), client, event: id }, highest, time);
+      this.onToken({ token: BigInt(data.result.number), client, event: id }, highest, time);
   }
 
   exclusionVerdict(): RawVerdict {

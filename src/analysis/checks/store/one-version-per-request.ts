@@ -7,11 +7,12 @@
 
 import { compareVersions } from '../../../node/data/record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../trackers/uncontended-writes';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
+import type { OperationStart, OperationEnd } from '../../../history/operation-span';
 
 const CHECK = 'oneVersionPerRequest';
 /** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
@@ -38,16 +39,15 @@ export class OneVersionPerRequest implements EventSink {
   private readonly uncontended = new UncontendedWrites();
   private readonly violations = new Violations();
 
-  on({ kind, id, data }: EventView): void {
-    const payload = data as StoreCompletedEvent;
-    if (payload.operation === 'read') return;
-    const name = requestKey(payload);
-    if (kind === 'invoked') this.uncontended.onInvoked(payload);
-    else if (payload.client === 0) return;
-    else if (kind === 'asked') this.onAsked(name, payload);
-    else if (kind === 'answered') this.onAnswered(name, payload);
-    else if (payload.outcome === 'ok' && this.writes.has(name))
-      this.onOk(name, { payload, event: id });
+  on({ kind, id, data }: ViewFor<OneVersionPerRequest>): void {
+    if (data.operation === 'read') return;
+    const name = requestKey(data);
+    if (kind === 'invoked') this.uncontended.onInvoked(data);
+    else if (data.client === 0) return;
+    else if (kind === 'asked') this.onAsked(name, data);
+    else if (kind === 'answered') this.onAnswered(name, data);
+    else if (data.outcome === 'ok' && this.writes.has(name))
+      this.onOk(name, { payload: data, event: id });
   }
 
   verdict(): RawVerdict {
@@ -75,12 +75,12 @@ export class OneVersionPerRequest implements EventSink {
     }
   }
 
-  private onAsked(name: RequestKey, payload: StoreCompletedEvent): void {
+  private onAsked(name: RequestKey, payload: OperationStart): void {
     this.writes.set(name, undefined);
     this.uncontended.onAsked(name, payload);
   }
 
-  private onAnswered(name: RequestKey, payload: StoreCompletedEvent): void {
+  private onAnswered(name: RequestKey, payload: OperationEnd): void {
     this.uncontended.onAnswered(name, payload);
     this.answered.add(name);
     if (this.answered.size <= ANSWERED_MAX) return;

@@ -1,9 +1,9 @@
 /** Checks that a scripted operation had the expected outcome. */
 
 import type { RunRecord } from '../../../history/run';
-import type { StoreCompletedEvent, Outcome } from '../../../node/messages/store-events';
+import type { Outcome } from '../../../node/messages/store-events';
 import type { Expectation } from '../../../scenario/model/expectation';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 
 interface ScriptedResult {
@@ -20,8 +20,8 @@ export class ScriptedOutcomes implements EventSink {
   /** The results of scripted operations, keyed by request number. */
   private readonly ends = new Map<number, ScriptedResult>();
 
-  on({ id, data }: EventView): void {
-    const { client, request, outcome, value, reason } = data as StoreCompletedEvent;
+  on({ id, data }: ViewFor<ScriptedOutcomes>): void {
+    const { client, request, outcome, value, reason } = data;
     if (client === 0) this.ends.set(request, { event: id, outcome, value, reason });
   }
 

@@ -8,7 +8,13 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import { type EventSink, type EventView, type EventName, isFor } from '../../../node/base/events';
+import {
+  type EventSink,
+  type EventView,
+  type EventName,
+  eventKey,
+  hasKind,
+} from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
 import { compareVersions, type Version } from '../../../node/data/record';
@@ -56,13 +62,13 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (event.time !== this.time) this.checkChangedKeys();
     this.time = event.time;
     const { kind, node } = event;
-    if (kind === 'started') this.onStarted(node, event.b);
+    if (kind === 'started') this.onStarted(node, event.storageId);
     else if (kind === 'storageDamaged') this.lost.add(node);
     else if (kind === 'rebuilt') this.lost.delete(node);
-    else if (kind === 'ringChanged') this.onRingChanged(event.data as RingChangedEvent);
-    this.changed.add((event.data as { readonly key?: string } | undefined)?.key);
-    this.copies.on(event);
-    if (isFor(this.purges, event)) this.purges.on(event);
+    else if (kind === 'ringChanged') this.onRingChanged(event.data);
+    this.changed.add(eventKey(event));
+    if (hasKind(event, this.copies.kinds)) this.copies.on(event);
+    if (hasKind(event, this.purges.kinds)) this.purges.on(event);
   }
 
   verdict(): RawVerdict {

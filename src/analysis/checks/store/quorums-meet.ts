@@ -6,7 +6,7 @@
 
 import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
 import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
@@ -33,10 +33,9 @@ export class QuorumsMeet implements EventSink {
 
   constructor(private readonly purges: PurgeTracker) {}
 
-  on(event: EventView): void {
-    const payload = event.data as StoreCompletedEvent;
-    if (payload.operation === 'read') this.onRead(event, payload);
-    else if (event.kind === 'completed') this.onWritten(event.id, payload);
+  on(event: ViewFor<QuorumsMeet>): void {
+    if (event.data.operation === 'read') this.onRead(event);
+    else if (event.kind === 'completed') this.onWritten(event.id, event.data);
   }
 
   verdict(): RawVerdict {
@@ -51,14 +50,14 @@ export class QuorumsMeet implements EventSink {
     this.acknowledged.set(key, { version, event });
   }
 
-  private onRead({ kind, id, time }: EventView, payload: StoreCompletedEvent): void {
-    const name = requestKey(payload);
-    if (kind === startEventKind(payload))
-      this.floors.set(name, this.acknowledged.get(payload.key) ?? NONE);
+  private onRead({ kind, id, time, data }: ViewFor<QuorumsMeet>): void {
+    const name = requestKey(data);
+    if (kind === startEventKind(data))
+      this.floors.set(name, this.acknowledged.get(data.key) ?? NONE);
     const floor = this.floors.get(name);
     if (floor === undefined) return;
-    if (kind === 'completed' && isFinalResult(payload)) this.checkRead(id, time, payload, floor);
-    if (kind === endEventKind(payload)) this.floors.delete(name);
+    if (kind === 'completed' && isFinalResult(data)) this.checkRead(id, time, data, floor);
+    if (kind === endEventKind(data)) this.floors.delete(name);
   }
 
   private checkRead(

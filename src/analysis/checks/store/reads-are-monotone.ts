@@ -7,7 +7,7 @@
 
 import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
 import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
@@ -48,21 +48,20 @@ export class ReadsAreMonotone implements EventSink {
     private readonly onRegression?: (event: number, earlier: ReadResult) => void,
   ) {}
 
-  on({ kind, id, time, data }: EventView): void {
-    const payload = data as StoreCompletedEvent;
-    if (payload.operation !== 'read') return;
-    const name = requestKey(payload);
-    if (kind === startEventKind(payload)) {
-      this.reads.set(name, { floor: this.newest.get(payload.key) ?? NOTHING, result: undefined });
+  on({ kind, id, time, data }: ViewFor<ReadsAreMonotone>): void {
+    if (data.operation !== 'read') return;
+    const name = requestKey(data);
+    if (kind === startEventKind(data)) {
+      this.reads.set(name, { floor: this.newest.get(data.key) ?? NOTHING, result: undefined });
     }
     const read = this.reads.get(name);
     // Ignore a coordinator's late response to a read that the client has already completed.
     if (read === undefined) return;
-    if (kind === 'completed' && read.result === undefined && isFinalResult(payload)) {
-      read.result = { version: payload.version, isValue: payload.outcome === 'ok', event: id };
-      this.checkRead(id, time, payload, read.floor);
+    if (kind === 'completed' && read.result === undefined && isFinalResult(data)) {
+      read.result = { version: data.version, isValue: data.outcome === 'ok', event: id };
+      this.checkRead(id, time, data, read.floor);
     }
-    if (kind === endEventKind(payload)) this.end(name, payload.key, read);
+    if (kind === endEventKind(data)) this.end(name, data.key, read);
   }
 
   verdict(): RawVerdict {

@@ -3,8 +3,7 @@
  * read returns.
  */
 
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { endEventKind } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
@@ -17,20 +16,18 @@ export class ReadsWereWritten implements EventSink {
   private readonly written = new WrittenValues();
   private readonly violations = new Violations();
 
-  on({ kind, id, time, data }: EventView): void {
-    const payload = data as StoreCompletedEvent;
-    const { operation, key, value } = payload;
+  on({ kind, id, time, data }: ViewFor<ReadsWereWritten>): void {
+    const { operation, key, value } = data;
     // An atomic change in a recording has no `invoked` event.
-    if (kind === 'invoked' || (kind === 'asked' && 'change' in payload)) {
+    if (kind === 'invoked' || (kind === 'asked' && 'change' in data)) {
       if (operation !== 'read' && operation !== 'delete') this.written.add(key, value);
       return;
     }
-    if (operation !== 'read' || kind !== endEventKind(payload) || payload.outcome === 'unknown')
-      return;
+    if (operation !== 'read' || kind !== endEventKind(data) || data.outcome === 'unknown') return;
     this.violations.hasChecked = true;
     // A failed read returns no value to check.
-    if (payload.outcome === 'fail') return;
-    const invented = (payload.siblings ?? [value]).find((each) => !this.written.has(key, each));
+    if (data.outcome === 'fail') return;
+    const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));
     if (invented === undefined) return;
     const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(invented)}`;
     this.violations.add(`${what} at tick ${time}, which was never written`, id);

@@ -9,7 +9,7 @@ import { nodeName } from '../../../node/base/address';
 import type { StorageEvent } from '../../../node/storage/storage-events';
 import { compareVersions, type Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 
@@ -61,11 +61,11 @@ export class StorageKeepsAcknowledged implements EventSink {
   private readonly restoring = new Set<number>();
   private readonly violations = new Violations();
 
-  on(event: EventView): void {
+  on(event: ViewFor<StorageKeepsAcknowledged>): void {
     const { kind, node } = event;
-    if (kind === 'started') this.onStarted(node, event.b);
+    if (kind === 'started') this.onStarted(node, event.storageId);
     else if (kind === 'changed') this.onChanged(event);
-    else this.onStorage(this.disks.get(node)!, event, event.data as StorageEvent | StoreEvent);
+    else this.onStorage(this.disks.get(node)!, event, event.data);
   }
 
   verdict(): RawVerdict {
@@ -93,8 +93,8 @@ export class StorageKeepsAcknowledged implements EventSink {
    * longer required to survive, because recovery may mistake a corrupt last entry for a torn write
    * and truncate it.
    */
-  private onChanged({ node, data }: EventView): void {
-    const { text } = data as { readonly text: string };
+  private onChanged({ node, data }: EventView<'changed'>): void {
+    const { text } = data;
     const disk = this.disks.get(node);
     if (text === 'backup restored') this.restoring.add(node);
     if (disk === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;

@@ -5,8 +5,7 @@
 
 import { nodeName } from '../../../node/base/address';
 import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
-import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 
@@ -24,19 +23,15 @@ export class VersionsNeverFall implements EventSink {
   private readonly held = new Map<number, Map<string, Held>>();
   private readonly violations = new Violations();
 
-  on(event: EventView): void {
-    const { kind, node } = event;
+  on(event: ViewFor<VersionsNeverFall>): void {
+    const { kind, node, data } = event;
     if (kind === 'started') {
       this.held.set(node, new Map());
       return;
     }
-    const payload = event.data as Extract<
-      StoreEvent,
-      { kind: 'served' | 'copied' | 'handedOff' | 'purged' }
-    >;
     const held = this.held.get(node)!;
-    if (payload.kind === 'handedOff' || payload.kind === 'purged') held.delete(payload.key);
-    else this.onVersionReported(event, held, payload.key, payload.version);
+    if (kind === 'handedOff' || kind === 'purged') held.delete(data.key);
+    else this.onVersionReported(event, held, data.key, data.version);
   }
 
   verdict(): RawVerdict {

@@ -6,14 +6,10 @@
 
 import type { Address } from '../../../node/base/address';
 import { compareVersions, type Version } from '../../../node/data/record';
-import type {
-  StoreCompletedEvent,
-  StoreInvokedEvent,
-  StoreServedEvent,
-} from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/messages/store-events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
-import { startEventKind, endEventKind } from '../../../history/operation-span';
+import { startEventKind, endEventKind, type OperationStart } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 
@@ -34,19 +30,16 @@ export class WritesReachQuorum implements EventSink {
 
   constructor(private readonly writeQuorum: number) {}
 
-  on({ kind, id, node, time, data }: EventView): void {
-    const payload = data as StoreInvokedEvent | StoreServedEvent | StoreCompletedEvent;
-    if (payload.operation === 'read') return;
-    const name = requestKey(payload);
-    if (kind === startEventKind(payload))
-      this.writes.set(name, this.createWrite(payload as StoreInvokedEvent));
+  on({ kind, id, node, time, data }: ViewFor<WritesReachQuorum>): void {
+    if (data.operation === 'read') return;
+    const name = requestKey(data);
+    if (kind === startEventKind(data)) this.writes.set(name, this.createWrite(data));
     const write = this.writes.get(name);
     // Ignore a coordinator's late response to a write that the client has already completed.
     if (write === undefined) return;
-    if (kind === 'served') onServed(write, node, payload as StoreServedEvent);
-    else if (kind === 'completed')
-      this.onCompleted(write, id, time, payload as StoreCompletedEvent);
-    if (kind === endEventKind(payload)) this.writes.delete(name);
+    if (kind === 'served') onServed(write, node, data);
+    else if (kind === 'completed') this.onCompleted(write, id, time, data);
+    if (kind === endEventKind(data)) this.writes.delete(name);
   }
 
   verdict(): RawVerdict {
@@ -54,7 +47,7 @@ export class WritesReachQuorum implements EventSink {
     return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
-  private createWrite({ options }: StoreInvokedEvent): Write {
+  private createWrite({ options }: OperationStart): Write {
     const given = options?.quorum ?? 0;
     return { stored: new Map(), quorum: given === 0 ? this.writeQuorum : given };
   }

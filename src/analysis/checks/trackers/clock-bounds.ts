@@ -1,7 +1,7 @@
 /** Derives from a run's clock faults which wall-clock times the store can have used, and when. */
 
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { clockFaultOf } from './clock-fault';
 
@@ -29,7 +29,7 @@ export class ClockBounds implements EventSink {
 
   constructor(private readonly scenario: Pick<Scenario, 'cluster' | 'durationTicks'>) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<ClockBounds>): void {
     const fault = clockFaultOf(event);
     if (fault === undefined) return;
     const { node, time } = event;

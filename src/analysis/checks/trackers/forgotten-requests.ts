@@ -66,14 +66,13 @@ class ForgottenRequests implements EventSink {
   }
 
   /** Returns the event to pass on. */
-  private onRequestEvent(event: EventView): EventView {
-    const { kind, node, time } = event;
-    const asked = event.data as StoreAskedEvent;
-    const name = requestKey(asked);
-    const isWrite = asked.operation !== 'read' && asked.command?.name !== 'WATCH';
-    if (kind === 'asked' && isWrite && isGrpcClient(this.clients, asked.client))
+  private onRequestEvent(event: EventView<'asked' | 'retried' | 'answered'>): EventView {
+    const { kind, node, time, data } = event;
+    const name = requestKey(data);
+    const isWrite = kind === 'asked' && data.operation !== 'read' && data.command?.name !== 'WATCH';
+    if (isWrite && isGrpcClient(this.clients, data.client))
       this.remembered.set(name, {
-        asked,
+        asked: data,
         node,
         time,
         retries: 0,

@@ -2,8 +2,7 @@
 
 import { type Address, clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreServedEvent } from '../../../node/messages/store-events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { covers, type Version } from '../../../node/data/record';
 
 /** A client's latest entry for a key. */
@@ -43,7 +42,7 @@ export class InvalidationTracker implements EventSink {
     return this.keys.get(key)?.entries.get(client);
   }
 
-  on({ kind, id, time, node, data }: EventView): void {
+  on({ kind, id, time, node, data }: ViewFor<InvalidationTracker>): void {
     if (kind === 'crashed' || kind === 'stopped') {
       for (const { entries, stored } of this.keys.values()) {
         stored.delete(node);
@@ -52,15 +51,15 @@ export class InvalidationTracker implements EventSink {
       }
       return;
     }
-    const { key, version } = data as StoreServedEvent;
-    const state = this.stateOf(key);
+    const state = this.stateOf(data.key);
     if (kind === 'handedOff' || kind === 'purged') state.stored.delete(node);
     else if (kind === 'served' || kind === 'copied') {
+      const { version } = data;
       const known = state.stored.get(node);
       if (known !== undefined && covers(known.version, version)) return;
       state.stored.set(node, { version, time, event: id });
       for (const entry of state.entries.values()) compare(entry, state);
-    } else onCacheEvent(state, clientNumber(node), id, data as CacheEvent);
+    } else onCacheEvent(state, clientNumber(node), id, data);
   }
 
   private stateOf(key: string): KeyState {

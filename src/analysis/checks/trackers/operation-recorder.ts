@@ -4,7 +4,7 @@ import type { AskedEvent } from '../../../history/event';
 import { endEventKind, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type {
   AtomicCommand,
   StoreAnsweredEvent,
@@ -30,7 +30,8 @@ export interface RecordedOperation extends HistoryOperation<StoreInput, StoreOut
   result?: ChangeResult | undefined;
 }
 
-type Payload<T> = Omit<T, 'kind'> & Pick<AskedEvent, 'change'>;
+type Start = Omit<StoreAskedEvent, 'kind'> & Pick<AskedEvent, 'change'>;
+type End = Omit<StoreAnsweredEvent, 'kind'>;
 
 /** Bounds memory use. The check is undecided if a run has more operations. */
 export const OPERATIONS_MAX = 2_000_000;
@@ -52,17 +53,16 @@ export class OperationRecorder implements EventSink {
    */
   constructor(private readonly hasConditions: boolean) {}
 
-  on(event: EventView): void {
-    const payload = event.data as StoreAnsweredEvent;
-    if (event.kind === startEventKind(payload)) this.begin(event, payload);
-    else if (event.kind === endEventKind(payload)) this.end(event, payload);
+  on(event: ViewFor<OperationRecorder>): void {
+    if (event.kind === startEventKind(event.data)) this.begin(event, event.data);
+    else if (event.kind === endEventKind(event.data)) this.end(event, event.data);
   }
 
   operations(): RecordedOperation[] {
     return [...this.recorded];
   }
 
-  private begin({ id, time, node }: EventView, payload: Payload<StoreAskedEvent>): void {
+  private begin({ id, time, node }: EventView, payload: Start): void {
     this.isTruncated ||= this.recorded.size === OPERATIONS_MAX;
     if (this.isTruncated) return;
     const { operation: type, key, options, command } = payload;
@@ -83,7 +83,7 @@ export class OperationRecorder implements EventSink {
     this.inFlight.set(requestKey(payload), operation);
   }
 
-  private end({ id, time }: EventView, payload: StoreAnsweredEvent): void {
+  private end({ id, time }: EventView, payload: End): void {
     const operation = this.inFlight.get(requestKey(payload));
     if (operation === undefined) return;
     this.inFlight.delete(requestKey(payload));
@@ -98,12 +98,7 @@ export class OperationRecorder implements EventSink {
     if (payload.outcome === 'fail') operation.ttlTicks = undefined;
   }
 
-  private inputOf({
-    operation: type,
-    value,
-    options,
-    change,
-  }: Payload<StoreAskedEvent>): StoreInput {
+  private inputOf({ operation: type, value, options, change }: Start): StoreInput {
     if (change !== undefined) return { type: 'change', operation: type, ...change };
     if (type === 'read') return READ;
     if (type === 'compareAndSet') return { type, value, expected: options?.expected ?? '' };
@@ -111,12 +106,7 @@ export class OperationRecorder implements EventSink {
   }
 
   /** Returns undefined for a failed write that reveals nothing about the key. */
-  private outputOf({
-    operation,
-    outcome,
-    reason,
-    value,
-  }: StoreAnsweredEvent): StoreOutput | undefined {
+  private outputOf({ operation, outcome, reason, value }: End): StoreOutput | undefined {
     if (operation === 'read') return outcome === 'ok' ? value : null;
     if (outcome === 'ok') return operation === 'increment' ? value : true;
     if (operation === 'compareAndSet')

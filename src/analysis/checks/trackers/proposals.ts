@@ -1,7 +1,6 @@
 /** Records which values of a key the coordinators have proposed to replace with which others. */
 
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { AtomicEvent } from '../../../node/requests/linearizable/messages';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 
 type Value = string | undefined;
 
@@ -9,8 +8,8 @@ export class Proposals implements EventSink {
   readonly kinds = ['proposed'] as const;
   private readonly keys = new Map<string, Map<Value, Set<Value>>>();
 
-  on({ data }: EventView): void {
-    const { key, effects } = data as Extract<AtomicEvent, { kind: 'proposed' }>;
+  on({ data }: ViewFor<Proposals>): void {
+    const { key, effects } = data;
     const successors = this.keys.get(key) ?? new Map<Value, Set<Value>>();
     this.keys.set(key, successors);
     for (const { isApplied, before, after } of effects)

@@ -4,12 +4,8 @@
  */
 
 import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
-import type {
-  StoreCompletedEvent,
-  StoreInvokedEvent,
-  StoreEvent,
-} from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { StoreCompletedEvent, StoreEvent } from '../../../node/messages/store-events';
+import type { EventSink, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
@@ -40,12 +36,11 @@ export class PurgeTracker implements EventSink {
   /** @param graceTicks how long tombstones are kept; Infinity if they are never purged */
   constructor(private readonly graceTicks: number) {}
 
-  on({ data }: EventView): void {
-    const payload = data as Purged | StoreInvokedEvent | StoreCompletedEvent;
-    if (payload.kind === 'purged') this.onPurged(payload);
-    else if (payload.kind === 'completed') this.onCompleted(payload);
-    else if ((payload.options?.ttlTicks ?? 0) > 0)
-      this.ttls.set(requestKey(payload), payload.options!.ttlTicks);
+  on({ data }: ViewFor<PurgeTracker>): void {
+    if (data.kind === 'purged') this.onPurged(data);
+    else if (data.kind === 'completed') this.onCompleted(data);
+    else if ((data.options?.ttlTicks ?? 0) > 0)
+      this.ttls.set(requestKey(data), data.options!.ttlTicks);
   }
 
   /** The newest version of the key that some replica has purged, or NO_VERSION. */

@@ -14,7 +14,7 @@ import type {
   StoreServedEvent,
   StoreEvent,
 } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { ReplicaPlacement } from './replica-placement';
 import { isClockFault } from './clock-fault';
 
@@ -95,7 +95,7 @@ export class ReplicaTracker implements EventSink {
     this.placement = new ReplicaPlacement(replicaCount, plan);
   }
 
-  on(event: EventView): void {
+  on(event: ViewFor<ReplicaTracker>): void {
     const { kind, node, time } = event;
     switch (kind) {
       case 'started':
@@ -116,13 +116,13 @@ export class ReplicaTracker implements EventSink {
         this.lastRecoveryAt = time;
         break;
       case 'removed':
-        this.onRemoved((event.data as { readonly member: Address }).member);
+        this.onRemoved(event.data.member);
         break;
       case 'ringChanged':
-        this.onRingChanged(event.data as RingChangedEvent, time);
+        this.onRingChanged(event.data, time);
         break;
       default:
-        this.onStored(event, event.data as StoreEvent | StorageEvent);
+        this.onStored(event, event.data);
     }
   }
 
@@ -176,7 +176,7 @@ export class ReplicaTracker implements EventSink {
     if (this.plan.owners === undefined && this.up.has(member)) this.hasDiverged = true;
   }
 
-  private onStart({ node, time, b: storage }: EventView): void {
+  private onStart({ node, time, storageId: storage }: EventView<'started'>): void {
     // If the storage ID changed, the node started with an empty disk and no longer holds any keys.
     if (this.storages.get(node) !== storage) {
       for (const { held } of this.keys.values()) held.delete(node);

@@ -7,10 +7,14 @@
  * rules. Values identify writes, so repeated values can hide a violation.
  */
 
-import { endEventKind, startEventKind } from '../../../history/operation-span';
+import {
+  endEventKind,
+  startEventKind,
+  type OperationStart,
+  type OperationEnd,
+} from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { Version } from '../../../node/data/record';
 import { isClockFault } from './clock-fault';
 
@@ -68,8 +72,6 @@ interface Read {
   readonly acknowledged: readonly Write[];
 }
 
-type Payload = StoreAnsweredEvent & { readonly version?: Version };
-
 /** Limits on what is remembered per key, and on the stored violations of each kind. */
 const VALUES_MAX = 1000;
 const WRONG_READS_MAX = 1000;
@@ -89,23 +91,22 @@ export class SiblingTracker implements EventSink {
   /** @param earlyExpiryTicks the most ticks by which a clock fault can shorten a TTL */
   constructor(private readonly earlyExpiryTicks: number) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<SiblingTracker>): void {
     if (event.kind === 'changed') {
       this.hasClockFaults ||= isClockFault(event);
       return;
     }
-    const payload = event.data as Payload;
-    const isRead = payload.operation === 'read';
-    if (event.kind === startEventKind(payload)) {
-      if (isRead) this.beginRead(event, payload);
-      else this.beginWrite(event, payload);
-    } else if (event.kind === endEventKind(payload)) {
-      if (isRead) this.endRead(event, payload);
-      else this.endWrite(event, payload);
+    const isRead = event.data.operation === 'read';
+    if (event.kind === startEventKind(event.data)) {
+      if (isRead) this.beginRead(event, event.data);
+      else this.beginWrite(event, event.data);
+    } else if (event.kind === endEventKind(event.data)) {
+      if (isRead) this.endRead(event, event.data);
+      else this.endWrite(event, event.data);
     }
   }
 
-  private beginWrite({ time }: EventView, payload: Payload): void {
+  private beginWrite({ time }: EventView, payload: OperationStart): void {
     const { values, overwrites, hasUnknownOverwrite, replaced } = this.historyOf(payload.key);
     const { ttlTicks = 0, context } = payload.options ?? {};
     const basis = context && nameOf(context.version);
@@ -131,7 +132,7 @@ export class SiblingTracker implements EventSink {
     if (basis === undefined) overwrites.add(write);
   }
 
-  private endWrite({ id }: EventView, payload: Payload): void {
+  private endWrite({ id }: EventView, payload: OperationEnd): void {
     const write = this.writes.get(requestKey(payload));
     if (write === undefined) return;
     this.writes.delete(requestKey(payload));
@@ -155,19 +156,20 @@ export class SiblingTracker implements EventSink {
     }
   }
 
-  private beginRead({ id }: EventView, payload: Payload): void {
+  private beginRead({ id }: EventView, payload: OperationStart): void {
     const acknowledged = [...this.historyOf(payload.key).values].filter(isAcknowledged);
     this.reads.set(requestKey(payload), { event: id, acknowledged });
   }
 
-  private endRead({ id, time }: EventView, payload: Payload): void {
+  private endRead({ id, time }: EventView, payload: OperationEnd): void {
     const read = this.reads.get(requestKey(payload));
     this.reads.delete(requestKey(payload));
     const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
     if (read === undefined || outcome === 'unknown') return;
     const { values, replaced } = this.historyOf(key);
     const returned = [...values].filter(({ value }) => siblings.includes(value));
-    const version = payload.context?.version ?? payload.version;
+    const version =
+      payload.context?.version ?? ('version' in payload ? payload.version : undefined);
     if (version !== undefined) for (const { seenIn } of returned) seenIn.add(nameOf(version));
     this.hasChecked.byWrite ||= read.acknowledged.length > 0;
     this.hasChecked.byDelete ||= this.deletedKeys.has(key);

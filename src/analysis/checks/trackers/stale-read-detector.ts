@@ -11,10 +11,10 @@
 
 import type { Address } from '../../../node/base/address';
 import type { Outcome } from '../../../node/messages/store-events';
-import type { OperationName, OperationOptions } from '../../../node/messages/store-messages';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { isClockFault } from './clock-fault';
+import type { OperationStart, OperationEnd } from '../../../history/operation-span';
 
 /** A read that returned a superseded value, or one that was never written. */
 export interface StaleRead {
@@ -79,22 +79,12 @@ interface UnknownValue {
 }
 
 interface TrackedOperation {
-  readonly payload: OperationPayload;
+  readonly payload: OperationStart | OperationEnd;
   /** The node that received the operation. */
   readonly node: Address;
   readonly begunAt: number;
   /** The newest acknowledged write at the time the operation began. */
   readonly newest: NewestWrite;
-}
-
-interface OperationPayload {
-  readonly client: number;
-  readonly request: number;
-  readonly operation: OperationName;
-  readonly key: string;
-  readonly value: string;
-  readonly outcome?: Outcome;
-  readonly options?: OperationOptions;
 }
 
 /**
@@ -148,7 +138,7 @@ export class StaleReadDetector implements EventSink {
    */
   constructor(private readonly earlyExpiryTicks = Infinity) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<StaleReadDetector>): void {
     if (event.kind === 'crashed' || event.kind === 'stopped') {
       this.abandon(event);
       return;
@@ -157,13 +147,12 @@ export class StaleReadDetector implements EventSink {
       this.hasClockFaults ||= isClockFault(event);
       return;
     }
-    const payload = event.data as OperationPayload;
     const isClientEvent = event.kind === 'asked' || event.kind === 'answered';
     // Track a client's operation once, from the client's own events, and ignore the coordinator's
     // events for each attempt.
-    if (isClientEvent !== payload.client > 0) return;
-    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, payload);
-    else this.end(event, payload, payload.outcome!);
+    if (isClientEvent !== event.data.client > 0) return;
+    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, event.data);
+    else this.end(event, event.data, event.data.outcome);
   }
 
   /**
@@ -178,7 +167,7 @@ export class StaleReadDetector implements EventSink {
     }
   }
 
-  private begin({ time, node }: EventView, payload: OperationPayload): void {
+  private begin({ time, node }: EventView, payload: OperationStart): void {
     const key = this.keyOf(payload.key);
     key.open.set(requestKey(payload), { payload, node, begunAt: time, newest: key.newest });
     if (payload.operation === 'read') return;
@@ -194,7 +183,7 @@ export class StaleReadDetector implements EventSink {
     key.writes.set(written, writes);
   }
 
-  private end(event: EventView, payload: OperationPayload, outcome: Outcome): void {
+  private end(event: EventView, payload: OperationStart | OperationEnd, outcome: Outcome): void {
     const id = requestKey(payload);
     const key = this.keyOf(payload.key);
     const open = key.open.get(id);
@@ -206,7 +195,7 @@ export class StaleReadDetector implements EventSink {
 
   private endWrite(
     event: EventView,
-    payload: OperationPayload,
+    payload: OperationStart | OperationEnd,
     outcome: Outcome,
     open: TrackedOperation,
     key: KeyHistory,
@@ -231,7 +220,7 @@ export class StaleReadDetector implements EventSink {
 
   private checkRead(
     event: EventView,
-    payload: OperationPayload,
+    payload: OperationStart | OperationEnd,
     outcome: Outcome,
     open: TrackedOperation,
     key: KeyHistory,

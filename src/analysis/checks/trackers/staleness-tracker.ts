@@ -4,10 +4,14 @@
  * time from the first acknowledgment of a write that superseded its result to the start of the read.
  */
 
-import { endEventKind, startEventKind } from '../../../history/operation-span';
+import {
+  endEventKind,
+  startEventKind,
+  type OperationStart,
+  type OperationEnd,
+} from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../store/early-expiry';
 import { isClockFault } from './clock-fault';
@@ -81,17 +85,16 @@ export class StalenessTracker implements EventSink {
     private readonly onRead: (read: MeasuredRead) => void,
   ) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<StalenessTracker>): void {
     if (event.kind === 'changed') {
       if (isClockFault(event)) this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
       return;
     }
-    const payload = event.data as StoreAnsweredEvent;
-    if (event.kind === startEventKind(payload)) this.begin(event.time, payload);
-    else if (event.kind === endEventKind(payload)) this.end(event, payload);
+    if (event.kind === startEventKind(event.data)) this.begin(event.time, event.data);
+    else if (event.kind === endEventKind(event.data)) this.end(event, event.data);
   }
 
-  private begin(at: number, payload: StoreAnsweredEvent): void {
+  private begin(at: number, payload: OperationStart): void {
     const { client, operation, key, options } = payload;
     const history = this.historyOf(key);
     const { ownWrites } = history;
@@ -104,7 +107,7 @@ export class StalenessTracker implements EventSink {
     origin.expiresFrom = Math.min(origin.expiresFrom, at + ttlTicks);
   }
 
-  private end(event: EventView, payload: StoreAnsweredEvent): void {
+  private end(event: EventView, payload: OperationEnd): void {
     const begun = this.inFlight.get(requestKey(payload));
     this.inFlight.delete(requestKey(payload));
     if (begun === undefined || payload.outcome === 'unknown') return;
@@ -132,7 +135,7 @@ export class StalenessTracker implements EventSink {
 
   private endRead(
     { id, time }: EventView,
-    { client, key, value: found, outcome }: StoreAnsweredEvent,
+    { client, key, value: found, outcome }: OperationEnd,
     { at, ownWrite }: Begun,
     { origins, forgotten, pendingIncrements }: KeyHistory,
   ): void {
@@ -202,7 +205,10 @@ function newOrigin(): Origin {
   };
 }
 
-function originOf({ origins }: KeyHistory, { operation, value }: StoreAnsweredEvent): Origin {
+function originOf(
+  { origins }: KeyHistory,
+  { operation, value }: OperationStart | OperationEnd,
+): Origin {
   const written = operation === 'delete' ? undefined : value;
   const origin = origins.get(written) ?? newOrigin();
   origins.set(written, origin);

@@ -1,11 +1,9 @@
 /** Explains a read that a client served from its cache: where the entry came from, and its age. */
 
 import { clientNumber, nodeName } from '../../../node/base/address';
-import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import type { CacheOptions } from '../../../node/client/cache/cache-options';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import { type EventSink, type EventView, isFor } from '../../../node/base/events';
-import type { StoreAskedEvent } from '../../../node/messages/store-events';
+import { type EventSink, type EventView, type ViewFor, hasKind } from '../../../node/base/events';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker, type TrackedEntry } from '../../checks/trackers/invalidation-tracker';
@@ -53,15 +51,15 @@ export class CacheHitFinder implements EventSink {
     private readonly id: number,
   ) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<CacheHitFinder>): void {
     const { kind, id, time, node, data } = event;
-    if (isFor(this.entries, event)) this.entries.on(event);
-    const { request, key } = (data ?? {}) as StoreAskedEvent;
+    if (hasKind(event, this.entries.kinds)) this.entries.on(event);
+    if (data === undefined || !('request' in data)) return;
+    const { request, key } = data;
     const name = `${node} ${request}`;
     if (kind === 'asked' || kind === 'prefetching')
       this.begun.set(name, { begunAt: time, isPrefetch: kind === 'prefetching' });
-    else if (kind === 'cacheRead')
-      this.isHit = (data as Extract<CacheEvent, { kind: 'cacheRead' }>).result !== 'miss';
+    else if (kind === 'cacheRead') this.isHit = data.result !== 'miss';
     else if (kind === 'cacheFilled') {
       this.fills.set(`${node} ${key}`, { ...this.begun.get(name)!, filled: { id, time } });
       this.begun.delete(name);

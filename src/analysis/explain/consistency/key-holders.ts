@@ -4,7 +4,7 @@ import { nodeName } from '../../../node/base/address';
 import type { StorageEvent } from '../../../node/storage/storage-events';
 import type { Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { isRestore } from '../../state/lifecycles';
 import type { Moment } from '../format/times';
 import { WriteVersions } from '../operations/write-versions';
@@ -42,14 +42,14 @@ export class KeyHolders implements EventSink {
 
   constructor(private readonly key: string) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<KeyHolders>): void {
     if (event.kind === 'started') this.onStarted(event);
     else if (isRestore(event)) this.lose(event, 'was restored from a backup');
-    else this.onStoreEvent(event, event.data as StoreEvent | StorageEvent);
+    else if (event.kind !== 'changed') this.onStoreEvent(event, event.data);
   }
 
-  private onStarted(event: EventView): void {
-    const { node, b: storage } = event;
+  private onStarted(event: EventView<'started'>): void {
+    const { node, storageId: storage } = event;
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
     if (before !== storage) this.lose(event, 'restarted with an empty disk');

@@ -6,9 +6,8 @@
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
 import { nodeName } from '../../../node/base/address';
-import { type EventView, isFor } from '../../../node/base/events';
+import { type EventView, eventKey, type ViewFor, hasKind } from '../../../node/base/events';
 import { compareVersions } from '../../../node/data/record';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
@@ -44,10 +43,12 @@ export class KeyStory implements Explainer {
 
   on(view: EventView): void {
     if (this.key === undefined) return;
-    if (isFor(this.holders, view)) this.trackLosses(view);
-    const data = view.data as StoreCompletedEvent | undefined;
-    if (view.id < this.first || data?.key !== this.key || data.operation === 'read') return;
-    if (!CHANGES.includes(view.kind) && view.kind !== endEventKind(data)) return;
+    if (hasKind(view, this.holders.kinds)) this.trackLosses(view);
+    if (view.id < this.first || eventKey(view) !== this.key) return;
+    const { kind, data } = view;
+    const isResult = kind === 'served' || kind === 'completed' || kind === 'answered';
+    if (isResult && data.operation === 'read') return;
+    if (!CHANGES.includes(kind) && !(isResult && kind === endEventKind(data))) return;
     if (this.changes.push(toSimulationEvent(view)) > CHANGES_MAX)
       this.changes.splice(CHANGES_MAX / 2, 1);
   }
@@ -79,7 +80,7 @@ export class KeyStory implements Explainer {
     };
   }
 
-  private trackLosses(view: EventView): void {
+  private trackLosses(view: ViewFor<KeyHolders>): void {
     const { holders, losses } = this;
     holders.on(view);
     const holding = holders.holdings.get(nodeName(view.node));

@@ -42,11 +42,10 @@ export class MissedWrite {
     this.operationTrace.on(event, sendOrder);
     const { kind, id, time } = event;
     if (kind !== 'copied' && kind !== 'purged') return;
-    const { key, from } = event.data as { readonly key: string; readonly from: number };
-    if (key !== this.key) return;
+    if (event.data.key !== this.key) return;
     const node = nodeName(event.node);
     if (kind === 'purged') keep(this.purges, { id, time, node });
-    else keep(this.copies, { id, time, node, from: nodeName(from) });
+    else keep(this.copies, { id, time, node, from: nodeName(event.data.from) });
   }
 
   /** The write's final attempt. */

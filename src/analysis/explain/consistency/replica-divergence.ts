@@ -49,8 +49,8 @@ export class ReplicaDivergenceExplainer implements Explainer {
 
   on(event: EventView, sendOrder: () => number): void {
     this.missed.on(event, sendOrder);
-    if (!['served', 'copied', 'recalled'].includes(event.kind)) return;
-    const { key, version } = event.data as { readonly key: string; readonly version: Version };
+    if (event.kind !== 'served' && event.kind !== 'copied' && event.kind !== 'recalled') return;
+    const { key, version } = event.data;
     const isNewest = compareVersions(version, this.newest.result.version) === 0;
     if (key === this.placement.key && isNewest) this.had.set(nodeName(event.node), event.time);
   }

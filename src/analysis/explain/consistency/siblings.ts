@@ -2,8 +2,7 @@
 
 import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
 import { nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { Version } from '../../../node/data/record';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { StoreInvokedEvent } from '../../../node/messages/store-events';
 import { abridge } from '../format/abridge';
 import { describeOperation, quoteValue } from '../format/describe-event';
@@ -39,11 +38,10 @@ export class SiblingsExplainer implements Explainer {
   }
 
   on(view: EventView): void {
-    const { kind, id, time, cause } = view;
-    const data = view.data as (StoreInvokedEvent & { readonly version: Version }) | undefined;
-    if (kind === 'invoked' && this.isWanted(data!)) {
-      const name = `${data!.client} ${data!.request}`;
-      const write = this.writes.get(name) ?? { operation: data!, attempts: [] };
+    const { kind, id, time, cause, data } = view;
+    if (kind === 'invoked' && this.isWanted(data)) {
+      const name = `${data.client} ${data.request}`;
+      const write = this.writes.get(name) ?? { operation: data, attempts: [] };
       const attempt = { id, time, node: nodeName(view.node) };
       this.writes.set(name, write);
       write.attempts.push(attempt);
@@ -53,8 +51,8 @@ export class SiblingsExplainer implements Explainer {
     const attempt = this.attemptOf.get(cause);
     if (attempt !== undefined && ['sent', 'delivered', 'stored'].includes(kind))
       this.attemptOf.set(id, attempt);
-    if (kind !== 'copied' || data!.key !== this.event.key) return;
-    const { timestamp, storageId, counter } = data!.version;
+    if (kind !== 'copied' || data.key !== this.event.key) return;
+    const { timestamp, storageId, counter } = data.version;
     const version = `${timestamp} ${storageId} ${counter}`;
     if (attempt !== undefined && !this.versions.has(version))
       attempt.stored ??= { id, time, node: nodeName(view.node) };
@@ -132,8 +130,8 @@ export class DuplicateSiblingsFinder implements EventSink {
   readonly kinds = ['completed'] as const;
   event: number | undefined;
 
-  on({ id, data }: EventView): void {
-    const { siblings = [] } = data as Pick<OutcomeEvent, 'siblings'>;
+  on({ id, data }: ViewFor<DuplicateSiblingsFinder>): void {
+    const { siblings = [] } = data;
     if (new Set(siblings).size < siblings.length) this.event ??= id;
   }
 }

@@ -4,14 +4,12 @@
  */
 
 import { nodeName } from '../../../node/base/address';
-import type { Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { OperationEndEvent } from './stale-read';
 import { eventTimeOf, type Moment, type TickLength } from '../format/times';
 
-type KeyEvent =
-  StoreEvent | { readonly kind: 'recalled'; readonly key: string; readonly version: Version };
+type KeyEvent = StoreEvent | EventView<'recalled'>['data'];
 
 export class ValueOrigins implements EventSink {
   readonly kinds = ['crashed', 'stopped', 'served', 'copied', 'recalled'] as const;
@@ -27,12 +25,12 @@ export class ValueOrigins implements EventSink {
     private readonly tickLength: TickLength,
   ) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<ValueOrigins>): void {
     const node = nodeName(event.node);
     this.over ||= event.id > this.read.id;
     if (event.kind === 'crashed' || event.kind === 'stopped') {
       this.downs.set(node, { id: event.id, time: event.time });
-    } else if (!this.over) this.onKeyEvent(node, event, event.data as KeyEvent);
+    } else if (!this.over) this.onKeyEvent(node, event, event.data);
   }
 
   /** True once the replay has passed the end of the read. */

@@ -2,7 +2,7 @@
 
 import { messageTypeOf } from '../../../history/event';
 import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import { type EventSink, type EventView, type ViewFor, eventKey } from '../../../node/base/events';
 import { protocolOf } from '../../../node/membership/protocols';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { joinWithAnd } from '../format/join-with-and';
@@ -45,7 +45,7 @@ export class HeldMessages implements EventSink {
     this.ignoredTypes = key === undefined ? [] : messages.kinds().map(({ name }) => name);
   }
 
-  on(event: EventView): void {
+  on(event: ViewFor<HeldMessages>): void {
     this.isOver ||= event.id > this.context.trace.last;
     if (this.isOver) return;
     if (event.kind === 'sent') {
@@ -74,12 +74,11 @@ export class HeldMessages implements EventSink {
     });
   }
 
-  private onSent(event: EventView): void {
-    const { id, node: from, a: to, time, cause, data } = event;
+  private onSent(event: EventView<'sent'>): void {
+    const { id, node: from, to, time, cause } = event;
     const type = messageTypeOf(event);
     if (this.ignoredTypes.includes(type)) return;
-    const named = (data as { readonly key?: string } | undefined)?.key;
-    const key = named ?? (cause === this.delivery?.id ? this.delivery.key : undefined);
+    const key = eventKey(event) ?? (cause === this.delivery?.id ? this.delivery.key : undefined);
     const isOnKey = this.key === undefined || (key ?? this.key) === this.key;
     const isRelevant = isOnKey && this.isInvolved(from) && this.isInvolved(to);
     const step = isRelevant

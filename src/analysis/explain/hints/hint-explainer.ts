@@ -32,11 +32,11 @@ export class HintExplainer implements Explainer {
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    const { kind, id, node, a } = event;
+    const { kind, id, node } = event;
     if (kind !== 'sent') {
       if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
         this.copies.recordFate(event);
-    } else if (id > this.hint.id && node === this.holder && a === this.replica) {
+    } else if (id > this.hint.id && node === this.holder && event.to === this.replica) {
       if (messageTypeOf(event) === 'copy') this.copies.track(event, sendOrder());
     }
   }

@@ -7,7 +7,7 @@ import { nodeName } from '../../../node/base/address';
 import { compareVersions, type Version } from '../../../node/data/record';
 import type { StoreEvent } from '../../../node/messages/store-events';
 import type { RequestId } from '../../../node/messages/store-messages';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { type OperationResultEvent, WriteVersions } from '../operations/write-versions';
 
 /**
@@ -52,12 +52,12 @@ export class HintTracker implements EventSink {
 
   constructor(private readonly key: string) {}
 
-  on(event: EventView): void {
+  on(event: ViewFor<HintTracker>): void {
     if (event.kind === 'started') {
       this.onStarted(event);
       return;
     }
-    const data = event.data as HintEvent | OperationResultEvent;
+    const data = event.data;
     if (data.key !== this.key) return;
     if (data.kind === 'served' || data.kind === 'completed') this.writes.on(event.id, data);
     else this.onHint(event, data);
@@ -86,7 +86,7 @@ export class HintTracker implements EventSink {
     });
   }
 
-  private onStarted({ id, time, node, b: storage }: EventView): void {
+  private onStarted({ id, time, node, storageId: storage }: EventView<'started'>): void {
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
     if (before === storage) return;

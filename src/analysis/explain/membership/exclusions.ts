@@ -1,7 +1,7 @@
 /** Tracks the running nodes that dropped one member from their views and have not readmitted it. */
 
 import { type MemberEvent, toSimulationEvent } from '../../../history/event';
-import { type Address, type NodeName, nodeName } from '../../../node/base/address';
+import { type NodeName, nodeName } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { eventTimeOf, type TickLength } from '../format/times';
 
@@ -14,10 +14,10 @@ export class Exclusions {
   on(event: EventView): void {
     const { kind, node, data } = event;
     if (kind === 'crashed' || kind === 'stopped') this.byNode.delete(nodeName(node));
-    if (!['joined', 'returned', 'removed', 'left'].includes(kind)) return;
-    if (nodeName((data as { readonly member: Address }).member) !== this.member) return;
+    if (kind !== 'joined' && kind !== 'returned' && kind !== 'removed' && kind !== 'left') return;
+    if (nodeName(data.member) !== this.member) return;
     if (kind === 'joined' || kind === 'returned') this.byNode.delete(nodeName(node));
-    else this.byNode.set(nodeName(node), toSimulationEvent(event) as MemberEvent);
+    else this.byNode.set(nodeName(node), toSimulationEvent(event));
   }
 }
 

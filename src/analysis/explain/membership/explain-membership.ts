@@ -8,7 +8,7 @@ import {
 } from '../../../history/event';
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../node/base/address';
-import type { EventView, EventName } from '../../../node/base/events';
+import type { EventView, EventName, ViewFor } from '../../../node/base/events';
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
@@ -73,7 +73,7 @@ export function* explainDetectionTime(
 export function* findFalseSuspicion(): Passes<number | undefined> {
   const detection = new DetectionTracker();
   let first: number | undefined;
-  const on = (event: EventView) => {
+  const on = (event: ViewFor<DetectionTracker>) => {
     detection.on(event);
     if (detection.falseSuspicions > 0) first ??= event.id;
   };
@@ -97,7 +97,8 @@ function* explainSlowDetection(
   const found: { failure?: number; restart?: number; detection?: SimulationEvent } = {};
   /** The nodes that have been up since the failure and have not detected it. */
   const unaware = new Set<Address>();
-  const on = (event: EventView) => {
+  const kinds = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'] as const;
+  const on = (event: EventView<(typeof kinds)[number]>) => {
     const { kind, id, node, time, data } = event;
     if (kind === 'started') {
       if (found.failure === undefined) unaware.add(node);
@@ -105,7 +106,7 @@ function* explainSlowDetection(
     } else if (kind === 'crashed' || kind === 'stopped') {
       if (found.restart === undefined) unaware.delete(node);
       if (node === member && time === failedAt) found.failure = id;
-    } else if (found.failure !== undefined && (data as { member: Address }).member === member) {
+    } else if (found.failure !== undefined && data.member === member) {
       const isWanted = typeof wanted === 'number' ? id === wanted : wanted.kinds.includes(kind);
       if (!isWanted) return;
       if (typeof wanted === 'number' || time === wanted.at)
@@ -113,7 +114,6 @@ function* explainSlowDetection(
       if (found.restart === undefined) unaware.delete(node);
     }
   };
-  const kinds: EventName[] = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'];
   const { counts } = yield { sinks: [{ kinds, on }], isEnough: () => false };
   const { failure, restart, detection } = found;
   const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];

@@ -11,7 +11,7 @@ import {
   messageTypeOf,
 } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, hasKind } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
@@ -26,7 +26,7 @@ import type { DiagramMark } from '../diagram/model';
 import { markOf } from '../diagram/marks';
 
 /** Events in which the observer changes a member's status. */
-const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'];
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'] as const;
 /**
  * Events in which the observer adds the member to its view. With direct heartbeats, these count as
  * hearing from the member.
@@ -71,11 +71,12 @@ export class LivenessTracker {
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);
       // A delayed heartbeat counts too, although it was sent before the tracking began.
-      const isDirect = node === this.observerAddress && event.a === this.memberAddress;
+      if (kind !== 'delivered') return;
+      const isDirect = node === this.observerAddress && event.from === this.memberAddress;
       const { usesDirectHeartbeats, carriers } = this.traits;
       const isBeat = usesDirectHeartbeats && isDirect && carriers.includes(messageTypeOf(event));
-      if (kind === 'delivered' && isBeat) this.beginAt(time);
-    } else if (node === this.observerAddress && STATUS_KINDS.includes(kind))
+      if (isBeat) this.beginAt(time);
+    } else if (node === this.observerAddress && hasKind(event, STATUS_KINDS))
       this.onStatusChange(event);
   }
 
@@ -122,14 +123,14 @@ export class LivenessTracker {
     };
   }
 
-  private isCarrier(event: EventView): boolean {
-    const { a, node } = event;
+  private isCarrier(event: EventView<'sent'>): boolean {
+    const { to, node } = event;
     const { observerAddress, memberAddress } = this;
     const { carriers, usesDirectHeartbeats, usesRefutation } = this.traits;
     if (!carriers.includes(messageTypeOf(event))) return false;
-    if (usesDirectHeartbeats) return a === observerAddress && node === memberAddress;
+    if (usesDirectHeartbeats) return to === observerAddress && node === memberAddress;
     return (
-      a === observerAddress || node === memberAddress || (usesRefutation && a === memberAddress)
+      to === observerAddress || node === memberAddress || (usesRefutation && to === memberAddress)
     );
   }
 
@@ -146,8 +147,8 @@ export class LivenessTracker {
     return signs.newestAt > since ? '' : ` None carried a newer heartbeat for ${this.member}.`;
   }
 
-  private onStatusChange(event: EventView): void {
-    const { member } = event.data as { readonly member: number };
+  private onStatusChange(event: EventView<(typeof STATUS_KINDS)[number]>): void {
+    const { member } = event.data;
     if (member !== this.memberAddress) return;
     if (this.traits.usesDirectHeartbeats && JOIN_KINDS.includes(event.kind))
       this.beginAt(event.time);

@@ -42,11 +42,12 @@ export class MissingMemberExplainer implements Explainer {
   }
 
   on(event: EventView, sendOrder: () => number): void {
-    const { kind, id, node, a } = event;
+    const { kind, id, node } = event;
     for (const tracker of [this.restart, this.ofMember, this.ofObserver]) tracker?.on(event);
     if (kind === 'sent') {
       const isRelevant =
-        node === this.memberAddress || (node === this.observerAddress && a === this.memberAddress);
+        node === this.memberAddress ||
+        (node === this.observerAddress && event.to === this.memberAddress);
       if (isRelevant && id > this.event.id) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);

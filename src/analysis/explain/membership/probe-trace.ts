@@ -79,14 +79,14 @@ export class ProbeTrace {
     ];
   }
 
-  private onSent(event: EventView, sendOrder: () => number): void {
+  private onSent(event: EventView<'sent'>, sendOrder: () => number): void {
     const trail = this.trailOf(event);
     if (trail === undefined) return;
     const message = this.messages.track(event, sendOrder());
     if (message !== undefined) trail.push(message);
   }
 
-  private trailOf(event: EventView): Trail | undefined {
+  private trailOf(event: EventView<'sent'>): Trail | undefined {
     const { cause, node } = event;
     const type = messageTypeOf(event);
     const isBegin =

@@ -2,7 +2,7 @@
 
 import { type MemberEvent, type SuspicionEvent, toSimulationEvent } from '../../../history/event';
 import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, hasKind } from '../../../node/base/events';
 import { ALIVE } from '../../../node/membership/swim/table/members';
 import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/table/updates';
 import { describeEventWithTime } from '../format/describe-event';
@@ -21,7 +21,7 @@ interface Opinion {
   readonly source: Opinion | undefined;
 }
 
-const DOWN_KINDS = ['suspected', 'removed', 'left'];
+const OPINIONS = ['suspected', 'removed', 'left', 'joined', 'returned', 'aliveAgain'] as const;
 const UP_KINDS = ['joined', 'returned', 'aliveAgain'];
 /** Opinions kept per node. Older ones matter only for a message that was delayed for that long. */
 const OPINIONS_MAX = 8;
@@ -48,10 +48,10 @@ export class RumorExplainer implements Explainer {
 
   on(event: EventView, sendOrder: () => number): void {
     this.inner.on(event, sendOrder);
-    const { kind, id, node, data } = event;
-    if (kind === 'delivered') this.delivery = { id, from: event.a, sent: event.cause };
-    else if (DOWN_KINDS.includes(kind) || UP_KINDS.includes(kind)) {
-      if ((data as { readonly member: Address }).member === this.address) this.onOpinion(event);
+    const { kind, id, node } = event;
+    if (kind === 'delivered') this.delivery = { id, from: event.from, sent: event.cause };
+    else if (hasKind(event, OPINIONS)) {
+      if (event.data.member === this.address) this.onOpinion(event);
     } else if (node === this.address) {
       if (kind === 'sent') this.onSentByMember(event);
       else if (kind === 'started') this.failure = Infinity;
@@ -122,9 +122,9 @@ export class RumorExplainer implements Explainer {
     ];
   }
 
-  private onOpinion(view: EventView): void {
+  private onOpinion(view: EventView<(typeof OPINIONS)[number]>): void {
     const { delivery } = this;
-    const event = toSimulationEvent(view) as Opinion['event'];
+    const event = toSimulationEvent(view);
     const isReported = view.cause === delivery.id && delivery.id > 0;
     const senderOpinions = isReported ? this.opinions.get(delivery.from) : undefined;
     const source = senderOpinions?.findLast((each) => each.event.id < delivery.sent);
@@ -138,7 +138,7 @@ export class RumorExplainer implements Explainer {
   }
 
   /** Reads the member's incarnation from its SWIM updates, because no event records a refutation. */
-  private onSentByMember({ id, time, data }: EventView): void {
+  private onSentByMember({ id, time, data }: EventView<'sent'>): void {
     const { updates } = data as { readonly updates?: Updates };
     if (updates === undefined) return;
     for (let at = updates.start; at < updates.end; at += UPDATE_WORDS) {

@@ -33,11 +33,16 @@ export class SignsOfLife {
     return this.newest.incarnation > (this.accused ?? Infinity);
   }
 
-  on({ kind, id, cause, time, node, a, data }: EventView): void {
-    if (kind === 'sent' && data !== undefined && (a === this.observer || node === this.observer)) {
+  on(event: EventView): void {
+    const { kind, id, cause, time, node, data } = event;
+    if (
+      kind === 'sent' &&
+      data !== undefined &&
+      (event.to === this.observer || node === this.observer)
+    ) {
       const { rows, updates } = data as { readonly rows?: Rows; readonly updates?: Updates };
       const claim = this.inRows(rows) ?? this.inUpdates(updates, node);
-      if (claim !== undefined && a === this.observer) this.inFlight.set(id, claim);
+      if (claim !== undefined && event.to === this.observer) this.inFlight.set(id, claim);
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       const claim = this.inFlight.get(cause);
       this.inFlight.delete(cause);

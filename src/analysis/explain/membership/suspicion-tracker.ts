@@ -9,7 +9,7 @@ import {
   type SuspicionEvent,
 } from '../../../history/event';
 import { type Address, type NodeName, nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, hasKind } from '../../../node/base/events';
 import { ProbeTrace } from './probe-trace';
 
 /** One node's suspicion of the member, and its source. */
@@ -62,13 +62,13 @@ export class SuspicionTracker {
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, id, node } = event;
-    if (kind === 'timer') this.handled = { id, timer: event.data as string };
-    else if (kind === 'delivered') this.handled = { id, from: nodeName(event.a) };
+    if (kind === 'timer') this.handled = { id, timer: event.data };
+    else if (kind === 'delivered') this.handled = { id, from: nodeName(event.from) };
     else if (kind === 'crashed' || kind === 'stopped') this.forget(node);
     else if (kind === 'sent' && this.beginsProbe(event)) {
       this.probes.delete(node);
-      if (event.a === this.member) this.probes.set(node, new ProbeTrace(node, event.cause));
-    } else if (STATUS_KINDS.includes(kind)) this.onStatusChange(event);
+      if (event.to === this.member) this.probes.set(node, new ProbeTrace(node, event.cause));
+    } else if (hasKind(event, STATUS_KINDS)) this.onStatusChange(event);
     for (const probe of this.probes.values()) {
       probe.on(event, sendOrder);
       if (probe.isAnswered) this.probes.delete(probe.observer);
@@ -79,9 +79,9 @@ export class SuspicionTracker {
     return cause === this.handled.id && this.handled.timer === 'probe';
   }
 
-  private onStatusChange(event: EventView): void {
+  private onStatusChange(event: EventView<(typeof STATUS_KINDS)[number]>): void {
     const { node, kind } = event;
-    if ((event.data as { readonly member: Address }).member !== this.member) return;
+    if (event.data.member !== this.member) return;
     if (kind === 'suspected') this.onSuspected(event);
     else {
       this.forget(node);
@@ -92,11 +92,11 @@ export class SuspicionTracker {
     }
   }
 
-  private onSuspected(event: EventView): void {
+  private onSuspected(event: EventView<'suspected'>): void {
     const { node } = event;
     const { informant } = this;
     const probe = informant === undefined ? this.probes.get(node) : undefined;
-    const suspicion = { event: toSimulationEvent(event) as SuspicionEvent, probe, informant };
+    const suspicion = { event: toSimulationEvent(event), probe, informant };
     this.probes.delete(node);
     if (informant === undefined) this.accusers.set(node, suspicion);
     if (node !== this.observer) return;
@@ -115,4 +115,4 @@ export class SuspicionTracker {
   }
 }
 
-const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'];
+const STATUS_KINDS = ['suspected', 'aliveAgain', 'joined', 'returned'] as const;

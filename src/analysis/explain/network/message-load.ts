@@ -15,7 +15,7 @@ export class MessageLoadCounter implements EventSink {
   private readonly byType = new Map<string, number>();
   private readonly byNode = new Map<string, number>();
 
-  on(event: EventView): void {
+  on(event: EventView<'sent'>): void {
     this.count++;
     addOne(this.byType, messageTypeOf(event));
     addOne(this.byNode, nodeName(event.node));

@@ -1,7 +1,7 @@
 /** Explains why a message was lost or dropped. */
 
 import type { DroppedEvent, LostEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import { type EventView, hasKind } from '../../../node/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, marksOf, describeFateCause } from './message-fates';
 import { MessageTracker } from '../trace/message-tracker';
@@ -13,8 +13,10 @@ export class MessageLossExplainer implements Explainer {
   constructor(private readonly event: LostEvent | DroppedEvent) {}
 
   on(event: EventView, sendOrder: () => number): void {
-    if (event.id === this.event.cause) this.messages.track(event, sendOrder());
-    else if (event.id === this.event.id) this.messages.recordFate(event);
+    if (event.kind === 'sent' && event.id === this.event.cause)
+      this.messages.track(event, sendOrder());
+    else if (event.id === this.event.id && hasKind(event, ['delivered', 'lost', 'dropped']))
+      this.messages.recordFate(event);
   }
 
   analyze(context: ExplainContext): EventAnalysis {

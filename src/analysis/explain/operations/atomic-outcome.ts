@@ -103,7 +103,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       if (isOnKey || this.requests.has(request)) this.messages.track(view, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
       this.messages.recordFate(view);
-    else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view) as OutcomeEvent;
+    else if (kind === 'completed' && isOwn) this.end = toSimulationEvent(view);
     else if (isOnKey && kind in LABELS && !this.isAfterReply(view))
       this.steps.push(toSimulationEvent(view));
   }

@@ -7,8 +7,7 @@
 import { type AnsweredEvent, type OutcomeEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
 import { parseAddress } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { StaleRead } from '../../checks/trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
 import { formatNodes } from '../format/describe-ring-change';
@@ -46,15 +45,15 @@ export class CustomStoreExplainer implements Explainer {
 
   on(view: EventView): void {
     if (view.id >= this.event.id) return;
-    const isOwn = () =>
-      [this.event, this.write].some((end) => isSameOperation(view.data as object, end));
-    if ((view.kind === 'asked' || view.kind === 'invoked') && isOwn()) this.since ??= view.time;
+    const isOwn = (data: object) =>
+      [this.event, this.write].some((end) => isSameOperation(data, end));
+    if ((view.kind === 'asked' || view.kind === 'invoked') && isOwn(view.data))
+      this.since ??= view.time;
     this.storeEvents.on(view);
-    if (!['served', 'completed', 'answered'].includes(view.kind)) return;
-    const payload = view.data as StoreCompletedEvent;
-    if (payload.key !== this.event.key) return;
-    if (view.kind !== 'served' && view.kind !== endEventKind(payload)) return;
-    const event = toSimulationEvent(view) as ResultEvent;
+    if (view.kind !== 'served' && view.kind !== 'completed' && view.kind !== 'answered') return;
+    if (view.data.key !== this.event.key) return;
+    if (view.kind !== 'served' && view.kind !== endEventKind(view.data)) return;
+    const event = toSimulationEvent(view);
     if (this.recent.push(event) > LISTED_MAX) this.recent.shift();
     if (event.kind !== 'served') return;
     if (isSameOperation(event, this.event)) this.served.push(event);
@@ -130,13 +129,13 @@ export class LatestWriteFinder implements EventSink {
 
   constructor(private readonly before: ResultEvent) {}
 
-  on(view: EventView): void {
+  on(view: ViewFor<LatestWriteFinder>): void {
     const { before } = this;
-    const result = view.data as StoreCompletedEvent;
+    const result = view.data;
     if (view.id >= before.id || result.key !== before.key || view.kind !== endEventKind(result))
       return;
     if (result.operation !== 'read' && result.outcome === 'ok' && !isSameOperation(result, before))
-      this.write = toSimulationEvent(view) as ResultEvent;
+      this.write = toSimulationEvent(view);
   }
 }
 

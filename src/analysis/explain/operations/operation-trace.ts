@@ -6,12 +6,7 @@ import { type EventView } from '../../../node/base/events';
 import { messageTypeOf } from '../../../history/event';
 import { nodeName } from '../../../node/base/address';
 import { CLIENT_RETRY } from '../../../node/client/retry-loop';
-import type {
-  StoreCompletedEvent,
-  StoreInvokedEvent,
-  Outcome,
-  StoreServedEvent,
-} from '../../../node/messages/store-events';
+import type { Outcome } from '../../../node/messages/store-events';
 import type {
   OperationName,
   Reason,
@@ -171,7 +166,7 @@ export class OperationTrace {
     switch (event.kind) {
       case 'timer':
         // The client's retry timer fired.
-        if (event.data === CLIENT_RETRY.name && event.a === this.of.request)
+        if (event.data === CLIENT_RETRY.name && event.argument === this.of.request)
           this.onClientRetry(event);
         return;
       case 'sent':
@@ -190,30 +185,33 @@ export class OperationTrace {
       }
       case 'served':
       case 'completed': {
-        const result = event.data as OperationResultEvent;
+        const result = event.data;
         if (result.key === this.of.key) this.writes.on(event.id, result);
-        if (this.isTracedOperation(event)) this.onOperationEvent(event);
+        this.onOperationEvent(event);
         return;
       }
       case 'asked':
       case 'prepared':
       case 'invoked':
-        if (this.isTracedOperation(event)) this.onOperationEvent(event);
+        this.onOperationEvent(event);
     }
   }
 
-  private isTracedOperation({ data }: EventView): boolean {
-    const { client, request } = data as RequestId;
-    return client === this.of.client && request === this.of.request;
-  }
-
-  private onOperationEvent({ kind, id, time, cause, node: address, data }: EventView): void {
+  private onOperationEvent({
+    kind,
+    id,
+    time,
+    cause,
+    node: address,
+    data,
+  }: EventView<'asked' | 'invoked' | 'prepared' | 'served' | 'completed'>): void {
+    if (data.client !== this.of.client || data.request !== this.of.request) return;
     const node = nodeName(address);
     if (kind === 'asked') {
       this.asked = { id, time, node };
       this.requestCauses.add(cause);
     } else if (kind === 'invoked') {
-      const { quorum = 0 } = (data as StoreInvokedEvent).options ?? {};
+      const { quorum = 0 } = data.options ?? {};
       const asked = quorum === 0 ? undefined : quorum;
       const attempt = { coordinator: node, id, time, quorum: asked, cause };
       this.attempts.push({ ...attempt, exchanges: [], end: undefined });
@@ -221,13 +219,13 @@ export class OperationTrace {
       const attempt = this.latestOf(node);
       if (attempt !== undefined) attempt.cause = cause;
     } else if (kind === 'served') {
-      const { outcome, value, reason, version } = data as StoreServedEvent;
+      const { outcome, value, reason, version } = data;
       this.served.push({ node, id, time, outcome, value, reason, version });
       this.causes.add(cause);
     } else {
       const attempt = this.latestOf(node);
       this.ends.add(cause);
-      const { outcome, reason } = data as StoreCompletedEvent;
+      const { outcome, reason } = data;
       if (attempt !== undefined) attempt.end ??= { id, time, outcome, reason };
     }
   }
@@ -236,7 +234,7 @@ export class OperationTrace {
     if (nodeName(node) === this.asked?.node) this.requestCauses.add(id);
   }
 
-  private onMessageFate(event: EventView): void {
+  private onMessageFate(event: EventView<'delivered' | 'lost' | 'dropped'>): void {
     const message = this.messages.recordFate(event);
     if (message === undefined) return;
     if (message.type === 'operation') this.ends.add(event.id);
@@ -245,7 +243,7 @@ export class OperationTrace {
     if (part !== undefined && part.reply?.fate !== 'arrived') part.reply = message;
   }
 
-  private onSent(event: EventView, sendOrder: () => number): void {
+  private onSent(event: EventView<'sent'>, sendOrder: () => number): void {
     const node = nodeName(event.node);
     const type = messageTypeOf(event);
     if (type === 'operation' && this.requestCauses.has(event.cause)) {
@@ -253,7 +251,7 @@ export class OperationTrace {
       if (request !== undefined) this.clientExchanges.push({ request, answer: undefined });
     } else if (type === 'answer' && this.ends.has(event.cause)) {
       // Ignore a coordinator's response to a node that forwarded the request.
-      if (nodeName(event.a) !== this.asked?.node) return;
+      if (nodeName(event.to) !== this.asked?.node) return;
       const exchange = this.clientExchanges.findLast(({ request }) => request.to === node);
       if (exchange === undefined || exchange.answer?.fate === 'arrived') return;
       exchange.answer = this.messages.track(event, sendOrder());
@@ -264,7 +262,7 @@ export class OperationTrace {
       const isFallback = ((event.data as ReplicaRequest).options?.home ?? 0) !== 0;
       if (request !== undefined) attempt.exchanges.push({ request, isFallback, reply: undefined });
     } else if (type === 'replicaReply' && this.causes.has(event.cause)) {
-      const part = this.latestOf(nodeName(event.a))?.exchanges.find(({ request }) => {
+      const part = this.latestOf(nodeName(event.to))?.exchanges.find(({ request }) => {
         return request.to === node;
       });
       if (part === undefined || part.reply?.fate === 'arrived') return;

@@ -18,7 +18,7 @@ export class RingHistory {
 
   on(event: EventView): void {
     if (event.kind !== 'ringChanged') return;
-    const changed = toSimulationEvent(event) as RingChangedEvent;
+    const changed = toSimulationEvent(event);
     const changes = this.changes.get(changed.node);
     if (changes === undefined) this.changes.set(changed.node, [changed]);
     else changes.push(changed);

@@ -17,7 +17,7 @@ export class StoreEventLog {
 
   on(view: EventView): void {
     if (view.kind !== 'storeEvent') return;
-    const { name, key = this.key } = view.data as { name: string; key?: string };
+    const { name, key = this.key } = view.data;
     if (key !== (this.key ?? key)) return;
     const kept = this.byName.get(name)?.slice(1 - KEPT_PER_NAME) ?? [];
     this.byName.set(name, [...kept, toSimulationEvent(view)]);

@@ -43,8 +43,8 @@ export class UnansweredOperations {
     ];
   }
 
-  private add(view: EventView): void {
-    const event = toSimulationEvent(view) as AnsweredEvent | OutcomeEvent;
+  private add(view: EventView<'answered' | 'completed'>): void {
+    const event = toSimulationEvent(view);
     this.count++;
     this.byNode.set(event.node, (this.byNode.get(event.node) ?? 0) + 1);
     if (this.first.length < NAMED_MAX) this.first.push(event);

@@ -2,19 +2,19 @@
 
 import {
   type AnsweredEvent,
+  type AskedEvent,
   type InvokedEvent,
   type OutcomeEvent,
   toSimulationEvent,
 } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
-import type { StoreAskedEvent } from '../../../node/messages/store-events';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { eventTimeOf, type TickLength } from '../format/times';
 
 type End = AnsweredEvent | OutcomeEvent;
 
 interface Started {
-  readonly event: InvokedEvent;
+  readonly event: AskedEvent | InvokedEvent;
   /** The earliest tick at which the value expires, if the operation sets a TTL. */
   readonly expiresAt: number | undefined;
 }
@@ -33,19 +33,21 @@ export class ValueHistory {
    * value that is acknowledged now
    */
   on(view: EventView, isConcurrent: boolean): void {
-    const { kind, time } = view;
-    const { client, request, operation, options } = view.data as StoreAskedEvent;
+    const { kind, time, data } = view;
+    if (kind !== 'asked' && kind !== 'invoked' && kind !== 'answered' && kind !== 'completed')
+      return;
+    const { client, request, operation } = data;
     if (operation === 'read') return;
     const id = `${client} ${request}`;
     const started = this.open.get(id);
     if (started === undefined && (kind === 'asked' || kind === 'invoked')) {
-      const event = toSimulationEvent(view) as InvokedEvent;
+      const event = toSimulationEvent(view);
       this.open.set(id, {
         event,
-        expiresAt: options?.ttlTicks ? time + options.ttlTicks : undefined,
+        expiresAt: data.options?.ttlTicks ? time + data.options.ttlTicks : undefined,
       });
     } else if (started !== undefined && (kind === 'answered' || kind === 'completed')) {
-      const end = toSimulationEvent(view) as End;
+      const end = toSimulationEvent(view);
       if (end.outcome === 'ok' || end.outcome === 'fail') this.open.delete(id);
       if (end.outcome !== 'ok') return;
       if (operation === 'delete') this.deletion = end;
@@ -82,6 +84,6 @@ export class ValueHistory {
   }
 }
 
-function nameOf(event: InvokedEvent | End): string {
+function nameOf(event: AskedEvent | InvokedEvent | End): string {
   return `the ${describeOperation(event)}`;
 }

@@ -1,6 +1,6 @@
 /** Records the handler calls near some events, and the messages that connect the calls. */
 
-import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../../history/event';
+import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { type EventView, withoutMessage } from '../../../node/base/events';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 
@@ -22,7 +22,6 @@ export interface Message extends TrackedMessage {
 
 /** To bound memory, only the calls within this many events of an anchor are recorded. */
 const REACH = 15_000;
-const FATES = ['delivered', 'lost', 'dropped'];
 /** Events that are never part of the call that caused them. */
 const TRIGGERS = ['delivered', 'timer', 'command', 'changed'];
 
@@ -44,7 +43,8 @@ export class CallGraph {
 
   on(view: EventView, sendOrder: () => number): void {
     const { id, kind, cause, node, data } = view;
-    if (FATES.includes(kind)) this.tracker.recordFate(view);
+    if (kind === 'delivered' || kind === 'lost' || kind === 'dropped')
+      this.tracker.recordFate(view);
     if (kind === 'lost' || kind === 'dropped') return;
     if (kind === 'started') this.synced.set(node, id);
     else if (kind === 'stored' && data === 'fsync') this.synced.set(node, cause);
@@ -76,8 +76,8 @@ export class CallGraph {
     return call;
   }
 
-  private send(sender: Call, view: EventView, order: number): void {
-    const fields = () => (toSimulationEvent(view) as SentEvent).message ?? {};
+  private send(sender: Call, view: EventView<'sent'>, order: number): void {
+    const fields = () => toSimulationEvent(view).message ?? {};
     const tracked = this.tracker.track(view, order)!;
     const message = Object.assign(tracked, { sender, receivers: [], fields });
     this.messages.set(view.id, message);

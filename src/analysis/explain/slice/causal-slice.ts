@@ -5,7 +5,6 @@
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
-import type { Operation } from '../../../node/messages/store-messages';
 import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { CallGraph } from './call-graph';
@@ -31,8 +30,10 @@ export class CausalSlice implements Explainer {
 
   on(view: EventView, sendOrder: () => number): void {
     const { event, graph } = this;
-    if (view.kind === 'command' && view.id < event.id && 'outcome' in event && 'value' in event) {
-      const { operation, key, value } = view.data as Operation;
+    const { kind, data } = view;
+    const isOperation = kind === 'command' && data.kind === 'operation';
+    if (isOperation && view.id < event.id && 'outcome' in event && 'value' in event) {
+      const { operation, key, value } = data;
       const isOrigin = event.operation === 'read' && operation !== 'read' && event.outcome === 'ok';
       if (isOrigin && key === event.key && value === event.value) {
         this.origin = toSimulationEvent(view);

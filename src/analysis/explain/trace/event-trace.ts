@@ -71,12 +71,12 @@ export class EventTrace implements EventSink {
     if (this.isComplete) return;
     const { id, kind, node, time } = event;
     if (this.wanted.has(id)) this.causes.set(id, toSimulationEvent(event));
-    if (kind === 'sent') this.order.add(node, event.a, time);
+    if (kind === 'sent') this.order.add(node, event.to, time);
     else if (kind === 'ringChanged') {
       const { epoch } = event.data;
       if (!this.epochs.has(epoch)) this.epochs.set(epoch, toSimulationEvent(event));
     } else if (kind === 'changed') {
-      const { step } = event.data as { readonly step: string };
+      const { step } = event.data;
       // A step that affects several nodes records one event per node; keep the first.
       if (!this.changes.has(step)) this.changes.set(step, { id, time });
     }

@@ -2,7 +2,7 @@
 
 import { messageTypeOf } from '../../../history/event';
 import { nodeName, type NodeName } from '../../../node/base/address';
-import { DROP_REASONS, type DropReason, type EventView } from '../../../node/base/events';
+import type { DropReason, EventView } from '../../../node/base/events';
 
 /** A tracked message and its state at the current point of the replay. */
 export interface TrackedMessage {
@@ -30,8 +30,8 @@ export class MessageTracker {
   constructor(private readonly trackedMax = TRACKED_MAX) {}
 
   /** Starts tracking the message of a `sent` event. Returns undefined if the limit is reached. */
-  track(event: EventView, order: number): TrackedMessage | undefined {
-    const { id, node, a, time } = event;
+  track(event: EventView<'sent'>, order: number): TrackedMessage | undefined {
+    const { id, node, to, time } = event;
     if (this.all.size >= this.trackedMax) {
       this.leftOut++;
       return undefined;
@@ -39,7 +39,7 @@ export class MessageTracker {
     const message: TrackedMessage = {
       id,
       from: nodeName(node),
-      to: nodeName(a),
+      to: nodeName(to),
       type: messageTypeOf(event),
       order,
       sentAt: time,
@@ -55,12 +55,12 @@ export class MessageTracker {
    * Records that a message was delivered, lost or dropped. Returns the message, or undefined if it
    * is not tracked or had already arrived.
    */
-  recordFate({ kind, id, cause, b, time }: EventView): TrackedMessage | undefined {
+  recordFate(event: EventView<'delivered' | 'lost' | 'dropped'>): TrackedMessage | undefined {
+    const { kind, id, cause, time } = event;
     const message = this.all.get(cause);
     // Ignore duplicates of a message that has already arrived.
     if (message === undefined || message.fate === 'arrived') return undefined;
-    message.fate =
-      kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : (DROP_REASONS[b] ?? 'lost');
+    message.fate = kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : event.reason;
     message.fateAt = time;
     message.fateId = id;
     return message;

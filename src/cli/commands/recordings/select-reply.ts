@@ -4,7 +4,6 @@ import type { Passes } from '../../../analysis/explain/passes';
 import { quoteInput } from '../../../common/input-error';
 import { isClient } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
-import type { StoreAnsweredEvent } from '../../../node/messages/store-events';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { notRecordedError } from './arguments';
 
@@ -20,10 +19,10 @@ export function* selectReply(
 ): Passes<number> {
   let best = { id: 0, distance: Infinity };
   let isPast = false;
-  const on = ({ id, time, node, data }: EventView) => {
+  const on = ({ id, time, node, data }: EventView<'answered'>) => {
     const distance = at === undefined ? 0 : Math.abs(time - at);
     isPast ||= at !== undefined && time - at > best.distance;
-    const own = (data as StoreAnsweredEvent).key;
+    const own = data.key;
     // Only writes from outside the recordings are attributed to a client's own address.
     const isMatch = !isClient(node) && (key ?? own) === own;
     if (isMatch && distance <= best.distance) best = { id, distance };

@@ -1,8 +1,8 @@
 import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
 import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
 import { runScenario } from '../../../../src/experiment/run-scenario';
-import { createView } from '../../../../src/node/base/events';
 import { scenarioOf } from '../../../support/yaml-files';
+import { feed } from '../../../support/feed-event';
 
 describe('oneRingPerEpoch', () => {
   const ring = { ...INITIAL_RING, epoch: 2, coordinator: 1, boot: 1, moving: [4] };
@@ -10,7 +10,7 @@ describe('oneRingPerEpoch', () => {
   function verdictOf(second: object) {
     const check = new OneRingPerEpoch();
     for (const [i, data] of [ring, { ...ring, ...second }].entries())
-      check.on(createView({ id: 10 + i, node: 1 + i, time: 7, data }));
+      feed(check, { id: 10 + i, node: 1 + i, time: 7, data });
     return check.verdict();
   }
 

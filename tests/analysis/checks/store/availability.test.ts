@@ -3,7 +3,7 @@ import { runScenario } from '../../../../src/experiment/run-scenario';
 import type { Outcome } from '../../../../src/node/messages/store-events';
 import type { OperationName, Reason } from '../../../../src/node/messages/store-messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';
-import { createView } from '../../../../src/node/base/events';
+import { feed } from '../../../support/feed-event';
 
 /** Feeds operation events to an `AvailabilityCheck`. Request numbers start at 1. */
 class AvailabilityStory {
@@ -16,7 +16,7 @@ class AvailabilityStory {
 
   tell(kind: string, node: number, data?: object): this {
     const event = { id: 1, time: 1, node, kind, cause: 0, a: 0, b: 0, c: 0, data };
-    this.availability.on(createView(event));
+    feed(this.availability, event);
     return this;
   }
 
@@ -106,7 +106,7 @@ test('passes if the answered fraction reaches the threshold', () => {
 test('a window includes the operations that began in it, whenever they finish', () => {
   const availability = new AvailabilityCheck({ atLeast: 1, firstTick: 10, lastTick: 20 });
   const tell = (kind: string, time: number, data: object) => {
-    availability.on(createView({ id: 1, time, node: 1, kind, cause: 0, data }));
+    feed(availability, { id: 1, time, node: 1, kind, cause: 0, data });
   };
   for (const [request, time] of [9, 10, 20, 21].entries()) {
     tell('asked', time, { client: 1, request });

@@ -1,7 +1,7 @@
 import { earlyExpiryTicks } from '../../../../src/analysis/checks/store/early-expiry';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
-import { createView } from '../../../../src/node/base/events';
 import { cluster } from '../../../../src/scenario/builder/cluster';
+import { feed } from '../../../support/feed-event';
 
 test.each([
   [true, [2], 40],
@@ -39,8 +39,7 @@ test.each([
       ['asked', at, read],
       ['answered', at, { ...read, outcome: 'fail' }],
     ] as const;
-    for (const [kind, time, data] of events)
-      detector.on(createView({ id: 1, node: 1, kind, time, data }));
+    for (const [kind, time, data] of events) feed(detector, { id: 1, node: 1, kind, time, data });
     expect([detector.staleReads.length, detector.undecidedByClockFaults]).toEqual([
       stale,
       undecided,

@@ -5,6 +5,7 @@ import type { Verdict } from '../../../../src/history/verdict';
 import type { EventSink, EventView } from '../../../../src/node/base/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { HistoryBuilder } from '../../../support/history-builder';
+import { feed } from '../../../support/feed-event';
 
 const SETTLE = 50;
 
@@ -14,8 +15,8 @@ class Both implements EventSink {
   readonly kinds = [...this.copies.kinds] as const;
 
   on(event: EventView): void {
-    this.copies.on(event);
-    if (event.kind === 'purged') this.purges.on(event);
+    feed(this.copies, event);
+    if (event.kind === 'purged') feed(this.purges, event);
   }
 }
 

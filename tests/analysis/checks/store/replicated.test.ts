@@ -4,6 +4,7 @@ import type { Verdict } from '../../../../src/history/verdict';
 import { type EventView, createView } from '../../../../src/node/base/events';
 import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
+import { feed } from '../../../support/feed-event';
 
 const SETTLE = 50;
 
@@ -96,15 +97,13 @@ test.each<[string, (story: HistoryBuilder<ReplicaTracker>) => void]>([
   [
     'a node resuming',
     ({ sink }) => {
-      sink.on(event('resumed'));
+      feed(sink, event('resumed'));
     },
   ],
   [
     'a link change',
     ({ sink }) => {
-      sink.on(
-        createView({ kind: 'changed', id: 1, time: 300, node: 1, data: { text: 'heal cut' } }),
-      );
+      feed(sink, { kind: 'changed', id: 1, time: 300, node: 1, data: { text: 'heal cut' } });
     },
   ],
 ])('%s restarts the settle time', (_, returns) => {
@@ -147,14 +146,12 @@ test('keys with a TTL are undecided after a clock fault', () => {
 
 test('a disk fault does not make keys with a TTL undecided', () => {
   const story = nodes(1, 2, 3, 4).operatesFor(200, 2, 'put', 'k', [1, 3]);
-  story.sink.on(
-    createView({
-      kind: 'changed',
-      id: 1,
-      time: 0,
-      node: 2,
-      data: { text: 'disk {"slowTicks":5}' },
-    }),
-  );
+  feed(story.sink, {
+    kind: 'changed',
+    id: 1,
+    time: 0,
+    node: 2,
+    data: { text: 'disk {"slowTicks":5}' },
+  });
   expect(verdictOf(story, 150).verdict).toBe('fail');
 });

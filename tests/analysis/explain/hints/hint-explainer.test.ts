@@ -6,7 +6,7 @@ import type { StoreEvent } from '../../../../src/node/messages/store-events';
 import { ANOMALIES } from '../../../support/anomalies';
 import { explained, explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
-import { createView } from '../../../../src/node/base/events';
+import { feed } from '../../../support/feed-event';
 
 const write = { operation: 'create', key: 'k', value: 'old', coordinator: 1 } as const;
 
@@ -138,7 +138,7 @@ describe('HintTracker', () => {
     id = 0;
     for (const data of events) {
       const numbers = { id: ++id, time: 10 * id, cause: 3, a: 0, b: 0, c: 0 };
-      kept.on(createView({ ...numbers, node: 2, kind: data.kind, data }));
+      feed(kept, { ...numbers, node: 2, kind: data.kind, data });
     }
     return kept;
   }
