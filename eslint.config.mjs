@@ -111,6 +111,7 @@ export default tseslint.config(
   {
     files: ['src/**'],
     ignores: [
+      'src/apps/built-ins.ts',
       'src/apps/create-process.ts',
       'src/apps/modules/**',
       'src/apps/runtime/**',

@@ -233,6 +233,7 @@ export type {
   InvariantViolatedEvent,
   AppEvent,
   AppStartedEvent,
+  AppWaitingEvent,
   AppExitedEvent,
   AppCalledEvent,
   AppServedEvent,

@@ -3,17 +3,9 @@
  * evaluated afresh. The runtime is part of the compiled program, so nothing else loads it.
  */
 
+import { findBuiltIns, SHARED, snapshot } from './built-ins';
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
 import type { Realm, Runtime } from './realm';
-
-/** Globals that are deterministic, and that all processes therefore share with the simulator. */
-const SHARED =
-  `AggregateError Array ArrayBuffer BigInt BigInt64Array BigUint64Array Boolean DataView
-  Error EvalError Float32Array Float64Array Infinity Int16Array Int32Array Int8Array JSON Map NaN
-  Number Object Proxy RangeError ReferenceError Reflect RegExp Set String Symbol SyntaxError
-  TextDecoder TextEncoder TypeError URIError URL URLSearchParams Uint16Array Uint32Array Uint8Array
-  Uint8ClampedArray WeakMap WeakSet atob btoa decodeURI decodeURIComponent encodeURI
-  encodeURIComponent escape isFinite isNaN parseFloat parseInt unescape`.split(/\s+/);
 
 /** These become parameters, which are much faster to read than the properties of a `with` object. */
 const PARAMETERS = [...SHARED, 'Math'];
@@ -41,7 +33,7 @@ type Script = (hidden: object, global: object) => (...values: unknown[]) => unkn
 const scripts = new Map<string, Script>();
 const SCRIPTS_MAX = 64;
 
-const sharedObjects = new Set<unknown>();
+let sharedObjects: ReadonlyMap<object, string> | undefined;
 
 /** Creates one boot of a program. None of the program's code runs before `start`. */
 export function createProcess(program: CompiledProgram, host: ProcessHost): VirtualProcess {
@@ -51,20 +43,18 @@ export function createProcess(program: CompiledProgram, host: ProcessHost): Virt
   const values = PARAMETERS.map((name) => global[name]);
   const evaluate: Realm['evaluate'] = (code, name, value) =>
     scriptOf(code, name)(HIDDEN, global)(value, ...values);
-  if (sharedObjects.size === 0) findSharedObjects();
+  sharedObjects ??= findBuiltIns({ Date: NativeDate, Math: Object.create(null, NATIVE_MATH) });
   const realm: Realm = { host, program, NativeDate, NativePromise, sharedObjects, evaluate };
   return (evaluate(program.runtime, '$realm', realm) as Runtime).virtualProcess;
 }
 
-function findSharedObjects(): void {
-  const add = (value: unknown) => Object(value) === value && sharedObjects.add(value);
-  for (const name of SHARED) add(Reflect.get(globalThis, name));
-  for (const iterable of [[], '', new Map(), new Set()]) add(iterable[Symbol.iterator]());
-  add(NativeDate);
-  for (const object of sharedObjects) {
-    add(Object.getPrototypeOf(object));
-    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(object))) add(value);
-  }
+/**
+ * Returns a function that undoes the changes to built-ins that no process kept private, and names
+ * the objects. It takes too long for every turn. A process must have been created.
+ */
+export function watchBuiltIns(): () => string[] {
+  const all = Array.from(sharedObjects!, ([object, name]) => ({ name, restore: snapshot(object) }));
+  return () => all.filter(({ restore }) => restore()).map(({ name }) => name);
 }
 
 function scriptOf(code: string, name: string): Script {

@@ -16,6 +16,9 @@ export function formatSite(site: SourceSite | undefined): string {
 /** The path of the file that takes the place of each module. */
 export type Replacements = Readonly<Record<string, string>>;
 
+export const REPLACE_ADVICE =
+  'To use a file of your own instead of a module, list it under `replace` in the app.';
+
 export function mapReplacements(
   replace: Replacements,
   map: (path: string) => string,
@@ -94,14 +97,20 @@ export interface ProcessHost {
   ended(end: ProcessEnd): void;
 }
 
+export interface CommandOrigin {
+  readonly site: SourceSite | undefined;
+  /** Adds the packages that made the call, and how to replace them, to a refusal. */
+  withAdvice(problem: string): string;
+}
+
 /** The simulator's end of a TCP connection. */
 export interface HostSocket {
   /**
    * Called only after `connected`. A write can hold several commands or part of one.
-   * @param sites the origin of each command that starts in `bytes`; the last entry, which always
+   * @param origins the origin of each command that starts in `bytes`; the last entry, which always
    *   exists, also applies to any further commands
    */
-  write(bytes: Uint8Array, sites: readonly (SourceSite | undefined)[]): void;
+  write(bytes: Uint8Array, origins: readonly CommandOrigin[]): void;
   /** Sends FIN. The process still reads replies, and waits for `ended` or `failed`. */
   end(): void;
   /** Releases the socket. Later events are ignored. */
@@ -131,6 +140,10 @@ export interface VirtualProcess {
   kill(): void;
   /** The last position that the process reached in the user's files. */
   site(): SourceSite | undefined;
+  /** Adds the package that ran last, and how to replace it, to a refusal. */
+  withAdvice(problem: string): string;
+  /** The age in milliseconds of each line's oldest pending promise, if it is a second or more. */
+  longWaits(): Map<SourceSite, number>;
   /** Restores the simulator's built-in objects after a time limit has aborted a turn. */
   endTurn(): void;
 }

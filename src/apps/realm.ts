@@ -14,7 +14,7 @@ export interface Realm {
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
   /** The built-in objects and functions that all processes share with the simulator. */
-  readonly sharedObjects: ReadonlySet<unknown>;
+  readonly sharedObjects: ReadonlyMap<unknown, string>;
   /** Runs a function body in strict mode, with the process's globals and one more variable. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }
@@ -32,7 +32,7 @@ export interface Probes {
   /** Sets the current site, counts a step and returns `value`. */
   readonly at: <T>(site: number, value?: T) => T | undefined;
   /** Counts an iteration of a loop in a library. */
-  readonly step: () => void;
+  readonly step: (packageName: string) => void;
   /** Returns the current site, which `leave` restores when a user's function returns. */
   readonly enter: () => number;
   readonly leave: (site: number) => void;
@@ -60,6 +60,8 @@ export interface Probes {
     definition: Record<string, (exports?: object, module?: object) => unknown>,
     origin: { file: string; isEntry: boolean; isPackage: boolean },
   ) => object;
+  /** Each function of a package sets this when it starts. */
+  readonly latest: { package: string };
   readonly loading: { isPackage: boolean };
   /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
   readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;

@@ -638,6 +638,8 @@ export interface AppDisconnectedEvent extends NodeEvent, App.AppDisconnected {}
 
 /** A call never settles: ioredis dropped it on reconnecting, or the promise around it is stuck. */
 export interface AppDroppedEvent extends NodeEvent, App.AppDropped {}
+/** At the end of the run, a promise had been pending for a second or more. */
+export interface AppWaitingEvent extends NodeEvent, App.AppWaiting {}
 
 /** An `interrupt` step hit a call. */
 export interface AppInterruptedEvent extends NodeEvent, App.AppInterrupted {}
@@ -658,6 +660,7 @@ export type AppEvent =
   | AppConnectedEvent
   | AppDisconnectedEvent
   | AppDroppedEvent
+  | AppWaitingEvent
   | AppInterruptedEvent
   | AppLoggedEvent
   | AppAssertedEvent;

@@ -2,7 +2,6 @@
 
 import { createContext, Script } from 'node:vm';
 import { Apps } from '../experiment/apps/apps';
-import { UnsupportedError } from '../simulation/execution-context';
 
 /** @param limitMs wall-clock time, so it must allow for a busy machine */
 export function limitAppTime(limitMs = 60_000): void {
@@ -14,10 +13,8 @@ export function limitAppTime(limitMs = 60_000): void {
       return script.runInContext(context, { timeout: limitMs, displayErrors: false }) as boolean;
     } catch (error) {
       const isTimeout = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
-      const source = isTimeout ? apps.abortTurn() : undefined;
-      if (source === undefined) throw error;
-      const problem = `the program timed out after ${limitMs / 1000} s`;
-      throw new UnsupportedError(source, `${problem}; look for a slow loop or regular expression`);
+      if (!isTimeout) throw error;
+      throw apps.timeoutError(`timed out after ${limitMs / 1000} s`) ?? error;
     }
   };
 }

@@ -103,10 +103,10 @@ test.each([
 
 test('search reports a failure that does not repeat as nondeterminism', async () => {
   writeProject(`import { always } from 'ringsim/check';
-    const shared = WeakSet.prototype;
-    always('length' in shared, 'has run before');
-    [].push.call(shared);`);
+    always(WeakSet.countRuns() > 1, 'has run before');`);
+  let runs = 0;
+  Reflect.set(WeakSet, 'countRuns', () => ++runs);
   const { code, stdout } = await runCli(temp.here, 'search', SCENARIO, '--seeds', '1');
-  Reflect.deleteProperty(WeakSet.prototype, 'length');
+  Reflect.deleteProperty(WeakSet, 'countRuns');
   expect([code, stdout]).toEqual([1, expect.stringContaining('nondeterminism')]);
 });

@@ -1,10 +1,13 @@
 import { limitAppTime } from '../../src/io/app-time-limit';
-import { app, runApps } from '../support/app-runs';
+import { app, install, runApps } from '../support/app-runs';
 
 test('the library stops a runaway regular expression, and restores the built-in objects', () => {
   limitAppTime(8000);
-  const program = app(`JSON.a = 1;\n/^(a+)+$/.test('a'.repeat(60) + 'b');`, { at: '0s' });
-  expect(() => runApps([program])).toThrow(/app.mjs:2: the program timed out/);
+  const program = app(`JSON.a = 1;\nrequire('slow')('a'.repeat(60) + 'b');`, { at: '0s' });
+  install(program, 'slow', 'module.exports = (text) => /^(a+)+$/.test(text);');
+  expect(() => runApps([program])).toThrow(
+    /app.mjs:2: the program timed out.* was slow\. .*`replace`/,
+  );
   expect(JSON).not.toHaveProperty('a');
   expect(() => Date.now()).not.toThrow();
 });

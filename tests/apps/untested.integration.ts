@@ -1,8 +1,6 @@
 /** Programs that are broken in ordinary ways must not pass. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { app, IOREDIS, runApps, verdictOf } from '../support/app-runs';
+import { app, install, IOREDIS, runApps, verdictOf } from '../support/app-runs';
 
 const run = (source: string) => runApps([app(source)], { duration: '2s' });
 
@@ -69,13 +67,15 @@ test.each([
 
 test('a program cannot import the simulator', () => {
   const program = app(`import { always } from 'ringsim'; always(true, 'a');`);
-  installStub(program.run);
+  install(program, 'ringsim', 'exports.cluster = () => {};');
   expect(() => runApps([program])).toThrow(/can import only ringsim\/check and ringsim\/client/);
 });
 
-/** Installs a package named ringsim beside a program. */
-function installStub(program: string): void {
-  const directory = join(dirname(program), 'node_modules', 'ringsim');
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, 'index.js'), 'exports.cluster = () => {};');
-}
+test.each([
+  ['await redis.hset("h", "f", 1)', /HSET .* package ioredis, called by queue\. .*`replace`/],
+  ['for (;;) await null', /endless chain.* package .*queue\. .*`replace`/],
+])('the refusal of %s names its package', (code, message) => {
+  const program = app(`${IOREDIS}import { add } from 'queue'; await add(redis);`);
+  install(program, 'queue', `exports.add = async (redis) => { await null; ${code} };`);
+  expect(() => runApps([program])).toThrow(message);
+});

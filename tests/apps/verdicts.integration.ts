@@ -164,3 +164,27 @@ test.each([
 ])('a promise that runs %s', (code, verdict) => {
   expect(verdictOf(runApps([{ ...PROMISE, args: [code] }], SHORT))).toMatch(verdict);
 });
+
+test.each([
+  ['redis.incr("k"), setInterval(() => {}, 100)', true],
+  ['redis.incr("k"), process.on("SIGTERM", done)', true],
+  ['done(Promise.withResolvers().promise)', true],
+  ['done(process.getBuiltinModule("events").once(redis, "never"))', true],
+  ['setTimeout(done, 1500), setInterval(() => redis.incr("k"), 100)', false],
+])('a pass says whether a promise that runs %s still waits', (code, isListed) => {
+  expect(verdictOf(runApps([{ ...PROMISE, args: [code] }], { duration: '3s' }))).toMatch(
+    isListed ? /^pass: .*; c1 is still waiting after 1\.9\d* s \(app.mjs:6\)$/ : /^pass: [^;]*$/,
+  );
+});
+
+test.each([
+  ['({ f() { super.leak = 1 } }).f.call(JSON)', 'JSON'],
+  ['delete WeakSet?.prototype.delete', 'WeakSet.prototype'],
+  ['[].push.call(JSON, 1)', 'JSON'],
+  ['Reflect.set({}, "leak", 1, Math.abs)', 'Math.abs'],
+  ['new Proxy(JSON, {}).__proto__ = { leak: 1 }', 'JSON'],
+])('%s is undone and stops the run', (code, name) => {
+  expect(() => runApps([program(code)], SHORT)).toThrow(`changed ${name} indirectly`);
+  expect('leak' in JSON || 0 in JSON || 'leak' in Math.abs).toBe(false);
+  expect(WeakSet.prototype).toHaveProperty('delete');
+});

@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type AppSpec, cluster, type Run, runScenario, type ScenarioSpec } from '../../src';
 import { ROOT } from './cli-program';
 
@@ -33,6 +33,13 @@ export function app(source: string, more: Omit<AppSpec, 'run'> = {}): AppSpec {
   mkdirSync(own);
   writeFileSync(join(own, 'app.mjs'), source);
   return { run: join(own, 'app.mjs'), at: '1s', env: ENV, ...more };
+}
+
+/** Installs a package beside a program. */
+export function install({ run }: AppSpec, name: string, source: string): void {
+  const own = join(dirname(run), 'node_modules', name);
+  mkdirSync(own, { recursive: true });
+  writeFileSync(join(own, 'index.js'), source);
 }
 
 export function runApps(

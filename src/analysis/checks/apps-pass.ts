@@ -49,6 +49,7 @@ export class AppsPass implements EventSink {
     'appAsserted',
     'appLogged',
     'appDropped',
+    'appWaiting',
     'appServed',
     'appDisconnected',
     'asked',
@@ -60,6 +61,8 @@ export class AppsPass implements EventSink {
   private readonly failures = new Set<string>();
   private readonly activity: ProgramActivity;
   private readonly differences = new RedisDifferences();
+  /** Describes the first long wait at each line. */
+  private readonly waits = new Map<string, string>();
   private hasSucceeded = false;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
   private errorReply: string | undefined;
@@ -83,6 +86,11 @@ export class AppsPass implements EventSink {
   on({ id, time, node, data: event }: ViewFor<AppsPass>): void {
     if (event.kind === 'asked' || event.kind === 'invoked') {
       if (event.operation !== 'read') this.activity.written.add(event.key);
+      return;
+    }
+    if (event.kind === 'appWaiting') {
+      const note = `; ${nodeName(node)} is still waiting after ${event.ms / 1000} s (${event.source})`;
+      if (!this.waits.has(event.source)) this.waits.set(event.source, note);
       return;
     }
     this.activity.on(node, event);
@@ -135,8 +143,10 @@ export class AppsPass implements EventSink {
   verdict(now: number): RawVerdict {
     const sometimes = Array.from(this.reached, ([name, hasHeld]) => ({ name, hasHeld }));
     const assertions = Array.from(this.sources, ([source, wasReached]) => ({ source, wasReached }));
+    const judged = this.judge(now);
     return {
-      ...this.judge(now),
+      ...judged,
+      reason: judged.reason + (judged.verdict === 'fail' ? '' : [...this.waits.values()].join('')),
       milestones: this.activity.milestones().map(({ name, wasReached }) => ({ name, wasReached })),
       ...(sometimes.length > 0 && { sometimes }),
       ...(assertions.length > 0 && { assertions }),

@@ -1,6 +1,7 @@
 /** `AbortController` and its event classes. The native ones use real timers and report to the real process. */
 
 import { ticks } from './jobs';
+import { watchPromise } from './stuck-promises';
 import { timerFunctions } from './timers';
 
 type Listener = ((event: Event) => void) | { handleEvent(event: Event): void };
@@ -122,22 +123,24 @@ export function abortable(
   signal: AbortSignal | undefined,
   start: (resolve: (value: unknown) => void, reject: (error: unknown) => void) => () => unknown,
 ): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const abortError = () =>
-      Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), {
-        name: 'AbortError',
-        code: 'ABORT_ERR',
-      });
-    if (signal?.aborted === true) throw abortError();
-    const settleWith = (settle: (value: unknown) => void) => (value: unknown) => {
-      signal?.removeEventListener('abort', onAbort);
-      release();
-      settle(value);
-    };
-    const onAbort = () => {
-      settleWith(reject)(abortError());
-    };
-    const release = start(settleWith(resolve), settleWith(reject));
-    signal?.addEventListener('abort', onAbort);
-  });
+  return new Promise(
+    watchPromise((resolve, reject) => {
+      const abortError = () =>
+        Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), {
+          name: 'AbortError',
+          code: 'ABORT_ERR',
+        });
+      if (signal?.aborted === true) throw abortError();
+      const settleWith = (settle: (value: unknown) => void) => (value: unknown) => {
+        signal?.removeEventListener('abort', onAbort);
+        release();
+        settle(value);
+      };
+      const onAbort = () => {
+        settleWith(reject)(abortError());
+      };
+      const release = start(settleWith(resolve), settleWith(reject));
+      signal?.addEventListener('abort', onAbort);
+    }),
+  );
 }

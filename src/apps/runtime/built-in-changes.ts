@@ -1,34 +1,27 @@
 /**
  * Keeps a program's changes to built-in objects, such as a polyfill, private to its boot. A browser
  * cannot give a process its own built-ins, so the changes are in place only during its turns.
+ * `watchBuiltIns` finds the changes that bypass `changing`.
  */
 
+import { snapshot } from '../built-ins';
 import { realm } from './current-realm';
-import { unsupported } from './execution';
+import { refuse } from './execution';
 
-type Properties = Record<string | symbol, PropertyDescriptor | undefined>;
-
-const { assign, getOwnPropertyDescriptor, getOwnPropertyDescriptors } = Object;
-const { defineProperty, deleteProperty, ownKeys } = Reflect;
+const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { sharedObjects } = realm;
 
-/** For each changed object, the simulator's properties during a turn, and otherwise the process's. */
-const inactive = new Map<object, Properties>();
-/** Every turn resets these, because stack traces differ between machines. */
-const PER_TURN: unknown[] = ['stackTraceLimit', 'prepareStackTrace'];
+/** For each changed object, restores the simulator's state during a turn, and else the process's. */
+const inactive = new Map<object, () => unknown>();
 
 /** Returns an object that the program is about to change. */
 export function changing<T>(target: T): T {
-  if (isShared(target) && !inactive.has(target)) inactive.set(target, propertiesOf(target));
+  if (isShared(target) && !inactive.has(target)) inactive.set(target, snapshot(target));
   return target;
 }
 
 function isShared(target: unknown): target is object {
   return sharedObjects.has(target);
-}
-
-function propertiesOf(target: object): Properties {
-  return assign(Object.create(null) as Properties, getOwnPropertyDescriptors(target));
 }
 
 /** A property must stay configurable, so that its change can be undone. */
@@ -37,10 +30,8 @@ function reversible(target: object, key: unknown, descriptor: unknown): unknown 
   return { ...(descriptor as object), configurable };
 }
 
-function refuse(): never {
-  unsupported(
-    'a built-in object cannot be frozen or get another prototype, because the simulator shares it; skip this call in the simulation',
-  );
+function freeze(target: object): never {
+  refuse(`${sharedObjects.get(target)!} cannot be frozen, because the simulator shares it`);
 }
 
 /** The functions that change their first argument, and their other arguments if that is shared. */
@@ -54,7 +45,8 @@ const MUTATORS: Record<string, (target: object, args: unknown[]) => unknown[]> =
     for (const key of ownKeys(all)) all[key] = reversible(target, key, all[key]);
     return [all];
   },
-  ...{ freeze: refuse, seal: refuse, preventExtensions: refuse, setPrototypeOf: refuse },
+  setPrototypeOf: (_, args) => args,
+  ...{ freeze, seal: freeze, preventExtensions: freeze },
 };
 
 const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
@@ -78,10 +70,7 @@ export function undoBuiltInChanges(): void {
   for (const { owner, name, native } of GUARDS) owner[name] = native;
 }
 
-function swap(next: Properties, target: object): void {
-  const current = propertiesOf(target);
-  inactive.set(target, current);
-  for (const key of ownKeys(current)) if (!(key in next)) deleteProperty(target, key);
-  for (const key of ownKeys(next))
-    if (!PER_TURN.includes(key)) defineProperty(target, key, next[key]!);
+function swap(restore: () => unknown, target: object): void {
+  inactive.set(target, snapshot(target));
+  restore();
 }

@@ -3,27 +3,31 @@
  * again after a reconnect, so the site at the time of the write is not enough.
  */
 
-import { execution, isObject } from './execution';
+import type { CommandOrigin } from '../process-types';
+import { captureAdvice } from './advice';
+import { currentSite, isObject } from './execution';
 
-const created = new WeakMap<object, number>();
-const encoded: number[] = [];
+const created = new WeakMap<object, CommandOrigin>();
+const encoded: CommandOrigin[] = [];
 export let commandCount = 0;
+
+const here = () => ({ site: currentSite(), withAdvice: captureAdvice() });
 
 export function commandCreated(command: unknown): void {
   if (!isObject(command)) return;
   commandCount++;
-  created.set(command, execution.site);
+  created.set(command, here());
 }
 
-export function siteOfCommand(command: unknown): number {
-  return created.get(command as object) ?? execution.site;
+export function originOfCommand(command: unknown): CommandOrigin {
+  return created.get(command as object) ?? here();
 }
 
 export function commandEncoded(command: unknown): void {
-  encoded.push(siteOfCommand(command));
+  encoded.push(originOfCommand(command));
 }
 
-/** Returns the sites of the commands that were encoded since the last write. */
-export function takeCommandSites(): number[] {
-  return encoded.length === 0 ? [execution.site] : encoded.splice(0);
+/** Returns the origins of the commands that were encoded since the last write. */
+export function takeCommandOrigins(): CommandOrigin[] {
+  return encoded.length === 0 ? [here()] : encoded.splice(0);
 }

@@ -4,8 +4,8 @@
  */
 
 import type { Services } from '../services';
-import { siteOfCommand } from './command-sites';
-import { host, program } from './current-realm';
+import { originOfCommand } from './command-sites';
+import { host } from './current-realm';
 import { callHost } from './execution';
 
 interface Client {
@@ -41,7 +41,7 @@ function watch(client: Client): Map<Command, unknown> {
     for (const [command, stream] of unsettled) {
       if (stream === client.stream) continue;
       unsettled.delete(command);
-      const site = program.sites[siteOfCommand(command)];
+      const { site } = originOfCommand(command);
       callHost(() => {
         (host.services as Services).dropped(command.name.toUpperCase(), site);
       });

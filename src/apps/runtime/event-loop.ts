@@ -1,6 +1,7 @@
 /** Runs the turns of the process, and decides when it ends. */
 
 import { EventEmitter } from 'events';
+import { captureAdvice } from './advice';
 import { applyBuiltInChanges, undoBuiltInChanges } from './built-in-changes';
 import { host, program } from './current-realm';
 import { currentSite, execution, markStopped, originOf, resetSteps, stop } from './execution';
@@ -68,7 +69,7 @@ function reportStop(): void {
   if (reason.kind !== 'host error') host.ended(reason);
   else if (/call stack size|too much recursion/.test(String(reason.error))) {
     // The program filled the stack, which happened to overflow during a call to the simulator.
-    const message = 'endless recursion; the call stack overflowed';
+    const message = captureAdvice()('endless recursion; the call stack overflowed');
     host.ended({ kind: 'unsupported', message, site: program.sites[reason.site] });
   } else throw reason.error;
 }

@@ -1,6 +1,7 @@
 /** The state of the running code: its position, its remaining steps, and whether it has stopped. */
 
 import type { ProcessEnd, SourceSite } from '../process-types';
+import { captureAdvice } from './advice';
 import { program } from './current-realm';
 
 /** Steps, not time, limit a turn, so that the limit is the same on every machine. */
@@ -49,13 +50,20 @@ export function unsupported(message: string): never {
   stop({ kind: 'unsupported', message, site: currentSite() });
 }
 
+/** Stops the run, and names the package that caused the problem. */
+export function refuse(problem: string): never {
+  if (execution.stop !== undefined) stop(execution.stop);
+  unsupported(captureAdvice()(problem));
+}
+
 export function spend(steps: number): void {
   if ((execution.steps -= steps) >= 0) return;
   const isChain = execution.jobs * HEAVY_STEPS > STEPS_PER_TURN / 20;
-  unsupported(
-    isChain
-      ? 'endless chain of promises or nextTick callbacks; simulated time advances only while the program waits for a timer or a reply'
-      : `endless loop (${STEPS_PER_TURN / 1e6} million steps without waiting); simulated time advances only while the program waits for a timer or a reply`,
+  const what = isChain
+    ? 'chain of promises or nextTick callbacks'
+    : `loop (${STEPS_PER_TURN / 1e6} million steps without waiting)`;
+  refuse(
+    `endless ${what}; simulated time advances only while the program waits for a timer or a reply`,
   );
 }
 

@@ -1,12 +1,14 @@
 /** The entry point of the runtime's bundle. `createProcess` evaluates it once for each boot. */
 
 import type { VirtualProcess } from '../process-types';
+import { captureAdvice } from './advice';
 import { program, realm } from './current-realm';
 import { awaitMain, endTurn, raise, turn, wake } from './event-loop';
 import { currentSite, execution, markStopped } from './execution';
 import { installGlobals } from './globals';
 import { microtasks } from './jobs';
 import { probes } from './probes';
+import { longWaits } from './stuck-promises';
 
 installGlobals();
 
@@ -22,6 +24,8 @@ export const virtualProcess: VirtualProcess = {
   wake,
   endTurn,
   site: currentSite,
+  withAdvice: (problem) => captureAdvice()(problem),
+  longWaits,
   signal(signal) {
     turn(() => {
       raise(signal);

@@ -2,13 +2,12 @@
 
 import { Buffer } from 'buffer';
 import { Duplex } from 'stream';
-import type { HostSocket, SocketEvents } from '../process-types';
-import { takeCommandSites } from './command-sites';
-import { host, program } from './current-realm';
+import type { CommandOrigin, HostSocket, SocketEvents } from '../process-types';
+import { takeCommandOrigins } from './command-sites';
+import { host } from './current-realm';
 import { handles, turn } from './event-loop';
-import { callHost, currentSite, execution } from './execution';
+import { callHost, currentSite, execution, refuse } from './execution';
 import { type Timeout, timerFunctions } from './timers';
-import { refuse } from './unsupported';
 
 type Done = (error?: Error | null) => void;
 
@@ -29,8 +28,8 @@ class Socket extends Duplex {
   #isConnected = false;
   #hasRef = true;
   #idleTimer: Timeout | undefined;
-  /** The sites of each write that the stream has buffered. */
-  readonly #sites: number[][] = [];
+  /** The origins of each write that the stream has buffered. */
+  readonly #origins: CommandOrigin[][] = [];
 
   constructor({ allowHalfOpen = false, signal }: Target = {}) {
     super({ allowHalfOpen, emitClose: false, ...(signal && { signal }) });
@@ -89,16 +88,16 @@ class Socket extends Duplex {
   }
 
   override write(...args: unknown[]): boolean {
-    this.#sites.push(takeCommandSites());
+    this.#origins.push(takeCommandOrigins());
     return super.write(...(args as [unknown]));
   }
 
   override _write(chunk: Buffer, _encoding: string, done: Done): void {
-    const sites = (this.#sites.shift() ?? takeCommandSites()).map((site) => program.sites[site]);
+    const origins = this.#origins.shift() ?? takeCommandOrigins();
     this.#idleTimer?.refresh();
     // A copy, because the program may reuse its buffer.
     this.#send((connection) => {
-      connection.write(new Uint8Array(chunk), sites);
+      connection.write(new Uint8Array(chunk), origins);
     }, done);
   }
 

@@ -1,6 +1,7 @@
 /** The functions that the compiler's instrumentation calls. */
 
 import type { Probes } from '../realm';
+import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, tagAsync } from './async-iteration';
 import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
@@ -14,10 +15,12 @@ import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsuppor
 export const probes: Probes = {
   at(site, value) {
     execution.site = site;
+    latest.package = '';
     spend(1);
     return value;
   },
-  step() {
+  step(packageName) {
+    latest.package = packageName;
     spend(1);
   },
   enter: () => execution.site,
@@ -71,5 +74,5 @@ export const probes: Probes = {
       }
     },
   }),
-  ...{ loading, tagAsync, AsyncLoop, asyncHelpers, externals },
+  ...{ latest, loading, tagAsync, AsyncLoop, asyncHelpers, externals },
 };

@@ -5,9 +5,9 @@
  */
 
 import { realm } from './current-realm';
-import { execution, HEAVY_STEPS, isObject, originOf, spend } from './execution';
+import { execution, HEAVY_STEPS, isObject, originOf, refuse, spend } from './execution';
 import { microtasks } from './jobs';
-import { refuse } from './unsupported';
+import { watchPromise } from './stuck-promises';
 
 type Settle = (value?: unknown) => void;
 type Executor = (resolve: Settle, reject: Settle) => void;
@@ -138,7 +138,9 @@ export class VirtualPromise {
 
   static withResolvers(): { promise: VirtualPromise; resolve: Settle; reject: Settle } {
     let resolve!: Settle, reject!: Settle;
-    const promise = new this((...settle) => ([resolve, reject] = settle));
+    const promise = new this(
+      watchPromise((first, second) => ([resolve, reject] = [first, second])),
+    );
     return { promise, resolve, reject };
   }
 

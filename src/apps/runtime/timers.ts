@@ -1,7 +1,7 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
 import { host } from './current-realm';
-import { callHost, execution, unsupported } from './execution';
+import { callHost, execution, refuse } from './execution';
 import { requireCallback } from './jobs';
 import { type Scheduled, TimerHeap } from './timer-heap';
 
@@ -89,7 +89,7 @@ class Timeout {
   #schedule(): void {
     this.dueMs = monotonicMs() + this.delayMs;
     if (active.size === TIMERS_MAX)
-      unsupported(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
+      refuse(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
     active.set(this.#id, heap.add(this, this.dueMs));
     if (this.#hasRef) referenced.add(this);
   }

@@ -1,8 +1,7 @@
 /** Stand-ins for APIs that cannot be simulated. Importing one is harmless; using it stops the run. */
 
-import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
-import { program } from './current-realm';
-import { unsupported } from './execution';
+import { captureAdvice } from './advice';
+import { refuse, unsupported } from './execution';
 
 /** The exports of Node.js 20 by module, as listed by `scripts/node-api.js`. */
 const NODE_API = require('./node-api.json') as Record<
@@ -27,40 +26,11 @@ export function stopIfFailedProbe(error: unknown): void {
   if (failedProbes.has(error)) unsupported(failedProbes.get(error)!);
 }
 
-/** Stack traces differ between engines, so the result must never reach the program. */
-function callingPackages(): string[] {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 100;
-  const frames = String(new Error().stack).split(`${PROGRAM_URL}:`).slice(1);
-  Error.stackTraceLimit = limit;
-  const lines = program.code.split('\n');
-  // `new Function` adds two lines, and a marker ends the line before the code that it describes.
-  const names = frames.flatMap((frame) => {
-    const marked = lines
-      .slice(0, parseInt(frame) - 3)
-      .findLast((line) => line.includes(PACKAGE_MARKER));
-    return marked?.split(PACKAGE_MARKER)[1] ?? [];
-  });
-  // The user's files have an empty name. A package that calls them back is not the cause.
-  return [...new Set(names.slice(0, [...names, ''].indexOf('')))];
-}
-
-function withAdvice(problem: string): string {
-  const packages = callingPackages().join(', called by ');
-  const cause = packages && ` The call came from the package ${packages}.`;
-  return `${problem}.${cause} To use a file of your own instead of a module, list it under \`replace\` in the app.`;
-}
-
-/** Stops the run, and names the package that caused the problem. */
-export function refuse(problem: string): never {
-  unsupported(withAdvice(problem));
-}
-
 /** Like `refuse`, except that a package can catch the error while it loads. */
 export function refuseFeature(problem: string): never {
   if (!loading.isPackage) refuse(problem);
   const error = new Error(problem);
-  failedProbes.set(error, withAdvice(problem));
+  failedProbes.set(error, captureAdvice()(problem));
   throw error;
 }
 

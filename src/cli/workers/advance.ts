@@ -8,7 +8,7 @@ import type { BaseApplication } from '../../experiment/base-application';
 import type { LastHandled } from '../../experiment/last-handled';
 import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
-import { ProgramError, UnsupportedError } from '../../simulation/execution-context';
+import { ProgramError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
 import { formatThrown, printWarnings, UserCodeError } from './user-code-error';
 
@@ -25,9 +25,6 @@ const WATCHED_EVENTS = 2000;
 const BUILT_IN_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
-
-const SLOW_PROGRAM =
-  ' of CPU time; look for a slow loop or regular expression, or make it do less at once';
 
 /** Thrown when a handler of ringsim's own node code does not return. */
 class HangError extends Error {
@@ -67,7 +64,7 @@ async function advanceWithin(
   application: BaseApplication,
   { maxEvents, limitMs, endTick }: Limits,
 ): Promise<boolean> {
-  const { userCode } = application;
+  const { userCode, apps } = application;
   if (userCode === undefined && !watchesBuiltInCode(application))
     return application.advance(maxEvents, endTick);
   const handled = application.trackHandlers();
@@ -80,7 +77,8 @@ async function advanceWithin(
   };
   // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
   // opposite nesting the guard could not restore the globals that it patches.
-  const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
+  const guard = apps?.withGuards ?? withLeakGuard;
+  const work = () => guard(() => runSlicesWithTimeLimit(piece, limitMs));
   for (;;) {
     await flushSignals();
     try {
@@ -88,9 +86,9 @@ async function advanceWithin(
       if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
       if (isDone !== undefined) return isDone;
     } catch (error) {
-      const source = application.apps?.abortTurn();
-      if (source !== undefined && error instanceof TimeLimitError)
-        throw new UnsupportedError(source, `the program ${error.message}${SLOW_PROGRAM}`);
+      const refusal =
+        error instanceof TimeLimitError && apps?.timeoutError(`${error.message} of CPU time`);
+      if (refusal) throw refusal;
       const where = error instanceof PromiseCreatedError ? error.where : handled.description;
       if (userCode === undefined)
         throw error instanceof TimeLimitError

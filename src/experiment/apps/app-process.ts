@@ -1,6 +1,6 @@
 /** One boot of a user's program on a simulated client machine. */
 
-import { createProcess } from '../../apps/create-process';
+import { createProcess, watchBuiltIns } from '../../apps/create-process';
 import {
   formatSite,
   type ProcessEnd,
@@ -37,6 +37,8 @@ export interface ProcessContext {
   calls: number;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
+  /** See `watchBuiltIns`. It is set by the first turn of each `Apps.withGuards`. */
+  restoreBuiltIns?: (() => string[]) | undefined;
 }
 
 export class AppProcess implements Program, AppMachine, SocketOwner {
@@ -107,10 +109,21 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
     this.process.kill();
   }
 
-  /** Cleans up after a time limit has aborted a handler, and returns the program's position. */
-  abortTurn(): string {
+  /** Cleans up after a time limit has aborted a handler. */
+  endTurn(): void {
     this.process.endTurn();
-    return formatSite(this.process.site()) || this.app.run;
+  }
+
+  timeoutError(timeout: string): UnsupportedError {
+    const { process, app } = this;
+    const problem = `the program ${timeout}; look for a slow loop or regular expression`;
+    return new UnsupportedError(formatSite(process.site()) || app.run, process.withAdvice(problem));
+  }
+
+  recordWaits(): void {
+    if (this.isOver) return;
+    for (const [site, ms] of this.process.longWaits())
+      this.record({ kind: 'appWaiting', ms, source: formatSite(site) });
   }
 
   record(event: RecordedAppEvent): void {
@@ -124,6 +137,7 @@ export class AppProcess implements Program, AppMachine, SocketOwner {
 
   turn(action: () => void): void {
     this.whenRunning(() => {
+      this.context.restoreBuiltIns ??= watchBuiltIns();
       this.context.running = this;
       if (!this.isOver) action();
       this.context.running = undefined;

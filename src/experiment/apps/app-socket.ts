@@ -1,6 +1,6 @@
 /** A process's end of a connection. It records the calls that pass through, and applies `interrupt` steps. */
 
-import type { HostSocket, SocketEvents, SourceSite } from '../../apps/process-types';
+import type { CommandOrigin, HostSocket, SocketEvents, SourceSite } from '../../apps/process-types';
 import { type NodeReplyMessage, nodeReplyMessages } from '../../node/messages/client-messages';
 import { byteStringOf, bytesOf, textOf } from '../../node/redis/protocol/byte-string';
 import type { CallDescription } from '../../apps/services';
@@ -28,7 +28,7 @@ interface Pending {
   readonly words: readonly string[];
   /** Undefined for housekeeping. */
   readonly call: Call | undefined;
-  readonly site: SourceSite | undefined;
+  readonly origin: CommandOrigin;
 }
 
 export interface UnansweredCall {
@@ -82,7 +82,7 @@ export class AppSocket implements HostSocket {
     process.whenRunning(endpoint.send.bind(endpoint, 'syn', ''));
   }
 
-  write(bytes: Uint8Array, sites: readonly (SourceSite | undefined)[]): void {
+  write(bytes: Uint8Array, origins: readonly CommandOrigin[]): void {
     const { process, endpoint } = this;
     let batch = '';
     for (const [i, request] of this.requests.read(byteStringOf(bytes)).entries()) {
@@ -93,15 +93,15 @@ export class AppSocket implements HostSocket {
       const command = name.toUpperCase();
       this.isClosing ||= command === 'QUIT';
       this.carriesLibrary ||= command === LIBRARY_COMMAND;
-      const site = sites[Math.min(i, sites.length - 1)];
+      const origin = origins[Math.min(i, origins.length - 1)]!;
       const call = HOUSEKEEPING.includes(command)
         ? undefined
         : process.onCall(
             { command, key: keyOf(command, args), args: args.slice(0, ARGS_MAX).map(displayText) },
-            site,
+            origin.site,
             request.bytes,
           );
-      const pending = { bytes: request.bytes, words, call, site };
+      const pending = { bytes: request.bytes, words, call, origin };
       this.unserved.push(pending);
       this.unanswered.push(pending);
       const hit = call && process.takeInterrupt(call, 'send');
@@ -139,13 +139,12 @@ export class AppSocket implements HostSocket {
   /** Observes the replies as the node writes them. */
   onServed(bytes: string): void {
     for (const reply of this.served.read(bytes)) {
-      const { call, site, words = [] } = this.unserved.shift() ?? {};
+      const { call, origin, words = [] } = this.unserved.shift() ?? {};
       const refusal = refusalIn(reply, words);
-      if (refusal !== undefined && !OPTIONAL.test(words.slice(0, 2).join(' ')))
-        this.process.unsupported(
-          `the simulated server is not Redis, and replied: ${refusal}`,
-          site,
-        );
+      if (refusal !== undefined && !OPTIONAL.test(words.slice(0, 2).join(' '))) {
+        const problem = `the simulated server is not Redis, and replied: ${refusal}`;
+        this.process.unsupported(origin?.withAdvice(problem) ?? problem, origin?.site);
+      }
       if (call === undefined) continue;
       const from = this.endpoint.peer.machine;
       this.process.record({ kind: 'appServed', ...call, ...outcomeOf(reply), from });

@@ -1,5 +1,6 @@
 /** Starts the programs of `apps` on their machines, and restarts them as a supervisor would. */
 
+import { REPLACE_ADVICE } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
 import type { Host, Program } from '../../node/host/host';
@@ -10,6 +11,7 @@ import {
   type Scenario,
 } from '../../scenario/model/scenario';
 import { APPS_EPOCH_MS, type AppOptions } from '../../scenario/parts/apps';
+import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import type { Deployment } from '../production/deployment';
@@ -30,6 +32,7 @@ export class Apps {
   private readonly context: ProcessContext;
   /** The latest boot on each machine. */
   private readonly processes = new Map<Address, AppProcess>();
+  private isGuarding = false;
 
   constructor(
     private readonly kernel: Kernel,
@@ -52,6 +55,9 @@ export class Apps {
     for (const [address, { at }] of this.options)
       if (at !== undefined) this.startAt(at, address, undefined);
     kernel.at(READY_POLL_TICKS, 'application', this.startIfReady);
+    kernel.at(scenario.durationTicks - 1, 'application', () => {
+      for (const process of this.processes.values()) process.recordWaits();
+    });
   }
 
   /** Returns the next boot of a machine's program, or undefined if the machine runs no app. */
@@ -69,10 +75,35 @@ export class Apps {
     const end = kernel.log.count + maxEvents;
     const slice = () => kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
     // A timeout skips `finally` blocks, so the guard must be outside the limit.
-    return withLeakGuard(() => {
+    return this.withGuards(() => {
       while (!Apps.withTimeLimit(slice, this)) if (kernel.log.count >= end) return false;
       return true;
     });
+  }
+
+  /** Like `withLeakGuard`, and also restores the built-in objects. Nested calls cost nothing. */
+  readonly withGuards = <T>(work: () => T): T => {
+    if (this.isGuarding) return work();
+    return withLeakGuard(() => {
+      this.isGuarding = true;
+      try {
+        return work();
+      } finally {
+        this.isGuarding = false;
+        this.checkBuiltIns();
+      }
+    });
+  };
+
+  private checkBuiltIns(): void {
+    this.context.running?.endTurn();
+    const changed = this.context.restoreBuiltIns?.().join(', ');
+    this.context.restoreBuiltIns = undefined;
+    if (!changed) return;
+    throw new UnsupportedError(
+      'apps',
+      `a program or one of its packages changed ${changed} indirectly, which other processes would see; assign or delete the property directly. ${REPLACE_ADVICE}`,
+    );
   }
 
   /** Sends SIGTERM to a running process. */
@@ -80,9 +111,9 @@ export class Apps {
     this.processes.get(machine)!.leave();
   }
 
-  /** See `AppProcess.abortTurn`. Returns undefined if no program was running. */
-  abortTurn(): string | undefined {
-    return this.context.running?.abortTurn();
+  /** Blames a timeout on the program that was running, if any. */
+  timeoutError(timeout: string): UnsupportedError | undefined {
+    return this.context.running?.timeoutError(timeout);
   }
 
   private readonly startIfReady = (): void => {

@@ -205,7 +205,7 @@ function locator(
     const origin = (origins[owner] ??= {
       file: displayPath(base, owner),
       isEntry: owner === entry,
-      isPackage: packageOf(owner, entry) !== '',
+      packageName: packageOf(owner, entry),
       hasChecks: checking.includes(owner),
     });
     const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];

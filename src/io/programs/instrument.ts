@@ -20,7 +20,8 @@ export interface Origin {
   /** In the form of `SourceSite.file`. */
   readonly file: string;
   readonly isEntry: boolean;
-  readonly isPackage: boolean;
+  /** Empty for the user's files. */
+  readonly packageName: string;
   /** Whether the file imports `ringsim/check`. */
   readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
@@ -104,8 +105,9 @@ class Rewriter implements Editor {
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
     const isExecutor =
-      isFunction &&
       parent?.type === 'NewExpression' &&
+      parent.arguments[0] === node &&
+      (isFunction || node.type === 'Identifier' || node.type === 'MemberExpression') &&
       'name' in parent.callee &&
       parent.callee.name === 'Promise';
     if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
@@ -144,8 +146,8 @@ class Rewriter implements Editor {
       case 'NewExpression': {
         if (node.callee.type === 'Identifier' && this.isModuleWrapper(node.callee.name, node)) {
           const { start, end } = node.arguments[0]!;
-          const { file, isEntry, isPackage } = this.originOf(node)!;
-          const module = JSON.stringify({ file, isEntry, isPackage });
+          const { file, isEntry, packageName } = this.originOf(node)!;
+          const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
           return this.wrap(start, end, '$sim.module(', `, ${module})`);
         }
         // The site is set after the arguments are evaluated, because they may contain calls.
@@ -182,7 +184,8 @@ class Rewriter implements Editor {
         if ('await' in node && node.await && this.functions.length === 0)
           this.hasTopLevelAwait = true;
         const site = this.siteOf(node);
-        const step = site === undefined ? '$step()' : `$at(${site})`;
+        const owner = JSON.stringify(this.originOf(node)?.packageName ?? '');
+        const step = site === undefined ? `$step(${owner})` : `$at(${site})`;
         return this.wrap(node.body.start, node.body.end, `{${step};`, '}');
       }
       case 'FunctionDeclaration':
@@ -230,6 +233,11 @@ class Rewriter implements Editor {
       const first = params[0]?.type === 'Identifier' ? params[0].name : 'undefined';
       this.insert(body.start + 1, `$sim.${probe.replace('$1', first)};`);
     }
+    const { packageName = '' } = this.originOf(body) ?? {};
+    if (packageName === '') return undefined;
+    const note = `$sim.latest.package = ${JSON.stringify(packageName)}`;
+    if (body.type !== 'BlockStatement') return this.wrap(body.start, body.end, `(${note}, `, ')');
+    this.insert(body.start + 1, `${note};`);
     return undefined;
   }
 

@@ -77,6 +77,15 @@ export interface AppDropped {
   readonly source: string;
 }
 
+/** At the end of the run, a promise had been pending for a second or more, perhaps on purpose. */
+export interface AppWaiting {
+  readonly kind: 'appWaiting';
+  /** The age of the promise in milliseconds. */
+  readonly ms: number;
+  /** The line that led to the promise, as `file:line`. */
+  readonly source: string;
+}
+
 /** A process opened a connection to the node `to`. */
 export interface AppConnected {
   readonly kind: 'appConnected';
@@ -140,6 +149,7 @@ export type RecordedAppEvent =
   | AppServed
   | AppReplied
   | AppDropped
+  | AppWaiting
   | AppConnected
   | AppDisconnected
   | AppInterrupted
@@ -204,6 +214,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     },
   },
   appDropped: { number: 194, fields: { command: string, source: unhashed } },
+  appWaiting: { number: 195, fields: { ms: counter, source: unhashed } },
 });
 
 export const APP_EVENT_KINDS = appEvents

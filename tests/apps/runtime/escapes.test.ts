@@ -71,6 +71,8 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
   test.each([
     `try { require('https').get('https://service.invalid') } catch {}`,
     `WebAssembly.validate()`,
+    `for (;;);`,
+    `Object.freeze(JSON)`,
   ])('stops the run with %s', (code) => {
     expect(load(code)).toMatchObject({ output: [], end: refusal(/package inner\b.*`replace`/) });
   });

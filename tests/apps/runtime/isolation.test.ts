@@ -47,3 +47,9 @@ test.each([
   expect(output).toEqual(['1111111']);
   expect([JSON, Map, Set, WeakMap, Number, Symbol, Boolean].filter((o) => 'a' in o)).toEqual([]);
 });
+
+test('a new prototype is private', () => {
+  const { output } = run(`JSON.__proto__ = { a: 1 }; Object.setPrototypeOf(Reflect, { a: 2 });
+    setTimeout(() => console.log(JSON.a, Reflect.a), 1)`);
+  expect([output, 'a' in JSON, 'a' in Reflect]).toEqual([['1 2'], false, false]);
+});

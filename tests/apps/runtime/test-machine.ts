@@ -121,10 +121,10 @@ export class TestMachine implements ProcessHost {
     });
     let isReset = false;
     return {
-      write: (bytes, sites) => {
+      write: (bytes, origins) => {
         for (const [index, command] of commandsIn(bytes).entries()) {
           if (isReset) return;
-          const site = sites[Math.min(index, sites.length - 1)];
+          const { site } = origins[Math.min(index, origins.length - 1)]!;
           const reply = HANDSHAKE[command[0]!] ?? this.respond(command) ?? '+OK\r\n';
           if (!Object.hasOwn(HANDSHAKE, command[0]!))
             this.calls.push([site?.line, ...command.slice(0, 2)].join(' '));

@@ -39,6 +39,8 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
     case 'appDropped':
       if (event.command === '') return 'was left with a promise that nothing can settle';
       return `was left waiting forever for ${event.command}, which its client did not resend`;
+    case 'appWaiting':
+      return `had waited ${event.ms / 1000} s for a promise`;
     case 'appConnected':
       return `connected to ${event.to}`;
     case 'appDisconnected':
