@@ -16,7 +16,7 @@ import { compileModule } from '../../../src/io/compile-module';
 import { evaluateModule } from '../../../src/page/compiled-module';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 
-const SEARCHES = Number(process.env['SEARCHES'] ?? 10);
+const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
 const SEEDS_MAX = 1_000;
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */

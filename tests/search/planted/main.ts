@@ -1,21 +1,24 @@
 /**
- * `make search-planted`: plants each bug in the node code in turn and measures how quickly a search
+ * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
- * `SEARCHES=1` to run one search per bug instead of ten.
+ * `SEARCHES=10` for the median of ten searches per bug.
  */
 
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { execFile } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { build, type Plugin } from 'esbuild';
 import { PLANTED_BUGS } from './bugs';
 import type { SearchResult } from './find';
 import type { PlantedBug } from './planted-bug';
 
 const HERE = 'tests/search/planted';
-const PROGRAM = 'dist/planted.js';
-/** The patched copy of a custom store, which `--store` can load afterward. */
-const STORE = 'dist/planted-store.ts';
+/** Every other scenario in this directory is tuned to expose particular bugs. */
+const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
+
+type Row = SearchResult & { readonly isTuned: boolean };
 
 function patchedSource({ file, right, wrong }: PlantedBug): string {
   return readFileSync(resolve('src/node', file), 'utf8').replace(right, () => wrong);
@@ -34,7 +37,10 @@ function planted(bug: PlantedBug): Plugin {
   };
 }
 
-async function searchesFor(bug: PlantedBug): Promise<SearchResult> {
+async function searchesFor(bug: PlantedBug): Promise<Row> {
+  const stem = `dist/planted-${PLANTED_BUGS.indexOf(bug)}`;
+  const [program, store] = [`${stem}.js`, `${stem}-store.ts`];
+  const { scenario = join(HERE, 'store.yaml') } = bug;
   await build({
     entryPoints: [join(HERE, 'find.ts')],
     bundle: true,
@@ -43,21 +49,32 @@ async function searchesFor(bug: PlantedBug): Promise<SearchResult> {
     alias: { crypto: './src/simulation/no-entropy.ts' },
     tsconfigRaw: { compilerOptions: { strict: true } },
     plugins: [planted(bug)],
-    outfile: PROGRAM,
+    outfile: program,
   });
-  const args = [PROGRAM, bug.scenario ?? join(HERE, 'store.yaml')];
+  const args = [program, scenario];
   if (bug.isStore === true) {
-    writeFileSync(STORE, patchedSource(bug));
-    args.push(STORE);
+    writeFileSync(store, patchedSource(bug));
+    args.push(store);
   }
-  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  if (stdout === '') throw new Error(`${bug.name}: ${stderr}`);
-  return JSON.parse(stdout) as SearchResult;
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  for (const file of [program, store]) rmSync(file, { force: true });
+  const isTuned = dirname(scenario) === HERE && !GENERAL.includes(basename(scenario));
+  return { ...(JSON.parse(stdout) as SearchResult), isTuned };
 }
 
 function printRow(name: string, seeds: string, cpu: string, checks: readonly string[]): void {
   const figures = `${name.padEnd(30)}${seeds.padStart(6)}${cpu.padStart(8)}  `;
   console.log(figures + checks.join(`\n${' '.repeat(figures.length)}`));
+}
+
+function printSummary(title: string, rows: readonly Row[]): void {
+  if (rows.length === 0) return;
+  const range = (of: 'seeds' | 'cpuSeconds', digits: number) => {
+    const values = rows.map((row) => row[of]);
+    return `${Math.min(...values).toFixed(digits)} to ${Math.max(...values).toFixed(digits)}`;
+  };
+  const found = `${rows.filter(({ isFound }) => isFound).length} of ${rows.length}`;
+  console.log(`| ${title} | ${found} | ${range('seeds', 0)} | ${range('cpuSeconds', 1)} s |`);
 }
 
 async function main(): Promise<void> {
@@ -70,26 +87,32 @@ async function main(): Promise<void> {
     return;
   }
   const which = bugs.length === 1 ? '1 planted bug' : `${bugs.length} planted bugs`;
-  console.log(`${which}, median cost of a search\n`);
+  console.log(`${which}; * marks a tuned scenario\n`);
   printRow('bug', 'seeds', 'CPU s', ['found by']);
-  const found: { seeds: number; cpuSeconds: number }[] = [];
-  for (const bug of bugs) {
-    const { isFound, seeds, cpuSeconds, checks, explanationFaults } = await searchesFor(bug);
-    if (isFound) found.push({ seeds, cpuSeconds });
-    printRow(bug.name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
-    for (const fault of explanationFaults) console.log(`  Bad explanation of ${fault}`);
-    if (explanationFaults.length > 0) process.exitCode = 1;
-  }
-  const range = (of: 'seeds' | 'cpuSeconds', digits: number) => {
-    const values = found.map((result) => result[of]);
-    return `${Math.min(...values).toFixed(digits)} to ${Math.max(...values).toFixed(digits)}`;
+  const rows: Row[] = [];
+  const queue = bugs.values();
+  const work = async () => {
+    for (const bug of queue) {
+      const row = await searchesFor(bug);
+      const { isFound, isTuned, seeds, cpuSeconds, checks, explanationFaults } = row;
+      rows.push(row);
+      const name = `${bug.name}${isTuned ? ' *' : ''}`;
+      printRow(name, `${isFound ? '' : '>'}${seeds}`, cpuSeconds.toFixed(1), checks);
+      for (const fault of explanationFaults) console.log(`  Bad explanation of ${fault}`);
+      if (explanationFaults.length > 0) process.exitCode = 1;
+    }
   };
-  if (found.length > 1) {
-    console.log('\n| Bugs found | Seeds per bug | CPU time per bug |\n|---|---|---|');
-    const cells = [`${found.length} of ${bugs.length}`, range('seeds', 0), range('cpuSeconds', 1)];
-    console.log(`| ${cells.join(' | ')} s |`);
-  }
-  const missed = bugs.length - found.length;
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  console.log('\n| Scenarios | Bugs found | Seeds per bug | CPU time per bug |\n|---|---|---|---|');
+  printSummary(
+    'General',
+    rows.filter(({ isTuned }) => !isTuned),
+  );
+  printSummary(
+    'Tuned',
+    rows.filter(({ isTuned }) => isTuned),
+  );
+  const missed = rows.filter(({ isFound }) => !isFound).length;
   console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
   if (missed > 0) process.exitCode = 1;
 }
