@@ -31,6 +31,8 @@ import { endingAt } from './shrink/times';
 const RETRIES = 10;
 /** Maximum number of keys that are read at the end of a run. */
 const FINAL_READS_MAX = 1000;
+/** The number of keys that get final requests in an episode run, which has hundreds. */
+const EPISODE_PROBES = 10;
 /** The time over which the final requests of a client are spread. */
 const PROBE_TICKS = 100;
 /** How often, within their time limit, a run checks whether its final requests have ended. */
@@ -164,7 +166,7 @@ export class GeneratedRun {
     const at = health.recoveredAt(application.run(), now, client);
     if (at >= durationTicks) return now;
     const scan = (workload.clients.libraryCount ?? 0) > 0;
-    const keys = [...this.keys];
+    const keys = [...this.keys].slice(0, this.shape === 'episodes' ? EPISODE_PROBES : Infinity);
     const step: FaultStep = {
       id: `final requests ${faults.length + 1}`,
       at,

@@ -1,7 +1,6 @@
 /** Generated network, process, clock and disk faults. */
 
 import type { Address } from '../../node/base/address';
-import { storeMessages } from '../../node/messages/store-messages';
 import type { Action, EventPattern, FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import { DISK_ERRORS } from '../../simulation/disk';
@@ -20,7 +19,6 @@ import { logUniform, oneOf, someOf } from './random-choice';
 
 /** Maximum number of on/off cycles of an intermittent fault. */
 const CYCLES_MAX = 16;
-const STORE_MESSAGES = storeMessages.kinds().map(({ name }) => name);
 const RATES = [0.05, 0.3, 0.9];
 /** The course's scenarios lose at most 10% of the messages. */
 const MILD_RATES = [0.05, 0.1];
@@ -160,9 +158,9 @@ export const BASIC_KINDS: FaultKinds = {
     isSevere: true,
     focuses: ['order'],
     faultClass: 'delays',
-    appliesTo: ({ keys, custom }) => keys.length > 0 && custom?.messages.length !== 0,
-    steps: (draw, { id, at, ticks }, { nodes, custom }) => {
-      const messages = someOf(draw, custom?.messages ?? STORE_MESSAGES, draw.integer(1, 4));
+    appliesTo: ({ keys, storeMessages }) => keys.length > 0 && storeMessages.length > 0,
+    steps: (draw, { id, at, ticks }, { nodes, storeMessages }) => {
+      const messages = someOf(draw, storeMessages, draw.integer(1, 4));
       return [{ id, at, link: { hold: true }, ...links(draw, nodes), messages, for: ticks }];
     },
   },

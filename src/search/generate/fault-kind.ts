@@ -64,6 +64,8 @@ export interface FaultTargets {
   readonly spareOwners: number;
   /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
   readonly shortTicks: number;
+  /** The typical round-trip time of a request, including the replica's disk write. */
+  readonly roundTripTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */
   readonly spareTicks: Readonly<Record<Contention, number>>;
   /** The least bandwidth of a node that does not excuse errors, in bytes per 1,000 ticks. */
@@ -74,11 +76,14 @@ export interface FaultTargets {
   readonly lastTick: number;
 }
 
-/** The start tick and duration of one fault. */
-export interface Span {
-  readonly id: string;
+export interface Period {
   readonly at: number;
   readonly ticks: number;
+}
+
+/** The start tick and duration of one fault. */
+export interface Span extends Period {
+  readonly id: string;
   /**
    * The start tick of the previous fault of the same kind. An event-triggered fault matches events
    * from this tick through `at`, so it ends about as early as a scheduled one.
@@ -108,8 +113,11 @@ export interface FaultKind {
    * class.
    */
   readonly faultClass?: FaultClass;
-  /** Whether a run has one fault of this kind, or a back-to-back series. By default, it has several. */
-  readonly timing?: 'once' | 'consecutive';
+  /**
+   * Whether a run has one fault of this kind, a back-to-back series, or one for each wave of
+   * episodes. By default, it has several.
+   */
+  readonly timing?: 'once' | 'consecutive' | 'waves';
   /** Whether the fault's duration is based on the failure detection time, not on store timeouts. */
   readonly testsDetection?: true;
   /** Kinds that prevent this one if the run has them. They must be defined before this kind. */

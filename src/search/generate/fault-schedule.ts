@@ -8,9 +8,12 @@ import {
   type FaultTargets,
   type Focus,
   FOCUSES,
+  type Period,
 } from './fault-kind';
 import { AIMED_KINDS } from './aimed-kinds';
 import { BASIC_KINDS } from './basic-kinds';
+import { EPISODE_KINDS, LINK_KINDS } from './episode-kinds';
+import { wavesOf } from './episodes';
 import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { logUniform, oneOf } from './random-choice';
@@ -35,6 +38,7 @@ export const GENERATED_KINDS: FaultKinds = {
   ...SINGLE_FAULTS,
   ...SINGLE_FAULT_LOADS,
   ...LASTING_FAULTS,
+  ...EPISODE_KINDS,
 };
 
 /** Maximum number of faults of one kind in a run. */
@@ -79,11 +83,8 @@ export interface GeneratedFaults {
    * empty if this run does not have the kind.
    */
   readonly kinds: ReadonlyMap<string, readonly string[]>;
-}
-
-interface Period {
-  readonly at: number;
-  readonly ticks: number;
+  /** The waves of an episode run; empty in other runs. */
+  readonly waves: readonly Period[];
 }
 
 /**
@@ -97,20 +98,25 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const leastProbability = named === undefined ? 0 : NAMED_PER_RUN / named.length;
   const { table, required } = kindsFor(random.stream('search: main fault'), settings);
   const isSingle = shape === 'single fault';
-  const focus = isSingle ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
+  const focus =
+    isSingle || shape === 'episodes'
+      ? undefined
+      : pickFocus(random.stream('search: focus'), targets, classes);
   const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
+  const waves = shape === 'episodes' ? wavesOf(random, targets) : [];
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(table)) {
     const { focuses = [], conflicts } = kind;
     if (!isPossible(kind, tolerance, targets)) continue;
     const draw = random.stream(`search: ${name}`);
-    const role = focus === undefined ? 'equal' : focuses.includes(focus) ? 'main' : 'minor';
+    const isMain = kind.timing === 'waves' || focuses.some((each) => each === focus);
+    const role = isMain ? 'main' : focus === undefined ? 'equal' : 'minor';
     const isChosen =
       draw.between(0, 1) < Math.max(PROBABILITIES[role], leastProbability) ||
       required.includes(name);
     const isEnabled = isChosen && !conflicts?.(targets).some((other) => kinds.get(other)?.length);
-    const periods = isEnabled ? periodsOf(draw, kind, role === 'main', settings) : [];
+    const periods = isEnabled ? periodsOf(draw, kind, isMain, settings, waves) : [];
     const ids = periods.flatMap((period, i) => {
       const id = `${settings.prefix}${name} ${i + 1}`;
       const since = periods[i - 1]?.at ?? targets.firstTick;
@@ -123,7 +129,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     kinds.set(name, ids);
   }
   const last = isSingle ? [] : blackout(random, settings);
-  return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds };
+  return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds, waves };
 }
 
 function isPossible(kind: FaultKind, tolerance: FaultTolerance, targets: FaultTargets): boolean {
@@ -139,9 +145,14 @@ function isTolerated(
   return isNamed && (faultClass === undefined || classes.has(faultClass));
 }
 
-/** Returns the kinds of which a run of this shape has exactly one. */
+/** Returns the kinds of which a run of this shape must have one. */
 export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [string, FaultKind][] {
-  const table = { recovery: {}, liveness: LASTING_FAULTS, 'single fault': SINGLE_FAULTS }[shape];
+  const table = {
+    recovery: {},
+    liveness: LASTING_FAULTS,
+    'single fault': SINGLE_FAULTS,
+    episodes: LINK_KINDS,
+  }[shape];
   return Object.entries<FaultKind>(table).filter(([, kind]) => isTolerated(kind, tolerance));
 }
 
@@ -162,6 +173,10 @@ function kindsFor(
   }
   const isSingle = shape === 'single fault';
   const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));
+  if (shape === 'episodes') {
+    const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
+    return { table: { ...EPISODE_KINDS, ...needed }, required: [name, ...required] };
+  }
   // A distant node and a join matter most in combination with other load and faults.
   const partner =
     name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];
@@ -201,7 +216,9 @@ function periodsOf(
   kind: FaultKind,
   isMain: boolean,
   settings: FaultSettings,
-): Period[] {
+  waves: readonly Period[],
+): readonly Period[] {
+  if (kind.timing === 'waves') return waves;
   const { firstTick, lastTick } = settings.targets;
   const scaleTicks = kind.testsDetection === true ? settings.detectionTicks : settings.scaleTicks;
   if (kind.timing === 'once') {

@@ -116,6 +116,7 @@ export function faultTargetsOf(
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
+    roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
     spareTicks: {
       contended: Math.max(1, spareRoundTripTicks(scenario, 'contended')),
@@ -123,6 +124,13 @@ export function faultTargetsOf(
     },
     ...window,
   };
+}
+
+/** Returns the typical round-trip time of a request, including the replica's disk write. */
+export function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
+  const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
+  const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
+  return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
 }
 
 function keyOn(node: Address, prefix: string, cluster: Scenario['cluster']): string {

@@ -1,7 +1,6 @@
 /** Builds the scenario that `search --faults` runs for a seed. */
 
 import { FAULT_KINDS, type FaultKindName } from '../../common/fault-kinds';
-import { hasWal } from '../../node/storage/storage-options';
 import {
   antiEntropyCycleTicks,
   mergeTicksOf,
@@ -12,7 +11,6 @@ import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import { protocolOf } from '../../node/membership/protocols';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
-import { typicalTicks } from '../../simulation/network/delay';
 import { RandomRoot } from '../../simulation/random';
 import { auditTickOf, generateAppFaults } from './app-faults';
 import { withGeneratedCache } from './cache';
@@ -21,7 +19,8 @@ import { isClockJump, withTtls } from './clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './workload';
 import { type GeneratedFaults, generateFaults, mainFaultsOf } from './fault-schedule';
-import { faultTargetsOf, withOutsiders } from './fault-targets';
+import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './fault-targets';
+import { withEpisodes } from './episodes';
 import { maxClockSkew } from './clock-skew';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
@@ -84,7 +83,11 @@ export function generate(
   const limited = exceedsTolerance(scenario)
     ? scenario
     : withVariedSettings(scenario, random, shape);
-  const { steps, kinds } = faultsFor(scenario, limited, random, { beyond, shape, tolerance });
+  const { steps, kinds, waves } = faultsFor(scenario, limited, random, {
+    beyond,
+    shape,
+    tolerance,
+  });
   // Frequent snapshots of large values would take minutes to simulate.
   const stored = kinds.get('large values')?.length
     ? { ...limited, cluster: { ...limited.cluster, storage: scenario.cluster.storage } }
@@ -95,7 +98,7 @@ export function generate(
     ...joined,
     cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),
     durationTicks,
-    workload: withTtls(joined.workload, steps, random),
+    workload: withTtls(withEpisodes(joined, waves, random), steps, random),
     faults: [...scenario.faults, ...steps],
     expect: keepsAvailability(scenario, joined)
       ? withAvailabilityChecks(checksOf(joined), shape)
@@ -162,7 +165,7 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
 
 function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
-  const served = shape === 'recovery' ? loaded : withLibraryClient(loaded);
+  const served = shape === 'recovery' || shape === 'episodes' ? loaded : withLibraryClient(loaded);
   return withoutRepair(withSmallLimits(served, random, roundTripTicksOf(scenario), shape), random);
 }
 
@@ -257,13 +260,6 @@ function withLongerGrace(
   const graceTicks =
     store.graceTicks + estimateTicks + Math.ceil(maxClockSkew(small, durationTicks));
   return { ...cluster, store: { ...store, graceTicks } };
-}
-
-/** Returns the typical round-trip time of a request, including the replica's disk write. */
-function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
-  const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
-  const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
-  return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Chooses what a run of a production cluster tests. Under unrestricted faults, few requests have a
+ * Chooses what a run tests. Under unrestricted faults, few requests have a
  * healthy quorum, so some runs restrict the faults in order to test availability.
  */
 
@@ -16,7 +16,12 @@ export type RunShape =
   /** The faults of a majority end, and those of the other nodes never do. */
   | 'liveness'
   /** There is one kind of fault, in most runs on only one node. */
-  | 'single fault';
+  | 'single fault'
+  /** Many keys get a few close operations each, while each link has its own faults. */
+  | 'episodes';
+
+/** One run in this many has episodes. They cost more than others, which must keep most of the time. */
+const RUNS_PER_EPISODE_RUN = 5;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
@@ -25,7 +30,17 @@ export function promisesAvailability(scenario: Scenario): boolean {
   return isAtomic && isSafe(scenario) && spareRoundTripTicks(scenario) > 0;
 }
 
+/** Episodes have concurrent operations, so the settings or the clients must allow for those. */
+function allowsEpisodes(scenario: Scenario): boolean {
+  const { cluster, workload } = scenario;
+  if (cluster.store === undefined || 'course' in workload) return false;
+  if (startingNodes(cluster).length < 2 || exceedsTolerance(scenario)) return false;
+  return isSafe(scenario) || (workload.clients?.count ?? 0) > 1;
+}
+
 export function runShapeOf(scenario: Scenario, random: RandomRoot): RunShape {
+  const isDrawn = random.stream('search: episode run').below(RUNS_PER_EPISODE_RUN) === 0;
+  if (isDrawn && allowsEpisodes(scenario)) return 'episodes';
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
   const hasSpareNode =
     promisesAvailability(scenario) &&

@@ -83,7 +83,7 @@ test.each(FAULT_KINDS.filter((kind) => kind !== 'reset'))(
 
 test('the faults of a production cluster change only together with the generator version', () => {
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
-  expect(new Set(runs.map(({ shape }) => shape)).size).toBe(3);
+  expect(new Set(runs.map(({ shape }) => shape)).size).toBe(4);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
     6,
     '87ed44a900876ffe',
