@@ -1,6 +1,7 @@
 /**
- * The commands for one key at its coordinator. One step runs at a time, and the commands that
- * arrive meanwhile share the next round, so a hot key costs two disk writes per batch.
+ * Queues the commands for one key at its coordinator, and runs one step at a time: a quorum read, a
+ * plain put (stored without a prepare), or a round of consensus. Commands that arrive meanwhile share
+ * the next round. docs/internals/consensus.md defines the terms and the lemmas cited here.
  */
 
 import type { InFlightMap } from '../../base/in-flight-map';
@@ -38,7 +39,7 @@ export interface QueueContext extends AtomicContext {
   readonly histories: KeyHistories;
   readonly programs: ProgramRunner;
   readonly idleRounds: IdleRounds;
-  /** See `Promises.floorOf`. */
+  /** The highest version of the key that the local replica has promised or stored. */
   floorOf(key: string): Version;
   /** Called when a key's queue has nothing left to do or to remember. */
   onIdle(key: string): void;
@@ -60,25 +61,25 @@ const BATCH_MAX = 1_024;
 /** The number of sweeps after which waiting commands overtake an unanswered read or put. */
 const FAST_PATH_SWEEPS = 2;
 /**
- * A node that is behind with programs rejects them this many sweeps before their deadline. It may
- * be blocked at the deadline, and the sender would then have to report an unknown outcome.
+ * A node with a backlog of scripts rejects them this many sweeps before their deadline. A script
+ * may block it at the deadline itself, and the client would then get an unknown outcome.
  */
 const SHED_SWEEPS = 5;
 const BACKOFF_DOUBLINGS_MAX = 4;
-/** How often per round time a coordinator checks whether another one's round has got through. */
+/** How often per round time a coordinator checks whether a competing round has finished. */
 const POLLS_PER_ROUND = 16;
 
 export class KeyQueue {
   private waiting: Queued[] = [];
-  /** The step in progress. A fast step holds its commands, whereas a round has `batch`. */
+  /** The step in progress: a round, a delay, or a read or plain put with its commands and age. */
   private step: Round | 'backoff' | { readonly batch: Queued[]; sweeps: number } | undefined;
-  /** The batch of the current round until it is proposed. Commands may still leave it. */
+  /** The commands of a round in its prepare phase, which can still be canceled or time out. */
   private preparing: Queued[] | undefined;
   /** Whether the replicas may disagree or hold an open promise, which only a round resolves. */
   private needsRound = false;
-  /** The highest version that has made a ballot stale. */
+  /** The highest version for which a replica rejected a ballot. The next ballot must exceed it. */
   private conflict = NO_VERSION;
-  /** The newest version that the last failed step found. See `KeyState.mayBuildOnRecord`. */
+  /** The record that the last failed step saw. The next round may build on it (Adoption lemma). */
   private found = NO_VERSION;
   private failures = 0;
   private lastChosen = NO_VERSION;
@@ -130,7 +131,10 @@ export class KeyQueue {
     } else this.advance();
   }
 
-  /** Only replicas see that disks are slow. Other nodes would fail over, and interrupt the rounds. */
+  /**
+   * While rounds are slow but succeed, asks the forwarding nodes to keep waiting. A node that is
+   * not a replica cannot see the slow disks, and would fail over to a competing coordinator.
+   */
   private reportProgress(): void {
     const { context } = this;
     const ticks = context.roundTime.boundedTicks;
@@ -172,8 +176,9 @@ export class KeyQueue {
   }
 
   /**
-   * A retry must be able to tell whether a plain put has taken effect. That relies on its coordinator
-   * being a replica that had nothing newer, and on one set of replicas.
+   * Whether a command may be stored without a prepare. If that fails, a retry counts the put's
+   * witnesses to decide whether it took effect (Witness lemma). The count assumes a fixed set of
+   * replicas, of which the coordinator is one and had neither stored nor promised a newer version.
    */
   private isPlainPut({ type, stamp, isRetry }: KeyCommand): boolean {
     const { context, key } = this;
@@ -193,7 +198,8 @@ export class KeyQueue {
     const done = this.beginFastStep();
     context.fastPath.put(command, (result) => {
       if (result.outcome !== 'ok') done(result);
-      // This replica may have told a round that it is no witness, and that round may apply the put.
+      // The local replica may have told a newer round that it is no witness, and that round may
+      // apply the put again. Acknowledging the put at its stamp would then break the Once lemma.
       else if (!covers(command.stamp, context.floorOf(key))) done(failure('unknown', 'contended'));
       else {
         confirm();
@@ -217,7 +223,7 @@ export class KeyQueue {
     return versionAt({ timestamp: Math.max(0, this.context.clock.wall.now() - ticks) }, 0, 0);
   }
 
-  /** Takes all waiting commands, and returns the handler for their common response. */
+  /** Moves the waiting commands into a read or plain put, and returns the handler of its result. */
   private beginFastStep(): Done {
     const step = { batch: this.waiting, sweeps: 0 };
     this.step = step;
@@ -234,6 +240,7 @@ export class KeyQueue {
     };
   }
 
+  /** Requeues the commands of a failed step for a round. */
   private fallBack(batch: Queued[], mayBeStored = true): void {
     for (const queued of batch) queued.isProposed ||= mayBeStored;
     this.needsRound = true;
@@ -295,7 +302,8 @@ export class KeyQueue {
           return 'contended';
         }
         output = this.execute(prepare, batch, promises, state);
-        // A replica that has not restarted may remember what these do not.
+        // Prefer waiting to an unknown outcome: another replica may remember what this quorum
+        // forgot.
         if (mayWait && (output.lacksEvidence || state.losesEvidence)) return undefined;
         this.preparing = undefined;
         const { base, changes, effects, responses, record, receipts } = output;
@@ -372,8 +380,8 @@ export class KeyQueue {
   ): BatchOutput {
     const { clock, options, programs, idleRounds } = this.context;
     const now = clock.wall.now();
-    // A key's ballots never go back, unlike the clocks of its coordinators. One that is further ahead
-    // than clocks can differ stems from clocks that have been corrected since.
+    // Scripts get the ballot's time, which never decreases for a key. If it is further ahead than
+    // clocks can differ, it stems from clocks that were since corrected, so use the local time.
     const isPlausible = ballot.timestamp - now <= 2 * (options.maxClockOffsetTicks ?? Infinity);
     return applyBatch({
       ballot,
@@ -412,7 +420,7 @@ export class KeyQueue {
     this.needsRound = this.waiting.length > 0;
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
-    // Only a replica can see when the other coordinator's round ends.
+    // A coordinator that is not a replica cannot see a competing round end, so it waits longer.
     const isBlind = doublings > 0 && !this.replicas.includes(context.host.self);
     const limit = Math.max(growing, isBlind ? context.roundTime.boundedTicks : 0);
     this.backOff(context.host.random.below(limit + 1));
@@ -437,7 +445,8 @@ export class KeyQueue {
   }
 
   private respond({ command, done, isProposed }: Queued, response: Result): void {
-    // A full disk also keeps nodes on an old ring, so another coordinator may find a quorum.
+    // A full disk keeps a node from storing a new ring, whose replicas may have room. `wrong epoch`
+    // makes the sender try another coordinator.
     const isOutdated = response.reason === 'full' && this.context.isRingOutdated();
     const result: Result = isOutdated ? { ...response, reason: 'wrong epoch' } : response;
     done(withUncertainty(result, isProposed || command.type === 'read'));

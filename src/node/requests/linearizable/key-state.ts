@@ -1,6 +1,7 @@
 /**
- * Combines the promises of a quorum into the key's newest record, and into what is known about the
- * commands that led to it.
+ * Derives from a quorum's promises which record a round builds on (Base lemma), and which of its
+ * commands have already taken effect (Once lemma). docs/internals/consensus.md defines the terms and
+ * the lemmas.
  */
 
 import type { Address } from '../../base/address';
@@ -32,15 +33,18 @@ export interface KeyStateInput {
   readonly quorum: Quorum;
   /** The key's replicas, without pending ones. */
   readonly replicas: readonly Address[];
-  /** The lineage that the prepare asked the replicas to omit. */
+  /** The local replica's latest round and its lineage, which the promises omit to save space. */
   readonly held: Head | undefined;
   /** A ballot that the coordinator has seen chosen. */
   readonly lastChosen: Version;
-  /** See `KeyHistories.isRecent`. */
+  /** Whether a command with this version may still be retried. */
   readonly isRecent: (version: Version) => boolean;
 }
 
-/** A write has taken effect with a result, or has not (`new`), or the evidence is `missing`. */
+/**
+ * What became of a command's earlier attempts: one took effect (its result, or `result lost` if
+ * that was too large to keep), none can take effect (`new`), or the evidence is `missing`.
+ */
 export type Finding = ChangeResult | 'new' | 'missing' | 'result lost';
 
 interface Report extends ReceivedPromise {
@@ -49,11 +53,11 @@ interface Report extends ReceivedPromise {
 
 export class KeyState {
   readonly record: StoredRecord | undefined;
-  /** The rounds that the next round builds on. */
+  /** The earlier rounds whose receipts this round must pass on. */
   readonly lineage: Lineage;
-  /** Whether the lineage starts anew, so that later rounds cannot decide on a command below it. */
+  /** Whether this round discards the lineage, so that retries of older commands end as unknown. */
   readonly losesEvidence: boolean;
-  /** Every write that took effect with a higher stamp has left evidence. */
+  /** A command with a stamp above this version has left evidence if it took effect. */
   readonly since: Version;
   private readonly reports: readonly Report[];
   private readonly receipts = new Map<string, InheritedReceipt>();
@@ -66,7 +70,7 @@ export class KeyState {
       promise,
       evidence: evidenceOf(promise),
     }));
-    // Any quorum will do, so use the one that remembers the most.
+    // Every quorum satisfies the Base lemma, so use the one that has forgotten the least.
     const [members, unknown] = bestOf(this.reports, unknownUpTo, (nodes) => quorum.isMetBy(nodes));
     // Receipts that have left the lineage are on a quorum, so any majority has them too.
     const [, forgotten] = bestOf(
@@ -83,7 +87,8 @@ export class KeyState {
     const found =
       held !== undefined && isSameVersion(held.ballot, accepted) ? held.lineage : latest.lineage;
     this.record = record;
-    // The latest receipts must be dropped if a later round may have been forgotten.
+    // A forgotten round may have superseded the latest known one, whose receipts would then confirm
+    // commands that never took effect (Once lemma).
     this.losesEvidence = !covers(accepted, unknown) && (found !== undefined || isRecent(unknown));
     if (found === undefined || this.losesEvidence)
       this.lineage = { since: unknown, chosen: [], pending: [] };
@@ -115,9 +120,9 @@ export class KeyState {
   }
 
   /**
-   * Whether the round may build on `record`. If a later put replaces the round, the round and its base
-   * count as overwritten. That is wrong if the base is a put that began after the later one had
-   * completed, so a quorum must have promised after the base began.
+   * Whether building on `record` satisfies the Adoption lemma. A plain put on a minority may have
+   * begun after a newer put completed, and promises made before either put do not reveal that. The
+   * round therefore needs a quorum of promises that were made after the put began.
    * @param seen the versions that the coordinator had seen before it sent the prepare
    */
   mayBuildOnRecord(seen: readonly Version[]): boolean {
@@ -133,17 +138,23 @@ export class KeyState {
     const receipt = this.receipts.get(nameOf(command));
     if (receipt !== undefined) return receipt.result ?? 'result lost';
     const isPut = type === 'put' || type === 'ordered put';
-    // A round built on this put, or on a later one. The later put had not completed when an ordered
-    // put began, so it may have overwritten that at once.
+    // A put took effect if a round built on it. An ordered put also counts as overwritten by a
+    // newer put, because its stamp exceeds every write that had completed when it began (Order
+    // lemma).
     const isBuiltOn = ({ base }: Span) =>
       !isBallot(base) && (type === 'put' ? isSameVersion(base, stamp) : covers(base, stamp));
     if (isPut && this.spans.some(isBuiltOn)) return APPLIED;
     if (covers(this.since, stamp)) return 'missing';
+    // A put that a round passed over can never take effect at its stamp (Base lemma).
     const isSkipped = ({ base, ballot }: Span) => covers(stamp, base) && covers(ballot, stamp);
     return type !== 'put' || this.spans.some(isSkipped) ? 'new' : this.findOverwrittenPut(stamp);
   }
 
-  /** Decides on a plain put whose stamp lies below that of a later plain put, with no round between. */
+  /**
+   * Decides whether a plain put took effect before a newer plain put replaced it. No round saw it,
+   * so the only evidence is its witnesses: the replicas that stored it while they had nothing
+   * newer.
+   */
   private findOverwrittenPut(stamp: Version): Finding {
     const { replicas } = this.input;
     const majority = majorityOf(replicas);
@@ -153,14 +164,15 @@ export class KeyState {
     const witnesses = remembering.filter(({ evidence }) =>
       evidence.witnessed.some((each) => isSameVersion(each, stamp)),
     ).length;
-    // A lone witness stands for two replicas that had nothing newer: either it is not the put's
-    // coordinator, or it is and got the put back from another replica. Beyond that, the coordinator
-    // must not be added, because it may be one of the witnesses.
+    // The put's coordinator had nothing newer either (Witness lemma), and is a witness only if
+    // another replica stored the put too. One witness therefore proves two such replicas. Several
+    // witnesses prove no additional one, because the coordinator may be among them.
     const hadNothingNewer = witnesses === 1 ? 2 : witnesses;
-    // If they intersect every quorum, no later write had completed when the put began, so it can
-    // count as applied and then overwritten.
+    // If those replicas intersect every majority, no newer write had completed when the put began,
+    // so it may count as applied and then overwritten (Order lemma).
     if (hadNothingNewer + majority > replicas.length) return APPLIED;
-    // Otherwise it can be applied now, provided that no read can have returned it.
+    // A put that was read or acknowledged has a majority of witnesses. If the other replicas rule
+    // that out, the put may be applied now (Once lemma).
     const lacking = remembering.length - witnesses;
     return lacking + majority > replicas.length ? 'new' : 'missing';
   }
@@ -178,6 +190,7 @@ function majorityOf(replicas: readonly Address[]): number {
   return Math.floor(replicas.length / 2) + 1;
 }
 
+/** A replica of release 0.3 sends no evidence, so it counts as having forgotten everything. */
 function evidenceOf({ evidence, record }: KeyPromise): Evidence {
   if (evidence !== undefined) return evidence;
   const forgotten = record?.version ?? NO_VERSION;
@@ -197,7 +210,7 @@ function unknownUpTo({ forgotten, copied }: Evidence): Version {
   return laterVersion(forgotten, copied);
 }
 
-/** Returns the reports with the lowest bounds that are enough, and the highest of those bounds. */
+/** Picks reports in ascending order of a bound until they suffice. Also returns the last bound. */
 function bestOf(
   reports: readonly Report[],
   boundOf: (evidence: Evidence) => Version,
