@@ -4,7 +4,8 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import { covers, NO_VERSION, type Version } from '../../../node/data/record';
+import { covers, laterVersion, NO_VERSION, type Version } from '../../../node/data/record';
+import { isBallot } from '../../../node/requests/linearizable/ballot';
 
 export type Lemma = 'Base' | 'Read' | 'Order' | 'Adoption' | 'Once' | 'Witness';
 
@@ -42,12 +43,12 @@ export class KeyLemmas {
   newestCompleted: Write | undefined;
   /** Versions up to this one may have vanished with a purged tombstone. */
   purged = NO_VERSION;
-  /** The fewest replicas that the key has had. */
-  replicas = Infinity;
   /** Plain puts and rounds, in version order. Searches start at the end, near their results. */
   private readonly proposals: Write[] = [];
 
   constructor(
+    /** The fewest replicas that the key has had. */
+    public replicas: number,
     readonly report: (lemma: Lemma, problem: string, ...events: (number | undefined)[]) => void,
   ) {}
 
@@ -90,7 +91,7 @@ export class KeyLemmas {
     }
     for (const { answers = [], proposed } of writes)
       for (const command of answers) {
-        if (command.isOrdered === true || command.attempts.some(hasEffect)) continue;
+        if (command.attempts.some(hasEffect) || this.isAbsorbed(command)) continue;
         if (command.proposed !== undefined) this.takeEffect(command, event);
         else this.report('Once', 'confirmed a command that had no effect', proposed, command.began);
       }
@@ -101,8 +102,7 @@ export class KeyLemmas {
     const { witnesses, attempts, isOrdered, version } = put;
     if (witnesses === undefined || attempts.length > 1 || isOrdered === true || hasEffect(put))
       return;
-    const later = this.proposals.slice(this.indexAbove(version));
-    if (later.some(({ ancestors }) => ancestors.includes(put))) return;
+    if (this.above(version).some(({ ancestors }) => ancestors.includes(put))) return;
     this.checkOrder('Order', 'counted a put as overwritten', put);
     if (2 * witnesses.size < this.replicas)
       this.report('Witness', 'counted a put as overwritten with too few witnesses', put.proposed);
@@ -119,9 +119,14 @@ export class KeyLemmas {
     return covers(version, other) || covers(this.purged, other);
   }
 
+  /** An ordered put may take effect just before any newer plain put that a round has built on. */
+  private isAbsorbed({ isOrdered = false, version }: Write): boolean {
+    const hasNewerPut = ({ base = NO_VERSION }: Write) => !isBallot(base) && covers(base, version);
+    return isOrdered && this.above(version).filter(hasEffect).some(hasNewerPut);
+  }
+
   private checkConflicts(write: Write): void {
-    const { proposals } = this;
-    for (const other of proposals.slice(this.indexAbove(write.base ?? write.version))) {
+    for (const other of this.above(laterVersion(write.base ?? write.version, this.purged))) {
       const [earlier, round] = inOrder(write, other);
       if (isConflict(earlier, round) && !this.isCurrent(round.base!, earlier.version))
         this.reportConflict('Base', 'let a round pass over a write', earlier, round);
@@ -138,6 +143,10 @@ export class KeyLemmas {
     const { proposed, completed, tookEffect } = earlier;
     const problem = `${action} that took effect`;
     this.report(lemma, problem, round.proposed, proposed, completed ?? tookEffect);
+  }
+
+  private above(version: Version): Write[] {
+    return this.proposals.slice(this.indexAbove(version));
   }
 
   private indexAbove(version: Version): number {

@@ -19,6 +19,7 @@ import type {
   AtomicMessage,
   KeyPromise,
 } from '../../../node/requests/linearizable/messages';
+import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';
 
@@ -49,14 +50,21 @@ export class LemmasHold implements EventSink {
     'started',
     'ringChanged',
   ] as const;
+  private readonly replicaCount: number;
   private readonly violations = new Violations();
   private readonly keys = new Map<string, KeyLemmas>();
   private readonly writes = new RequestMap<Write>();
   /** The commands that each round asked the replicas about. */
   private readonly inquiries = new Map<Write, readonly Write[]>();
+  /** For each read in flight, the newest write that had completed when it began. */
+  private readonly reads = new Map<string, Write | undefined>();
   private readonly replicas = new Map<Address, Map<KeyLemmas, ReplicaState>>();
   /** The event that is being handled. */
   private event!: EventView;
+
+  constructor({ cluster }: Scenario) {
+    this.replicaCount = Math.min(cluster.store?.replicas ?? 0, startingNodes(cluster).length);
+  }
 
   on(event: ViewFor<LemmasHold>): void {
     this.event = event;
@@ -80,16 +88,29 @@ export class LemmasHold implements EventSink {
     const key = this.keyOf(data.key);
     if (data.kind === 'served') this.onServed(key, data);
     else if (data.kind === 'promised') this.raiseFloor(key, data.ballot);
-    else if (data.kind === 'copied') this.onStored(key, data.version);
+    else if (data.kind === 'copied') this.onStored(key, data.version)?.witnesses?.add(data.from);
     else if (data.kind === 'proposed') this.onProposed(key, data);
     else if (data.kind === 'roundEnded' && data.reason === '')
       key.complete(this.writeOf(key, data.ballot), id);
-    else if (data.kind === 'completed' && data.outcome !== 'unknown') {
-      if (REVEALING.includes(data.reason)) this.onAnswer(data.version, false);
-    } else if (data.kind === 'invoked' && data.operation === 'put' && data.options?.isBlind)
-      this.writeOf(key, data.options.version).isOrdered = true;
+    else if (data.kind === 'invoked' || data.kind === 'completed') this.onOperation(key, data);
     else if (data.kind === 'purged') key.purged = laterVersion(key.purged, data.version);
     else if (data.kind === 'handedOff') this.replicas.get(node)?.delete(key);
+  }
+
+  private onOperation(key: KeyLemmas, data: EventView<'invoked' | 'completed'>['data']): void {
+    const name = `${this.event.node} ${data.client} ${data.request}`;
+    if (data.kind === 'invoked') {
+      if (data.operation === 'read') this.reads.set(name, key.newestCompleted);
+      else if (data.operation === 'put' && data.options?.isBlind === true)
+        this.writeOf(key, data.options.version).isOrdered = true;
+      return;
+    }
+    const newest = this.reads.get(name);
+    this.reads.delete(name);
+    if (data.outcome === 'unknown' || !REVEALING.includes(data.reason)) return;
+    if (newest !== undefined && !key.isCurrent(data.version, newest.version))
+      key.report('Read', 'missed a write that had completed before its read', newest.completed);
+    this.onAnswer(data.version, false);
   }
 
   private onSent(message: StoreMessage | AtomicMessage): void {
@@ -214,7 +235,7 @@ export class LemmasHold implements EventSink {
   private keyOf(name: string): KeyLemmas {
     return getOrCreate(this.keys, name, () => {
       let isViolated = false;
-      return new KeyLemmas((lemma, problem, ...events) => {
+      return new KeyLemmas(this.replicaCount, (lemma, problem, ...events) => {
         // Later violations of the key usually follow from the first.
         if (isViolated) return;
         isViolated = true;

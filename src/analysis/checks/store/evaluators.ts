@@ -124,7 +124,7 @@ export function createStoreEvaluator(
       return () => check.verdict();
     }
     case 'lemmasHold': {
-      const lemmas = registry.of(LemmasHold);
+      const lemmas = registry.add(new LemmasHold(scenario));
       return (run) => lemmas.verdict(run);
     }
     case 'locksAreExclusive': {
