@@ -11,10 +11,10 @@ import type { Host, Program, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
 import { commandOfClient, responseTo } from './client-commands';
 import type { Operation } from '../../node/messages/store-messages';
-import type { ScannedEvent } from '../../node/cluster/cluster-events';
 import { type ActionTimer, runOn } from './action-timer';
 import type { Command, Done } from '../../node/requests/command';
 import { TransactionSessions } from './transaction-sessions';
+import { recordEvent } from '../../node/base/events';
 
 /** The number of keys per page of a scan. */
 const SCAN_COUNT = 1000;
@@ -54,7 +54,7 @@ export class LibraryClient implements Program {
         nextRequest: () => nextRequest++,
         record: (event) => {
           if (!('from' in event)) host.record(event);
-          else host.record({ ...event, from: parseAddress(parseContact(event.from).host)! });
+          else recordEvent(host, { ...event, from: parseAddress(parseContact(event.from).host)! });
         },
       },
       clientNumber(host.self),
@@ -111,12 +111,11 @@ export class LibraryClient implements Program {
       const call = { operation: 'scan', from: 0, count: SCAN_COUNT } as const;
       client.submit(request, call, CALL_TIMEOUT_TICKS, ({ outcome, reason }) => {
         const error = outcome === 'ok' ? '' : reason || 'timeout';
-        const event: ScannedEvent = {
+        recordEvent(host, {
           kind: 'scanned',
           ticks: host.monotonicNow() - startedAt,
           error,
-        };
-        host.record(event);
+        });
       });
     });
   }

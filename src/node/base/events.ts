@@ -5,7 +5,7 @@
  */
 
 import { Fingerprint } from './fingerprint';
-import type { Catalog, KindId, Message } from './message';
+import type { Catalog, Kinded, KindId, Message } from './message';
 
 /** Events that the simulation kernel records. Protocol events are numbered from 32. */
 export const KERNEL_EVENTS = {
@@ -68,7 +68,7 @@ export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Fa
 }
 
 export type EventName = keyof EventData;
-export type ByKind<E extends { readonly kind: string }> = { [Each in E as Each['kind']]: Each };
+export type ByKind<E extends Kinded> = { [Each in E as Each['kind']]: Each };
 
 type LifecycleKind =
   'started' | 'crashed' | 'stopped' | 'paused' | 'resumed' | `client${'Started' | 'Crashed'}`;
@@ -181,6 +181,14 @@ export function eventKey({ data }: EventView): string | undefined {
 
 export function eventNamesOf(events: Catalog): EventName[] {
   return events.kinds().map(({ name }) => name as EventName);
+}
+
+/** Checks an event's kind and fields at compile time. `Host.record` accepts any, for plug-ins. */
+export function recordEvent(
+  host: { record(event: Kinded): void },
+  event: EventData[Exclude<EventName, keyof typeof KERNEL_EVENTS>],
+): void {
+  host.record(event);
 }
 
 /** A subscriber to events of certain kinds, such as a check or a log writer. */

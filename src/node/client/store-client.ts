@@ -22,7 +22,7 @@ import {
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 import { withUncertainty } from '../requests/command';
-import type { StoreEvent } from '../messages/store-events';
+import { recordEvent } from '../base/events';
 
 export interface ClientOptions {
   /**
@@ -153,8 +153,7 @@ export class StoreClient implements Program {
     if (!sendsRequestIds || call.operation === 'read')
       return attempt > 1 && marksRetries ? asRetry(call) : call;
     const { client, request } = call;
-    const retried: StoreEvent = { kind: 'retried', client, request };
-    if (attempt > 1) this.host.record(retried);
+    if (attempt > 1) recordEvent(this.host, { kind: 'retried', client, request });
     return { ...call, attempt };
   }
 

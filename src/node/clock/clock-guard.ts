@@ -12,7 +12,8 @@ import type { Address } from '../base/address';
 import type { Host, TimerId, TimerKind } from '../host/host';
 import type { Message } from '../base/message';
 import type { StoreClock } from './wall-clock';
-import type { ClockEvent, ClockMessage, ClockReply, ClockState } from './clock-messages';
+import type { ClockMessage, ClockReply, ClockState } from './clock-messages';
+import { recordEvent } from '../base/events';
 
 export interface ClockGuardOptions {
   readonly maxOffsetTicks: number;
@@ -230,13 +231,13 @@ export class ClockGuard implements StoreClock {
     if (state === before) return;
     this.state = state;
     if (state === 'ok') {
-      if (before === 'skewed') this.record({ kind: 'clockRecovered' });
+      if (before === 'skewed') recordEvent(this.host, { kind: 'clockRecovered' });
       this.view.trusted();
       return;
     }
     const { offsetTicks } = this.status();
     const direction = offsetTicks > 0 ? 'ahead' : 'behind';
-    this.record({ kind: 'clockSkewed', direction, ticks: Math.abs(offsetTicks) });
+    recordEvent(this.host, { kind: 'clockSkewed', direction, ticks: Math.abs(offsetTicks) });
     if (before !== 'ok') return;
     this.samples.clear();
     this.skewedAt = this.host.monotonicNow();
@@ -264,10 +265,6 @@ export class ClockGuard implements StoreClock {
 
   private send(to: Address, message: ClockMessage): void {
     this.host.send(to, message);
-  }
-
-  private record(event: ClockEvent): void {
-    this.host.record(event);
   }
 }
 

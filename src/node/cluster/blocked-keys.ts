@@ -1,10 +1,10 @@
 /** Detects keys whose commands keep failing although enough of their replicas are connected. */
 
 import type { Host } from '../host/host';
-import type { ConditionEvent } from './cluster-events';
 import { ROUND_TICKS } from './greeting';
 import type { Reason } from '../messages/store-messages';
 import type { Result } from '../requests/command';
+import { recordEvent } from '../base/events';
 
 /** A key is blocked once its commands have failed for this long, with no success in between. */
 const BLOCKED_ROUNDS = 10_000 / ROUND_TICKS;
@@ -43,7 +43,8 @@ export class BlockedKeys {
 
   onResult(key: string, { outcome, reason }: Result): void {
     if (outcome === 'ok') {
-      if (this.streaks.size > 0 && this.forget(key)) this.record({ kind: 'keyUnblocked', key });
+      if (this.streaks.size > 0 && this.forget(key))
+        recordEvent(this.host, { kind: 'keyUnblocked', key });
     } else if (KEY_REASONS.includes(reason) && this.hasQuorum(key)) this.onFailure(key, reason);
   }
 
@@ -67,7 +68,7 @@ export class BlockedKeys {
     if (!isLong || streak.isBlocked) return;
     streak.isBlocked = true;
     this.count++;
-    this.record({ kind: 'keyBlocked', key, reason });
+    recordEvent(this.host, { kind: 'keyBlocked', key, reason });
   }
 
   /** Returns whether the key was blocked. */
@@ -76,9 +77,5 @@ export class BlockedKeys {
     this.streaks.delete(key);
     if (wasBlocked) this.count--;
     return wasBlocked;
-  }
-
-  private record(event: ConditionEvent): void {
-    this.host.record(event);
   }
 }

@@ -2,8 +2,8 @@
 
 import type { Disk, DiskOperation, DiskToken, Host } from '../host/host';
 import { isTableOperation } from '../host/table';
-import type { ConditionEvent } from './cluster-events';
 import { ROUND_TICKS } from './greeting';
+import { recordEvent } from '../base/events';
 
 /** A disk is stalled once an operation has waited this long. */
 export const STALL_TICKS = 10_000;
@@ -42,7 +42,6 @@ export class DiskMonitor implements Disk {
     this.rounds++;
     if (this.isStalled === this.waitTicks >= STALL_TICKS) return;
     this.isStalled = !this.isStalled;
-    const event: ConditionEvent = { kind: this.isStalled ? 'diskStalled' : 'diskResumed' };
-    this.host.record(event);
+    recordEvent(this.host, { kind: this.isStalled ? 'diskStalled' : 'diskResumed' });
   }
 }

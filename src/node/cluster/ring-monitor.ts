@@ -4,10 +4,10 @@ import type { Address } from '../base/address';
 import { addressOf } from '../base/contact';
 import { isMoving, votersOf } from '../ring/consensus/ring-state';
 import { diagnose, isBlocking, type RingFacts } from '../ring/diagnosis';
-import type { ConditionEvent } from './cluster-events';
 import { ROUND_TICKS } from './greeting';
 import type { IdentityStore } from './identity-store';
 import type { NodeSession } from './session';
+import { recordEvent } from '../base/events';
 
 /** The interval between checks. A problem is reported if three checks in a row find it. */
 const CHECK_ROUNDS = 5_000 / ROUND_TICKS;
@@ -47,8 +47,7 @@ export class RingMonitor {
     const isBlocked = isMoving(facts.state) && (awaitsDisk || diagnose(facts).some(isBlocking));
     this.blockedChecks = isBlocked ? this.blockedChecks + 1 : 0;
     if (this.blockedChecks !== CHECKS) return;
-    const event: ConditionEvent = { kind: 'ringChangeStalled', from: this.view.stalledSources() };
-    this.session.host.record(event);
+    recordEvent(this.session.host, { kind: 'ringChangeStalled', from: this.view.stalledSources() });
   }
 
   /** The owners dial only the nodes that they remember, so they may never find a new one again. */

@@ -4,13 +4,14 @@
  */
 
 import type { Random } from '../host/host';
-import type { PeerFailedEvent, StartupEvent } from './cluster-events';
+import type { StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { type Profile, PROTOCOL } from './greeting';
 import type { StoredIdentity } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
+import { recordEvent } from '../base/events';
 
 /**
  * Returns a random 40-bit id. The size is limited because nodes use these ids as writer ids in
@@ -106,16 +107,14 @@ export class NodeSession {
   report(step: StartupEvent['step'], text: string): void {
     if (text === this.lastReport) return;
     this.lastReport = text;
-    const event: StartupEvent = { kind: 'startup', step, text };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'startup', step, text });
   }
 
   reportFailure(contact: Contact, rejection = ''): void {
     const address = addressOf(contact);
     if (this.failures.get(address) === rejection) return;
     this.failures.set(address, rejection);
-    const event: PeerFailedEvent = { kind: 'peerFailed', address, rejection };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'peerFailed', address, rejection });
   }
 
   reportDuplicate(duplicate: Contact): void {

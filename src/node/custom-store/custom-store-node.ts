@@ -19,6 +19,7 @@ import type { RecordedStoreEvent } from './custom-store-events';
 import type { InvariantMonitor } from './invariant-monitor';
 import { RecordLog } from './record-log';
 import type { AtomicResult, StoreDisk, StoreHost, StoreNode } from './store-api';
+import { recordEvent } from '../base/events';
 
 const STORE_TIMER: TimerKind = { name: 'store', layer: 'store' };
 
@@ -159,13 +160,18 @@ export class CustomStoreNode implements Program {
     const { host } = this;
     const operation = toStoreOperation(request, this.settings);
     const fields = eventFieldsOf(operation);
-    host.record({ kind: 'invoked', ...fields, value: request.value, options: request.options });
+    recordEvent(host, {
+      kind: 'invoked',
+      ...fields,
+      value: request.value,
+      options: request.options,
+    });
     let hasResponded = false;
     const respond = (result: AtomicResult, value?: string) => {
       if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
       hasResponded = true;
       const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };
-      host.record({ kind: 'completed', ...fields, ...ended, replaced: undefined });
+      recordEvent(host, { kind: 'completed', ...fields, ...ended, replaced: undefined });
       if (client === undefined) return;
       const response: OperationResponse = {
         kind: 'answer',
@@ -257,7 +263,12 @@ export class CustomStoreNode implements Program {
         ring.current.preferenceList(key, settings.replicas).map(({ address }) => address),
       recordServed: (operation, result, value) => {
         const ended = resultFieldsOf(operation, result, value);
-        host.record({ kind: 'served', ...eventFieldsOf(operation), ...ended, version: NO_VERSION });
+        recordEvent(host, {
+          kind: 'served',
+          ...eventFieldsOf(operation),
+          ...ended,
+          version: NO_VERSION,
+        });
       },
     };
   }

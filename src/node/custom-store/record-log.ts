@@ -6,7 +6,7 @@
 import type { Catalog, Kinded } from '../base/message';
 import type { DiskResult, DiskToken, FileOperation, Host } from '../host/host';
 import { crc32 } from '../storage/crc32';
-import type { StorageEvent } from '../storage/storage-events';
+import { recordEvent } from '../base/events';
 
 const file = 'log';
 const HEADER_BYTES = 8;
@@ -61,8 +61,7 @@ export class RecordLog {
       then?.(result.bytes);
       return;
     }
-    const event: StorageEvent = { kind: 'diskFailed', operation, file, code: result.code };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'diskFailed', operation, file, code: result.code });
     this.host.abort();
   }
 

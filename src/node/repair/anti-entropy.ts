@@ -17,7 +17,6 @@ import type { Owner, RingVersion } from '../ring/ring-version';
 import { bytesOfEntries, entriesIn, listRange, type KeyListDependencies } from './key-lists';
 import type { RangeDigest, RangeDigests } from '../index/range-digests';
 import { covers } from '../data/record';
-import type { StoreEvent } from '../messages/store-events';
 import {
   type AntiEntropyMessage,
   RANGE_HEADER_BYTES,
@@ -28,6 +27,7 @@ import {
   SUBRANGES_MAX,
   type SubrangeDigests,
 } from '../messages/store-messages';
+import { recordEvent } from '../base/events';
 
 /** Settings for the periodic comparison of replicas. */
 export interface AntiEntropyOptions {
@@ -172,7 +172,7 @@ export class AntiEntropy {
     exchange.sendWant(from, wanted);
     exchange.sendOffer(from, offered);
     const differing = wanted.length + offered.length;
-    if (differing > 0) this.record({ kind: 'synced', with: from, differing });
+    if (differing > 0) recordEvent(this.host, { kind: 'synced', with: from, differing });
   }
 
   /** Cycles round-robin through the nodes that share token ranges with this one. */
@@ -287,10 +287,6 @@ export class AntiEntropy {
   private send(to: Address, message: AntiEntropyMessage): void {
     this.sentAt.set(to, this.host.monotonicNow());
     this.host.send(to, message);
-  }
-
-  private record(event: StoreEvent): void {
-    this.host.record(event);
   }
 }
 

@@ -25,7 +25,6 @@ import type { ClockOptions } from '../clock/hybrid-clock';
 import { recordOf, withoutValue } from '../replica/replica';
 import { HINT_PREFIX, type SystemRecords, type StoredCallback } from '../storage/system-records';
 import { type StoreClock, unguardedClock } from '../clock/wall-clock';
-import type { StoreEvent } from '../messages/store-events';
 import type {
   KeyVersion,
   Reason,
@@ -33,6 +32,7 @@ import type {
   ReplicaRequest,
   StabilizationMessage,
 } from '../messages/store-messages';
+import { recordEvent } from '../base/events';
 
 /** Hinted handoff settings. */
 export interface HintOptions {
@@ -177,7 +177,7 @@ export class HintedHandoff {
       // Record the event only if the hint still exists, because it may have been delivered before
       // the disk write completed.
       else if (this.hints.get(home)?.records.get(key) !== undefined) {
-        this.record({ kind: 'hinted', key, home, version: hint.version });
+        recordEvent(this.host, { kind: 'hinted', key, home, version: hint.version });
       }
       then(ok);
     });
@@ -192,7 +192,7 @@ export class HintedHandoff {
       const hint = replicaHints.records.get(key);
       if (hint === undefined || !covers(version, hint.version)) continue;
       this.deleteHint(home, key);
-      this.record({ kind: 'hintDelivered', key, home });
+      recordEvent(this.host, { kind: 'hintDelivered', key, home });
       replicaHints.inFlight--;
     }
     if (replicaHints.unsent !== undefined && replicaHints.inFlight <= 0)
@@ -308,7 +308,7 @@ export class HintedHandoff {
       const [home, key, record] = next.value;
       if (this.view.isOwner(home) && !this.isTooOld(record)) continue;
       this.deleteHint(home, key);
-      this.record({ kind: 'hintExpired', key, home });
+      recordEvent(this.host, { kind: 'hintExpired', key, home });
     }
     this.host.setTimer(0, EXPIRE_NEXT_BATCH);
   }
@@ -394,10 +394,6 @@ export class HintedHandoff {
       found,
     };
     this.host.send(to, reply);
-  }
-
-  private record(event: StoreEvent): void {
-    this.host.record(event);
   }
 }
 

@@ -5,6 +5,7 @@
 
 import type { Host } from '../host/host';
 import { invariant } from '../base/invariant';
+import { recordEvent } from '../base/events';
 
 export interface MemoryLimitOptions {
   /** Estimated bytes of records above which client writes are rejected; unlimited by default. */
@@ -91,7 +92,7 @@ export class MemoryBudget {
     const needed = this.usedBytes + growth;
     if (needed < this.writeLimit * LOW_WATERMARK) this.isReported = false;
     if (needed <= limit) return true;
-    if (!this.isReported) this.host.record({ kind: 'memoryFull' });
+    if (!this.isReported) recordEvent(this.host, { kind: 'memoryFull' });
     this.isReported = true;
     return false;
   }

@@ -35,7 +35,6 @@ import { type ClockOptions, isTooFarAhead } from '../clock/hybrid-clock';
 import { PurgedVersions } from './purged-versions';
 import { ReplyCache } from './reply-cache';
 import { type StoreClock, unguardedClock } from '../clock/wall-clock';
-import type { StoreEvent } from '../messages/store-events';
 import {
   isTransient,
   type OperationName,
@@ -46,6 +45,7 @@ import {
   type RequestId,
 } from '../messages/store-messages';
 import { RetryMemory } from './retry-memory';
+import { recordEvent } from '../base/events';
 
 /** Settings for a replica's conflict resolution, deduplication and tombstone purging. */
 export interface ReplicaOptions extends TombstoneGraceOptions, ClockOptions, MemoryLimitOptions {
@@ -209,7 +209,7 @@ export class Replica {
       this.retryMemory,
       (evicted) => {
         for (const { client, request } of evicted)
-          this.record({ kind: 'replyForgotten', client, request });
+          recordEvent(this.host, { kind: 'replyForgotten', client, request });
       },
     );
     const onDeadline: TableExpiryListener = {
@@ -610,7 +610,7 @@ export class Replica {
     else {
       if (stored) {
         const { version } = this.records.get(key)!;
-        this.record({ kind: 'copied', key, from: purpose.from, version });
+        recordEvent(this.host, { kind: 'copied', key, from: purpose.from, version });
         if (purpose.kind === 'copy') this.listener.copyStored(key, purpose.from);
         else this.listener.accepted(key);
       }
@@ -656,8 +656,8 @@ export class Replica {
   private finishRemoval({ key, purged }: Removal): void {
     this.removing.delete(key);
     this.setRecord(key, undefined);
-    if (purged === undefined) this.record({ kind: 'handedOff', key });
-    else this.record({ kind: 'purged', key, version: purged });
+    if (purged === undefined) recordEvent(this.host, { kind: 'handedOff', key });
+    else recordEvent(this.host, { kind: 'purged', key, version: purged });
   }
 
   /**
@@ -673,7 +673,7 @@ export class Replica {
   ): void {
     const { client, request: number, operation, key, value } = request;
     const ok = reason === '';
-    this.record({
+    recordEvent(this.host, {
       kind: 'served',
       client,
       request: number,
@@ -703,10 +703,6 @@ export class Replica {
     // Transient rejections are not cached, because the write may be retried with a new version.
     if (this.options.dedupe === false || isTransient(reply.reason)) return;
     this.replies.add(reply);
-  }
-
-  private record(event: StoreEvent): void {
-    this.host.record(event);
   }
 }
 

@@ -4,13 +4,13 @@ import type { Address } from '../base/address';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import type { StoredRecord } from '../data/record';
 import type { Host } from '../host/host';
-import type { StoreEvent } from '../messages/store-events';
 import type { StabilizationMessage } from '../messages/store-messages';
 import { recordOf } from '../replica/replica';
 import type { CoordinatorOptions } from '../store/store-options';
 import { isReplica } from './quorum';
 import type { CallPolicy, QuorumCall } from './quorum-call';
 import { findStaleNodes, mergeFound } from './quorum-replies';
+import { recordEvent } from '../base/events';
 
 /** Stores a hint for a replica that missed a write. */
 export type Hint = (home: Address, key: string, record: StoredRecord) => void;
@@ -40,8 +40,7 @@ export class WriteBack {
     );
     const copy: StabilizationMessage = { kind: 'copy', key, record };
     for (const to of stale) {
-      const event: StoreEvent = { kind: 'repairing', key, to, version: record.version };
-      this.host.record(event);
+      recordEvent(this.host, { kind: 'repairing', key, to, version: record.version });
       this.host.send(to, copy);
     }
     return stale;

@@ -32,7 +32,6 @@ import { ForceRequests } from './consensus/force-requests';
 import { Movement } from './movement';
 import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './consensus/change-queue';
 import { RingConsensus } from './consensus/ring-consensus';
-import type { RingEvent } from './consensus/ring-events';
 import {
   type RingCondition,
   type ForceCommand,
@@ -64,6 +63,7 @@ import {
 } from './consensus/persisted-ring';
 import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './placement/token-ring';
+import { recordEvent } from '../base/events';
 
 export interface OperatorOptions {
   /** The cluster's initial ring. */
@@ -473,7 +473,8 @@ export class OperatorRing implements RingPolicy {
   }
 
   private recordRejections(refused: readonly RejectedChange[]): void {
-    for (const { member, reason } of refused) this.record({ kind: 'moveRefused', member, reason });
+    for (const { member, reason } of refused)
+      recordEvent(this.host, { kind: 'moveRefused', member, reason });
   }
 
   private onStreamed(from: Address, since: number): void {
@@ -545,7 +546,7 @@ export class OperatorRing implements RingPolicy {
   private recordState(): void {
     const { epoch, coordinator, boot, moving, replacing } = this.published;
     const { added, taken, places } = differenceFrom(this.options.initial, this.published);
-    this.record({
+    recordEvent(this.host, {
       kind: 'ringChanged',
       epoch,
       checksum: this.version.checksum,
@@ -557,10 +558,6 @@ export class OperatorRing implements RingPolicy {
       moving: [...forcedLeavers(this.published), ...moving],
       replacing,
     });
-  }
-
-  private record(event: RingEvent): void {
-    this.host.record(event);
   }
 
   private schedulePublish(): void {

@@ -15,7 +15,7 @@ import type {
   TimerKind,
 } from '../host/host';
 import { type DiskTask, inOrder, RESUME } from './disk-task';
-import type { StorageEvent } from './storage-events';
+import { recordEvent } from '../base/events';
 
 interface InFlight {
   readonly operation: DiskOperation;
@@ -78,8 +78,7 @@ export class DiskTaskRunner {
       abortOnDiskError(this.host, operation, file, code);
     }
     if (code === undefined || reason !== 'full') return;
-    const event: StorageEvent = { kind: 'diskFull', operation, file, code };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'diskFull', operation, file, code });
   }
 }
 
@@ -90,7 +89,6 @@ export function abortOnDiskError(
   file = '',
   code?: string,
 ): never {
-  const event: StorageEvent = { kind: 'diskFailed', operation, file, code };
-  host.record(event);
+  recordEvent(host, { kind: 'diskFailed', operation, file, code });
   return host.abort();
 }

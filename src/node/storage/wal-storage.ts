@@ -19,10 +19,10 @@ import { openFiles } from './recovery';
 import { ENTRIES_PER_BATCH, type FileDamage, type StoredFiles } from './replay';
 import { setAside } from './set-aside';
 import type { Storage, StorageListener, StorageToken } from './storage';
-import type { StorageEvent } from './storage-events';
 import type { WalOptions } from './storage-options';
 import type { Recovery, WalState } from './wal-state';
 import { WatermarkWriter } from './watermark';
+import { recordEvent } from '../base/events';
 
 export interface WalStorageOptions extends WalOptions {
   /** See `StorageRuntimeOptions`. */
@@ -129,7 +129,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   }
 
   remove(key: string): StorageToken {
-    if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'removing', key });
+    if (!key.startsWith(INTERNAL_KEY_PREFIX)) recordEvent(this.host, { kind: 'removing', key });
     return this.change(key, undefined);
   }
 
@@ -158,7 +158,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   private onOpened(files: StoredFiles): void {
     const newer = this.state.findNewerFormat(files);
     if (newer !== undefined) {
-      this.record({ kind: 'storageNewer', ...newer });
+      recordEvent(this.host, { kind: 'storageNewer', ...newer });
       this.host.abort();
     }
     this.disk.start(this.state.recover(files), (found) => {
@@ -169,7 +169,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
 
   /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
   private setAside(damage: FileDamage): void {
-    this.record({ kind: 'storageDamaged', ...damage });
+    recordEvent(this.host, { kind: 'storageDamaged', ...damage });
     this.disk.start(setAside(this.host.boot, this.options.guardsFiles), (ok) => {
       // If the rename failed, stop the node, because it must not append to the damaged WAL.
       if (!ok) this.host.abort();
@@ -185,7 +185,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
    */
   private onReplayed(found: Recovery, { oldLog, log }: StoredFiles): void {
     const { end, tornBytes, logBytes } = found;
-    if (tornBytes > 0) this.record({ kind: 'tornTail', offset: end, bytes: tornBytes });
+    if (tornBytes > 0) recordEvent(this.host, { kind: 'tornTail', offset: end, bytes: tornBytes });
     this.hasDirectoryEntry = log.exists;
     this.hasOldLog = oldLog.exists;
     const begin = () => {
@@ -202,7 +202,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     this.changes = changes;
     this.logBytes = logBytes;
     if (logBytes > HEADER_BYTES) this.watermark?.advance(number, true);
-    this.record({ kind: 'recovered', records: keys });
+    recordEvent(this.host, { kind: 'recovered', records: keys });
     this.unloaded = records;
     this.loadNextBatch();
   }
@@ -218,7 +218,8 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
       if (next.done === true) break;
       const [key, record] = next.value;
       const { version } = record;
-      if (!key.startsWith(INTERNAL_KEY_PREFIX)) this.record({ kind: 'recalled', key, version });
+      if (!key.startsWith(INTERNAL_KEY_PREFIX))
+        recordEvent(this.host, { kind: 'recalled', key, version });
       part.push(next.value);
     }
     this.listener.loaded(part);
@@ -333,7 +334,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
   private startCompaction(): void {
     invariant(!this.isCompacting, 'only one compaction runs at a time');
-    this.record({ kind: 'snapshotBegun', records: this.state.size });
+    recordEvent(this.host, { kind: 'snapshotBegun', records: this.state.size });
     this.isBusy = true;
     this.isCompacting = true;
     this.state.onSnapshotBegun();
@@ -366,7 +367,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     this.state.onSnapshotEnded(ok, this.logBytes);
     if (!ok) return;
     this.hasOldLog = false;
-    this.record({ kind: 'snapshotTaken', records: this.state.size });
+    recordEvent(this.host, { kind: 'snapshotTaken', records: this.state.size });
   }
 
   private resumeCommits(): void {
@@ -383,9 +384,5 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     const isSynced = this.options.fsync !== 'never';
     const isSync = ({ kind }: FileOperation) => kind === 'fsync' || kind === 'fsyncNames';
     this.disk.run(isSynced ? operations : operations.filter((each) => !isSync(each)), then);
-  }
-
-  private record(event: StorageEvent): void {
-    this.host.record(event);
   }
 }

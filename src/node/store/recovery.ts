@@ -16,6 +16,7 @@ import { IdentityRecord } from './identity-record';
 import { RingRecord } from './ring-record';
 import type { StoreDependencies } from './store-dependencies';
 import type { StoreOptions } from './store-options';
+import { recordEvent } from '../base/events';
 
 /** Starts the rebuild after a loss of storage. */
 const REBUILD: TimerKind = { name: 'rebuild', layer: 'store' };
@@ -97,7 +98,7 @@ export class Recovery {
     // Record the event once per loss of storage, and not again when a later ring change gives this
     // node more ranges to stream.
     if (!this.isLost || !this.isRebuilt || this.dependencies.hasVotes?.() === false) return;
-    this.host.record({ kind: 'rebuilt' });
+    recordEvent(this.host, { kind: 'rebuilt' });
     this.isLost = false;
   }
 

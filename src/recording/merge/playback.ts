@@ -169,7 +169,11 @@ export class Playback implements MergeVisitor {
       const event = call.args[0] as Kinded & Partial<RequestId>;
       if (!EVENT_NUMBERS.has(event.kind)) return;
       const { client } = event;
-      this.emit(event.kind, node, client ? { ...event, client: publicClientId(client) } : event);
+      this.emit(
+        event.kind as EventName,
+        node,
+        client ? { ...event, client: publicClientId(client) } : event,
+      );
     } else if (call.name === 'discard') {
       const [to, message] = call.args as [Address, Message];
       this.emitMessage(node, to, message, true);
@@ -249,7 +253,7 @@ export class Playback implements MergeVisitor {
     return this.emit('note', node, { text });
   }
 
-  private emit(kind: string, node: Address, data: unknown, a = 0, b = 0, c = 0): number {
+  private emit(kind: EventName, node: Address, data: unknown, a = 0, b = 0, c = 0): number {
     return this.log.emit(EVENT_NUMBERS.get(kind)!, node, a, b, c, data, 0, 0);
   }
 }

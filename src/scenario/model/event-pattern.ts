@@ -6,6 +6,7 @@ import {
   KERNEL_EVENTS,
   RENAMED_EVENTS,
   type EventName,
+  eventNamesOf,
 } from '../../node/base/events';
 import type { Message } from '../../node/base/message';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
@@ -13,7 +14,7 @@ import { APP_EVENT_KINDS } from './app-events';
 
 const EVENT_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
-  ...clusterNodeEvents.kinds().map(({ name }) => name),
+  ...eventNamesOf(clusterNodeEvents),
   ...APP_EVENT_KINDS,
   ...Object.keys(RENAMED_EVENTS),
 ];

@@ -6,7 +6,7 @@
 import type { Address } from '../../base/address';
 import type { Host, TimerKind } from '../../host/host';
 import type { View } from '../core/membership';
-import type { MembershipEvent } from '../core/membership-events';
+import { recordEvent } from '../../base/events';
 
 export const CONTACT: TimerKind = { name: 'contact', layer: 'membership' };
 
@@ -37,8 +37,8 @@ export class Introducers {
   recordStart(): void {
     const { host, options } = this;
     const first = options.introducers.find((introducer) => introducer !== host.self);
-    if (this.inGroup) this.record({ kind: 'groupStarted' });
-    else if (first !== undefined) this.record({ kind: 'joinTried', introducer: first });
+    if (this.inGroup) recordEvent(this.host, { kind: 'groupStarted' });
+    else if (first !== undefined) recordEvent(this.host, { kind: 'joinTried', introducer: first });
   }
 
   /** Returns the introducers (seed nodes) that are missing from the membership view. */
@@ -52,9 +52,5 @@ export class Introducers {
   scheduleRetry(): void {
     const { joinRetryTicks, removeTicks } = this.options;
     this.host.setTimer(this.inGroup ? removeTicks : joinRetryTicks, CONTACT);
-  }
-
-  private record(event: MembershipEvent): void {
-    this.host.record(event);
   }
 }

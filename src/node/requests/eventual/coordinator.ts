@@ -17,7 +17,7 @@ import {
 } from '../../data/record';
 import { recordBytes } from '../../data/record-size';
 import type { Host } from '../../host/host';
-import { siblingFieldsOf, type StoreEvent } from '../../messages/store-events';
+import { siblingFieldsOf } from '../../messages/store-events';
 import {
   isFinal,
   type Operation,
@@ -42,6 +42,7 @@ import { mergeFound, oldestWritten, outcomeWithoutQuorum, reasonOf } from '../qu
 import type { WriteBack } from '../write-back';
 import { BlockingRepairs } from './blocking-repair';
 import { type PreparationFailure, WritePreparer } from './write-preparer';
+import { recordEvent } from '../../base/events';
 
 export interface CoordinatorContext {
   readonly host: Host;
@@ -111,7 +112,15 @@ export class Coordinator {
     const name = operation.operation;
     const isWrite = name !== 'read';
     const job = { operation, requester };
-    this.record({ kind: 'invoked', client, request, operation: name, key, value, options });
+    recordEvent(this.context.host, {
+      kind: 'invoked',
+      client,
+      request,
+      operation: name,
+      key,
+      value,
+      options,
+    });
     if (isWrite && !isStamped(operation) && !clock.wall.isTrusted()) {
       this.complete(job, { value, outcome: 'fail', reason: 'clock skew', version: NO_VERSION });
       return;
@@ -154,7 +163,7 @@ export class Coordinator {
       calls.settle(call, result.outcome);
       return;
     }
-    this.record({ kind: 'prepared', client, request, key });
+    recordEvent(this.context.host, { kind: 'prepared', client, request, key });
     const { ring = 0 } = call.request.options ?? {};
     const options = { expiresAt: 0, home: 0, ring, isBlind: false, record: result };
     call.request = { ...call.request, value: '', options };
@@ -235,7 +244,7 @@ export class Coordinator {
   private complete({ operation: of, requester }: Job, end: Completion): void {
     const { client, request, operation, key } = of;
     const { value, outcome, reason, version, replaced, expiresAt, siblings } = end;
-    this.record({
+    recordEvent(this.context.host, {
       kind: 'completed',
       client,
       request,
@@ -284,10 +293,6 @@ export class Coordinator {
       expiresAt,
       isBlind: options?.isBlind,
     };
-  }
-
-  private record(event: StoreEvent): void {
-    this.context.host.record(event);
   }
 }
 

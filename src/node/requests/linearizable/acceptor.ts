@@ -18,12 +18,13 @@ import type { Version } from '../../data/record';
 import { recordBytes } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';
-import type { Accept, AtomicEvent, AtomicMessage, KnownRequest } from './messages';
+import type { Accept, AtomicMessage, KnownRequest } from './messages';
 import type { Prepare, Receipt } from './messages';
 import type { Promises } from '../../replica/promises';
 import { KeyHistories } from './key-histories';
 import { bytesOfResult, RESULT_BYTES_MAX } from './receipts';
 import { isTooFarAhead } from '../../clock/hybrid-clock';
+import { recordEvent } from '../../base/events';
 
 export class Acceptor {
   readonly promises: Promises;
@@ -158,8 +159,7 @@ export class Acceptor {
       .reduce((left, result) => left - bytesOfResult(result), RESULT_BYTES_MAX);
     const evidence =
       inquiry && this.histories.evidenceOf(key, version, inquiry, held!.ballot, room);
-    const event: AtomicEvent = { kind: 'promised', key, ballot };
-    host.record(event);
+    recordEvent(host, { kind: 'promised', key, ballot });
     this.send(to, {
       kind: 'keyPromise',
       ballot,

@@ -21,7 +21,7 @@ import { nextBallot } from './ballot';
 import { applyBatch, type BatchOutput } from './batch';
 import type { AtomicContext } from './context';
 import { type FastPath, needsRound } from './fast-path';
-import type { AtomicEvent, AtomicMessage } from './messages';
+import type { AtomicMessage } from './messages';
 import { type Result, failure, type Done, withUncertainty } from '../command';
 import type { KeyCommand, Prepare } from './messages';
 import { type Head, type KeyHistories, RETRY_WINDOW_TIMEOUTS } from './key-histories';
@@ -31,6 +31,7 @@ import type { ProgramRunner } from './program-runner';
 import { Round } from './round';
 import { type IdleRounds, purgeHorizon } from './watch';
 import type { Address } from '../../base/address';
+import { recordEvent } from '../../base/events';
 
 export interface QueueContext extends AtomicContext {
   readonly fastPath: FastPath;
@@ -310,7 +311,7 @@ export class KeyQueue {
         for (const [i, response] of responses.entries())
           batch[i]!.isProposed ||= response?.outcome === 'ok';
         if (changes === 0) context.idleRounds.add(key, base, ballot);
-        this.record({ kind: 'proposed', key, ballot, base, changes, effects });
+        recordEvent(this.context.host, { kind: 'proposed', key, ballot, base, changes, effects });
         return {
           record,
           receipts: { since: base, list: receipts },
@@ -320,7 +321,7 @@ export class KeyQueue {
       ended: (reason, conflict) => {
         this.preparing = undefined;
         context.rounds.delete(ballot.counter);
-        this.record({ kind: 'roundEnded', key, ballot, reason });
+        recordEvent(this.context.host, { kind: 'roundEnded', key, ballot, reason });
         if (reason === '') this.onChosen(round, batch, output!);
         else if (reason === 'contended') this.fallBack(batch, false);
         else if (reason === 'stale' || reason === 'wrong epoch') this.retry(batch, conflict);
@@ -450,9 +451,5 @@ export class KeyQueue {
     const isOutdated = response.reason === 'full' && this.context.isRingOutdated();
     const result: Result = isOutdated ? { ...response, reason: 'wrong epoch' } : response;
     done(withUncertainty(result, isProposed || command.type === 'read'));
-  }
-
-  private record(event: AtomicEvent): void {
-    this.context.host.record(event);
   }
 }

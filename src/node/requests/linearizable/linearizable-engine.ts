@@ -13,7 +13,6 @@ import {
   operationOptions,
   withExpected,
 } from '../../messages/operation-options';
-import type { StoreEvent } from '../../messages/store-events';
 import type { OperationName } from '../../messages/store-messages';
 import { requestIdOf } from '../attempts';
 import { type Command, type Done, expiryTimeOf, failure, isDeferred, success } from '../command';
@@ -26,6 +25,7 @@ import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
 import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
 import { ProgramRouter } from './program-router';
+import { recordEvent } from '../../base/events';
 
 export class LinearizableEngine implements Engine {
   readonly coordinator: KeyCoordinator;
@@ -151,7 +151,7 @@ export class LinearizableEngine implements Engine {
     const given = stamp === undefined ? command.options : blindWriteOptions(stamp, expiresAt);
     const expected = operation === 'compareAndSet' ? change.expected : undefined;
     const options = withExpected(given ?? operationOptions({ ttlTicks }), expected);
-    const invoked: StoreEvent = {
+    recordEvent(host, {
       kind: 'invoked',
       client,
       request,
@@ -159,12 +159,11 @@ export class LinearizableEngine implements Engine {
       key,
       value: change.operand,
       options,
-    };
-    host.record(invoked);
+    });
     return (result) => {
       const { outcome, reason, value } = endOfOperation(operation, change.operand, result);
       const { version } = result;
-      const completed: StoreEvent = {
+      recordEvent(host, {
         kind: 'completed',
         client,
         request,
@@ -174,8 +173,7 @@ export class LinearizableEngine implements Engine {
         outcome,
         reason,
         version,
-      };
-      host.record(completed);
+      });
       done(result);
     };
   }

@@ -8,9 +8,9 @@ import type { Host } from '../../host/host';
 import { forcedState, validateForcedChange, isForcedSince } from './forced-change';
 import type { RejectedChange } from './change-queue';
 import type { RingConsensus } from './ring-consensus';
-import type { RingEvent } from './ring-events';
 import type { ForcePrepare, RingMessage } from './ring-messages';
 import { participantsOf } from './ring-state';
+import { recordEvent } from '../../base/events';
 
 /**
  * For how many retry periods the nodes named in a forced removal are probed, to confirm that they
@@ -116,8 +116,7 @@ export class ForceRequests {
     // still take effect.
     if (this.consensus.isForcing && this.consensus.hasSentAccept) return;
     this.end();
-    const event: RingEvent = { kind: 'moveRefused', ...refused };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'moveRefused', ...refused });
   }
 
   private end(): void {

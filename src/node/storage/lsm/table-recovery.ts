@@ -7,13 +7,13 @@ import { abortOnDiskError } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';
 import { TABLE } from '../../host/table';
 import { type FileDamage, Replay, type ReplayResult, type StoredFiles } from '../replay';
-import type { StorageEvent } from '../storage-events';
 import type { WalEntry } from '../wal-format';
 import { readCheckpoint, writeCheckpoint } from './checkpoint-file';
 import { ROW } from './row-format';
 import type { TableRecords } from './table-records';
 import { emptySummary, summaryField } from './table-summary';
 import type { TableWriter } from './table-writer';
+import { recordEvent } from '../../base/events';
 
 /** The number of entries that a migration imports between two progress events. */
 const ENTRIES_PER_REPORT = 100_000;
@@ -115,8 +115,7 @@ export class TableRecovery {
   }
 
   private report(entries: number, percent: number): void {
-    const event: StorageEvent = { kind: 'migrating', entries, percent };
-    this.host.record(event);
+    recordEvent(this.host, { kind: 'migrating', entries, percent });
   }
 }
 

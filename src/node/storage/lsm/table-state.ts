@@ -12,7 +12,6 @@ import { abortOnDiskError, type DiskTaskRunner } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';
 import { findNewerFormat, type NewerFormat, openFiles } from '../recovery';
 import type { FileDamage, StoredFiles } from '../replay';
-import type { StorageEvent } from '../storage-events';
 import type { WalEntry } from '../wal-format';
 import type { Recovery, WalState } from '../wal-state';
 import type { WalStorageOptions } from '../wal-storage';
@@ -21,6 +20,7 @@ import { writeCheckpoint } from './checkpoint-file';
 import { TableRecords, type TableRecordsOptions } from './table-records';
 import { TableRecovery } from './table-recovery';
 import { TableWriter } from './table-writer';
+import { recordEvent } from '../../base/events';
 
 const MIB = 1024 * 1024;
 /** The write buffer is written to the table at this size, or after `snapshotEvery / 4` changes. */
@@ -135,7 +135,8 @@ export class TableState implements WalState {
     recalled: readonly (readonly [string, StoredRecord])[],
     loaded: readonly (readonly [string, StoredRecord])[],
   ): Generator<readonly [string, StoredRecord], void> {
-    for (const [key, { version }] of recalled) this.record({ kind: 'recalled', key, version });
+    for (const [key, { version }] of recalled)
+      recordEvent(this.host, { kind: 'recalled', key, version });
     yield* loaded;
   }
 
@@ -176,12 +177,8 @@ export class TableState implements WalState {
     const { host } = this;
     if (failure === 'failed') return abortOnDiskError(host, 'readFile', TABLE);
     if (!host.disk.table!.setAside()) return abortOnDiskError(host, 'rename', TABLE);
-    this.record({ kind: 'tableDamaged' });
+    recordEvent(this.host, { kind: 'tableDamaged' });
     host.reboot?.();
     return host.abort();
-  }
-
-  private record(event: StorageEvent): void {
-    this.host.record(event);
   }
 }
