@@ -4,6 +4,7 @@ import { type Address, type NodeName, nodeName } from './base/address';
 import { ClockGuard, type ClockStatus } from './clock/clock-guard';
 import { clockEvents, clockMessages } from './clock/clock-messages';
 import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host/host';
+import { fireTimer } from './host/timer';
 import { heartbeatMessages } from './membership/heartbeat/heartbeat-messages';
 import type { Membership, MembershipListener } from './membership/core/membership';
 import { membershipEvents } from './membership/core/membership-events';
@@ -18,7 +19,7 @@ import { AutoRing } from './ring/auto-ring';
 import { type OperatorOptions, OperatorRing } from './ring/operator-ring';
 import { ringEvents } from './ring/consensus/ring-events';
 import { ringMessages } from './ring/consensus/ring-messages';
-import { RING_CHANGE, type RingOptions, type RingPolicy } from './ring/ring-policy';
+import type { RingOptions, RingPolicy } from './ring/ring-policy';
 import type { RingStatus } from './ring/ring-status';
 import type { RingVersion } from './ring/ring-version';
 import { storageEvents } from './storage/storage-events';
@@ -201,10 +202,8 @@ export class Node implements Program {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (this.clockGuard?.onTimer(kind) === true) return;
     if (kind.layer === 'membership') this.membership.onTimer(kind, data);
-    else if (kind === RING_CHANGE) this.ring?.onRingChange();
-    else if (this.ring?.onTimer(kind) !== true) this.store?.onTimer(kind, data);
+    else fireTimer(kind, data);
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {

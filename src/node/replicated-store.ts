@@ -4,9 +4,9 @@ import type { Address } from './base/address';
 import { dispatchTable } from './base/handlers';
 import type { Message } from './base/message';
 import { conflictResolutionOf } from './conflicts/make-resolution';
-import { DelayedActions } from './host/delayed-actions';
+import { delayedActions } from './host/timer';
 import { FIRST_ROUTER_ID, firstRequestOf } from './messages/request-numbers';
-import type { DiskResult, DiskToken, Host, TimerKind } from './host/host';
+import type { DiskResult, DiskToken, Host } from './host/host';
 import type { StoreMessage } from './messages/store-messages';
 import type { ReplicaRuntimeOptions } from './replica/replica';
 import { Dispatcher } from './requests/dispatcher';
@@ -24,7 +24,6 @@ import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
 import { RoundTime } from './requests/round-time';
 
-const DELAY: TimerKind = { name: 'requestTimer', layer: 'store' };
 const SWEEPS_PER_TIMEOUT = 20;
 
 export class ReplicatedStore {
@@ -36,7 +35,6 @@ export class ReplicatedStore {
   /** Undefined unless `StoreOptions.atomic` is set. */
   readonly linearizable: LinearizableEngine | undefined;
   readonly eventual: EventualEngine;
-  private readonly delayed: DelayedActions;
 
   constructor(
     host: Host,
@@ -67,7 +65,6 @@ export class ReplicatedStore {
       node === host.self || (view.isUp(node) && (dependencies.isConnected?.(node) ?? true));
     this.store = store;
     this.calls = calls;
-    this.delayed = new DelayedActions(host, DELAY);
     let nextRequest = firstRequestOf(host.boot);
     const context: RequestContext = {
       ...view,
@@ -87,7 +84,7 @@ export class ReplicatedStore {
       isCheckingClock: () => dependencies.isCheckingClock?.() ?? false,
       sweepTicks: Math.ceil(options.operationTimeoutTicks / SWEEPS_PER_TIMEOUT),
       nextRequestId: () => ({ client: FIRST_ROUTER_ID + host.self, request: nextRequest++ }),
-      after: this.delayed.after.bind(this.delayed),
+      after: delayedActions(host, 'requestTimer'),
     };
     this.context = context;
     this.forwarder = new Forwarder(context);
@@ -114,16 +111,6 @@ export class ReplicatedStore {
   /** Returns false if the message is not one of the store's. */
   onMessage(from: Address, message: Message): boolean {
     return dispatch(this, from, message);
-  }
-
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, data: number): boolean {
-    return (
-      this.calls.onTimer(kind, data) ||
-      this.delayed.onTimer(kind, data) ||
-      this.eventual.planned.deduplicator.onTimer(kind, data) ||
-      this.store.onTimer(kind, data)
-    );
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {

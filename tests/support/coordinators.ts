@@ -38,7 +38,6 @@ export function coordinatorOn(
     onOperation: coordinator.onOperation.bind(coordinator),
     onHeld: coordinator.repairs.onHeld.bind(coordinator.repairs),
     onReply: calls.onReply.bind(calls),
-    onTimer: calls.onTimer.bind(calls),
     inspect: calls.inspect.bind(calls),
   };
 }

@@ -14,11 +14,11 @@ import {
 } from '../../src/node/ring/consensus/ring-events';
 import { type RingCommand, ringMessages } from '../../src/node/ring/consensus/ring-messages';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
-import { RING_CHANGE } from '../../src/node/ring/ring-policy';
 import type { PendingRule } from '../../src/node/ring/placement/ring-settings';
 import type { PersistedRing } from '../../src/node/ring/consensus/persisted-ring';
 import { createTokenSpace } from '../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../src/node/ring/ring-version';
+import { fireTimer } from '../../src/node/host/timer';
 import { range } from './course-logs';
 import { KernelCluster } from './kernel-cluster';
 
@@ -103,10 +103,9 @@ class RingProgram implements Program {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (kind === RING_CHANGE) this.ring.onRingChange();
-    else if (kind === STREAM) this.ring.onStreamingDone(this.versions[data]!.name);
+    if (kind === STREAM) this.ring.onStreamingDone(this.versions[data]!.name);
     else if (kind === STORED) this.storing.shift()!();
-    else this.ring.onTimer(kind);
+    else fireTimer(kind, data);
   }
 
   onDisk(): void {

@@ -3,6 +3,7 @@
 import type { Program } from '../../src/node/host/host';
 import type { Message } from '../../src/node/base/message';
 import type { ReplicatedStore } from '../../src/node/replicated-store';
+import { fireTimer } from '../../src/node/host/timer';
 
 export abstract class StoreNode implements Program {
   abstract readonly store: ReplicatedStore;
@@ -22,7 +23,7 @@ export abstract class StoreNode implements Program {
   }
 
   onTimer(...args: Parameters<Program['onTimer']>): void {
-    this.store.onTimer(...args);
+    fireTimer(...args);
   }
 
   onDisk(...args: Parameters<Program['onDisk']>): void {

@@ -12,6 +12,7 @@
 
 import { InFlightMap } from '../base/in-flight-map';
 import type { Host, TimerId, TimerKind } from '../host/host';
+import { fireTimer, Timer } from '../host/timer';
 import type { Reason } from '../messages/store-messages';
 import type { ClientCacheable } from '../messages/cache-messages';
 import type { CacheOptions } from './cache/cache-options';
@@ -137,8 +138,6 @@ const PERMANENT_REASONS: readonly Reason[] = [
   'not atomic',
 ];
 
-const DEADLINE: TimerKind = { name: 'callDeadline', layer: 'store' };
-const ROUND: TimerKind = { name: 'clientRound', layer: 'store' };
 const RING_REQUEST: ClientRequestMessage = { kind: 'clientRingRequest' };
 
 export class ClusterClient {
@@ -248,10 +247,16 @@ export class ClusterClient {
     for (const { call } of this.retries.attempts()) this.retries.onRejected(call.request, node, '');
   }
 
-  onTimer(kind: TimerKind, request: number): void {
-    if (kind === ROUND) this.onRound();
-    else if (kind === DEADLINE) this.abandon([request]);
-    else this.retries.onTimer(kind, request);
+  private readonly roundDue = new Timer('clientRound', () => {
+    this.onRound();
+  });
+
+  private readonly timedOut = new Timer('callDeadline', (request) => {
+    this.abandon([request]);
+  });
+
+  onTimer(kind: TimerKind, data: number): void {
+    fireTimer(kind, data);
   }
 
   private execute(
@@ -260,7 +265,7 @@ export class ClusterClient {
     timeoutTicks: number,
     done: Call['done'],
   ): void {
-    const deadline = this.host.setTimer(timeoutTicks, DEADLINE, request);
+    const deadline = this.host.setTimer(timeoutTicks, this.timedOut, request);
     const bytes = bytesOf(call);
     const queue = this.queueOf(call, bytes);
     const state: Call = {
@@ -291,7 +296,7 @@ export class ClusterClient {
       start: this.beginFirstStep.bind(this),
       shed: (shed) => {
         host.cancel(shed.deadline);
-        shed.deadline = host.setTimer(0, DEADLINE, shed.request);
+        shed.deadline = host.setTimer(0, this.timedOut, shed.request);
         shed.reason = 'overloaded';
       },
     });
@@ -448,7 +453,7 @@ export class ClusterClient {
   /** Probes the silent nodes, and from time to time refreshes the ring from the next node in turn. */
   private onRound(): void {
     const { host, silent } = this;
-    host.setTimer(ROUND_TICKS, ROUND);
+    host.setTimer(ROUND_TICKS, this.roundDue);
     this.isRefreshing = false;
     this.cache?.subscriptions.onRound();
     const nodes = new Set([...this.owners(), ...host.seeds()]);

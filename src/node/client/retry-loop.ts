@@ -4,7 +4,8 @@
  */
 
 import { InFlightMap } from '../base/in-flight-map';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import type { Reason } from '../messages/store-messages';
 
 export interface RetryPolicy<Call, Contact> {
@@ -36,8 +37,8 @@ interface Pending<Call, Contact> extends Attempt<Call, Contact> {
   timer: TimerId;
 }
 
-const TIMEOUT: TimerKind = { name: 'silence', layer: 'store' };
-export const CLIENT_RETRY: TimerKind = { name: 'askAgain', layer: 'store' };
+/** The name of the timer that starts a call's next attempt. */
+export const CLIENT_RETRY = 'askAgain';
 
 export class RetryLoop<Call, Contact> {
   /** The calls in progress, keyed by request number. */
@@ -78,14 +79,14 @@ export class RetryLoop<Call, Contact> {
       this.fail(request, pending, reason);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, request: number): boolean {
-    if (kind !== TIMEOUT && kind !== CLIENT_RETRY) return false;
+  private readonly timedOut = new Timer('silence', (request) => {
+    this.fail(request, this.pending.get(request)!, '');
+  });
+
+  private readonly retryDue = new Timer(CLIENT_RETRY, (request) => {
     const pending = this.pending.get(request)!;
-    if (kind === CLIENT_RETRY) this.sendAttempt(request, pending.call, pending);
-    else this.fail(request, pending, '');
-    return true;
-  }
+    this.sendAttempt(request, pending.call, pending);
+  });
 
   /** Avoids a contact for `skipTicks` from now. */
   skip(contact: Contact): void {
@@ -96,7 +97,7 @@ export class RetryLoop<Call, Contact> {
     const { host, policy } = this;
     const contact = this.chooseContact(policy.contactsOf(call), last?.contact);
     const number = (last?.number ?? 0) + 1;
-    const timer = host.setTimer(policy.timeoutOf(number, call), TIMEOUT, request);
+    const timer = host.setTimer(policy.timeoutOf(number, call), this.timedOut, request);
     this.pending.set(request, { call, number, contact, isWaiting: true, timer });
     policy.send(call, contact, number);
   }
@@ -118,6 +119,6 @@ export class RetryLoop<Call, Contact> {
     const delay = this.policy.onFailure(pending, reason);
     if (delay === undefined) return;
     pending.isWaiting = false;
-    pending.timer = this.host.setTimer(delay, CLIENT_RETRY, request);
+    pending.timer = this.host.setTimer(delay, this.retryDue, request);
   }
 }

@@ -7,9 +7,10 @@
 
 import type { Address } from '../base/address';
 import type { Host, Program, TimerKind } from '../host/host';
+import { fireTimer } from '../host/timer';
 import type { Message } from '../base/message';
 import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
-import { RING_CHANGE, type RingOptions } from '../ring/ring-policy';
+import type { RingOptions } from '../ring/ring-policy';
 import { Coordinator } from '../requests/eventual/coordinator';
 import type { StoreOptions } from '../store/store-options';
 import type { OperationResponse, Operation, StoreMessage } from '../messages/store-messages';
@@ -95,8 +96,7 @@ export class StandaloneCoordinator implements Program {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (kind === RING_CHANGE) this.ring.onRingChange();
-    else if (!this.calls.onTimer(kind, data)) this.ring.onTimer(kind);
+    fireTimer(kind, data);
   }
 
   onDisk(): void {

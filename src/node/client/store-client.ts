@@ -6,6 +6,7 @@
 
 import type { Address } from '../base/address';
 import type { Host, Program, TimerKind } from '../host/host';
+import { fireTimer } from '../host/timer';
 import type { Message } from '../base/message';
 import { asRetry, operationOptions } from '../messages/operation-options';
 import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
@@ -131,7 +132,7 @@ export class StoreClient implements Program {
   }
 
   onTimer(kind: TimerKind, data: number): void {
-    if (!this.retries.onTimer(kind, data)) this.coordinator?.onTimer(kind, data);
+    fireTimer(kind, data);
   }
 
   onDisk(): void {

@@ -9,7 +9,8 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import type { Message } from '../base/message';
 import type { StoreClock } from './wall-clock';
 import type { ClockMessage, ClockReply, ClockState } from './clock-messages';
@@ -49,7 +50,6 @@ interface Sample {
   readonly round: number;
 }
 
-const PROBE: TimerKind = { name: 'clockProbe', layer: 'store' };
 /** The maximum number of peers whose clocks are probed, which bounds traffic in large clusters. */
 const VOTERS_MAX = 6;
 /**
@@ -156,9 +156,7 @@ export class ClockGuard implements StoreClock {
     }
   }
 
-  /** Starts the next round of clock probes. Returns false for another component's timer. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== PROBE) return false;
+  private readonly nextRound = new Timer('clockProbe', () => {
     this.timer = undefined;
     if (this.voters !== undefined) this.round++;
     this.chooseVoters();
@@ -166,8 +164,7 @@ export class ClockGuard implements StoreClock {
     this.probe();
     const rounds = this.state === 'ok' ? ROUNDS.trusted : ROUNDS.untrusted;
     this.schedule(Math.ceil(this.options.maxOffsetTicks / rounds));
-    return true;
-  }
+  });
 
   private onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
     const roundTrip = this.host.monotonicNow() - sentAt;
@@ -252,7 +249,7 @@ export class ClockGuard implements StoreClock {
 
   private schedule(delay: number): void {
     if (this.timer !== undefined) this.host.cancel(this.timer);
-    this.timer = this.host.setTimer(delay, PROBE);
+    this.timer = this.host.setTimer(delay, this.nextRound);
   }
 
   private localBase(): number {

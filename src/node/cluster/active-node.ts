@@ -7,7 +7,8 @@ import { InFlightMap } from '../base/in-flight-map';
 import { type Address, nodeName, parseAddress } from '../base/address';
 import { ReaderTable } from './client-service/reader-table';
 import { ClientService } from './client-service/client-service';
-import type { DiskResult, DiskToken, Host, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken, Host } from '../host/host';
+import { Timer } from '../host/timer';
 import type { Message } from '../base/message';
 import { Node, type NodeStatus } from '../node';
 import { ringOf } from '../ring/placement/initial-ring';
@@ -27,12 +28,6 @@ import type { ReplicatedStore } from '../replicated-store';
 import type { NodeCondition, RingFacts } from '../ring/diagnosis';
 import type { Cancel, Command, Done } from '../requests/command';
 import { Drain } from './drain';
-
-/**
- * Zero-delay timer that defers the reaction to a membership or ring change until the current
- * handler has returned.
- */
-const MEMBERS_CHANGED: TimerKind = { name: 'membersChanged', layer: 'store' };
 
 /**
  * How long a node waits after startup before it checks which peers left the cluster while it was
@@ -206,13 +201,15 @@ export class ActiveNode {
     this.node.onDisk(token, result);
   }
 
-  onTimer(kind: TimerKind, data: number): void {
-    if (kind === MEMBERS_CHANGED) {
-      this.ownership.update();
-      this.outrankForceRemoved();
-      this.markDepartures();
-    } else if (!this.scan.onTimer(kind, data)) this.node.onTimer(kind, data);
-  }
+  /**
+   * Zero-delay timer that defers the reaction to a membership or ring change until the current
+   * handler has returned.
+   */
+  private readonly membersChanged = new Timer('membersChanged', () => {
+    this.ownership.update();
+    this.outrankForceRemoved();
+    this.markDepartures();
+  });
 
   /**
    * Raises the restore count after a forced removal, so that outdated peer records are ignored in
@@ -287,7 +284,7 @@ export class ActiveNode {
       },
       record: (event) => {
         host.record(event);
-        if (this.departures.mayCauseDeparture(event)) host.setTimer(0, MEMBERS_CHANGED);
+        if (this.departures.mayCauseDeparture(event)) host.setTimer(0, this.membersChanged);
       },
     };
   }

@@ -108,7 +108,7 @@ export class ClusterNode implements NodeBoundary {
 
   private onTimer(kind: TimerKind, data: number): void {
     if (kind !== ROUND) {
-      this.active?.onTimer(kind, data);
+      this.active?.node.onTimer(kind, data);
       return;
     }
     this.host.setTimer(ROUND_TICKS, ROUND);

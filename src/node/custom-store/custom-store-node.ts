@@ -2,6 +2,7 @@
 
 import { type Address, nodeName } from '../base/address';
 import type { DiskResult, DiskToken, Host, Program, TimerId, TimerKind } from '../host/host';
+import { Timer } from '../host/timer';
 import { requireSynchronous } from '../membership/checked-membership';
 import type { Membership } from '../membership/core/membership';
 import type { ViewStore } from '../membership/core/membership-protocol';
@@ -9,7 +10,6 @@ import { protocolOf } from '../membership/protocols';
 import type { Kinded, Message } from '../base/message';
 import type { NodeOptions, NodeStatus } from '../node';
 import { AutoRing } from '../ring/auto-ring';
-import { RING_CHANGE } from '../ring/ring-policy';
 import type { Operation, OperationResponse } from '../messages/store-messages';
 import { NO_VERSION } from '../data/record';
 import type { StoreOptions } from '../store/store-options';
@@ -20,8 +20,6 @@ import type { InvariantMonitor } from './invariant-monitor';
 import { RecordLog } from './record-log';
 import type { AtomicResult, StoreDisk, StoreHost, StoreNode } from './store-api';
 import { recordEvent } from '../base/events';
-
-const STORE_TIMER: TimerKind = { name: 'store', layer: 'store' };
 
 /** The handlers of a store, whose return values are checked because they could be promises. */
 type Handlers = {
@@ -99,14 +97,15 @@ export class CustomStoreNode implements Program {
     return true;
   }
 
+  private readonly callbackDue = new Timer('store', (timer) => {
+    const { callback } = this.timers.get(timer)!;
+    this.timers.delete(timer);
+    this.afterHandler('a timer callback', callback());
+  });
+
   onTimer(kind: TimerKind, data: number): void {
-    if (kind === RING_CHANGE) this.ring.onRingChange();
-    else if (kind !== STORE_TIMER) this.membership.onTimer(kind, data);
-    else {
-      const { callback } = this.timers.get(data)!;
-      this.timers.delete(data);
-      this.afterHandler('a timer callback', callback());
-    }
+    if (kind instanceof Timer) kind.run(data);
+    else this.membership.onTimer(kind, data);
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
@@ -250,7 +249,7 @@ export class CustomStoreNode implements Program {
         if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
         if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
         const timer = ++this.timersSet;
-        timers.set(timer, { id: host.setTimer(delay, STORE_TIMER, timer), callback });
+        timers.set(timer, { id: host.setTimer(delay, this.callbackDue, timer), callback });
         return timer;
       },
       cancel: (timer) => {

@@ -13,7 +13,7 @@ import type { Table, TableOperation } from './table';
 export type Layer = 'membership' | 'store';
 
 /**
- * A type of timer. Declare each kind once, as a constant next to its handler. The kinds that one
+ * A type of timer. Declare each kind once, next to the code that handles it. The kinds that one
  * node uses must have different names, because a recording identifies them by name.
  */
 export interface TimerKind {

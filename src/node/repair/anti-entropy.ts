@@ -11,7 +11,8 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
+import { Timer } from '../host/timer';
 import { type TokenRange, intersectRanges } from '../ring/placement/token-range';
 import type { Owner, RingVersion } from '../ring/ring-version';
 import { bytesOfEntries, entriesIn, listRange, type KeyListDependencies } from './key-lists';
@@ -60,7 +61,6 @@ export interface ComparisonOptions extends AntiEntropyOptions {
   readonly offerRetryTicks: number;
 }
 
-const SYNC: TimerKind = { name: 'antiEntropy', layer: 'store' };
 /**
  * A mismatched range with at most this many local keys is compared key by key instead of being
  * split into subranges.
@@ -100,18 +100,15 @@ export class AntiEntropy {
   start(): void {
     const { random } = this.host;
     this.turn = random.below(0x1_0000);
-    this.host.setTimer(1 + random.below(this.options.everyTicks), SYNC);
+    this.host.setTimer(1 + random.below(this.options.everyTicks), this.syncDue);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== SYNC) return false;
-    this.host.setTimer(this.options.everyTicks, SYNC);
+  private readonly syncDue = new Timer('antiEntropy', () => {
+    this.host.setTimer(this.options.everyTicks, this.syncDue);
     this.state.exchange.pruneTimedOut();
     const partner = this.nextPartner();
     if (partner !== undefined) this.syncIfIdle(partner.address);
-    return true;
-  }
+  });
 
   /**
    * Starts anti-entropy with every peer that shares a token range with this node. Called after

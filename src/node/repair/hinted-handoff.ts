@@ -11,7 +11,8 @@
 
 import type { Address } from '../base/address';
 import { HashTrie } from '../base/hash-trie';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { invariant } from '../base/invariant';
 import type { RecordCollection } from '../storage/storage';
 import { BURST_BYTES } from './record-exchange';
@@ -54,12 +55,6 @@ export interface HintsView {
   isOwner(node: Address): boolean;
 }
 
-/** Timer that resends unacknowledged hints. */
-const HAND_OFF: TimerKind = { name: 'handOff', layer: 'store' };
-/** Timer that starts a scan for expired hints. */
-const EXPIRE: TimerKind = { name: 'giveUp', layer: 'store' };
-/** Timer that checks the next batch of hints for expiry. */
-const EXPIRE_NEXT_BATCH: TimerKind = { name: 'giveUpOn', layer: 'store' };
 /**
  * The maximum number of hints to deliver, or to check for expiry, in one batch. Batching is needed
  * because a node may store millions of hints.
@@ -230,21 +225,27 @@ export class HintedHandoff {
     return true;
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind === EXPIRE) {
-      this.expiryTimer = undefined;
-      this.startExpiryScan();
-    } else if (kind === EXPIRE_NEXT_BATCH) this.expireNextBatch();
-    else if (kind === HAND_OFF) {
-      this.handOffTimer = undefined;
-      for (const [home, replicaHints] of this.hints) {
-        if (this.view.isUp(home)) this.handOff(home, replicaHints);
-      }
-    } else return false;
+  /** Timer that resends unacknowledged hints. */
+  private readonly handOffDue = new Timer('handOff', () => {
+    this.handOffTimer = undefined;
+    for (const [home, replicaHints] of this.hints) {
+      if (this.view.isUp(home)) this.handOff(home, replicaHints);
+    }
     this.scheduleTimers();
-    return true;
-  }
+  });
+
+  /** Timer that starts a scan for expired hints. */
+  private readonly expiryDue = new Timer('giveUp', () => {
+    this.expiryTimer = undefined;
+    this.startExpiryScan();
+    this.scheduleTimers();
+  });
+
+  /** Timer that checks the next batch of hints for expiry. */
+  private readonly expiryBatchDue = new Timer('giveUpOn', () => {
+    this.expireNextBatch();
+    this.scheduleTimers();
+  });
 
   inspect(): unknown {
     return [...this.hints].map(([home, { records }]) => ({
@@ -296,7 +297,7 @@ export class HintedHandoff {
 
   private expireNextBatch(): void {
     if (this.systemRecords.isBacklogged) {
-      this.host.setTimer(BACKLOG_TICKS, EXPIRE_NEXT_BATCH);
+      this.host.setTimer(BACKLOG_TICKS, this.expiryBatchDue);
       return;
     }
     for (let count = 0; count < HINTS_PER_BATCH; count++) {
@@ -310,7 +311,7 @@ export class HintedHandoff {
       this.deleteHint(home, key);
       recordEvent(this.host, { kind: 'hintExpired', key, home });
     }
-    this.host.setTimer(0, EXPIRE_NEXT_BATCH);
+    this.host.setTimer(0, this.expiryBatchDue);
   }
 
   private *all(): Generator<readonly [Address, string, StoredRecord], void> {
@@ -375,10 +376,10 @@ export class HintedHandoff {
     if (hints.size === 0) return;
     // Replicas that are down need no retry timer, because `onUp` resumes delivery.
     if ([...hints.keys()].some((home) => view.isUp(home))) {
-      this.handOffTimer ??= host.setTimer(retryTicks, HAND_OFF);
+      this.handOffTimer ??= host.setTimer(retryTicks, this.handOffDue);
     }
     const { graceTicks } = options;
-    if (graceTicks !== undefined) this.expiryTimer ??= host.setTimer(graceTicks, EXPIRE);
+    if (graceTicks !== undefined) this.expiryTimer ??= host.setTimer(graceTicks, this.expiryDue);
   }
 
   private reply(to: Address, request: ReplicaRequest, reason: Reason, record?: StoredRecord): void {

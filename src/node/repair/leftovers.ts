@@ -4,12 +4,12 @@
  * have deleted since.
  */
 
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { mergeRanges, subtractRange, type TokenRange } from '../ring/placement/token-range';
 import type { RingVersion } from '../ring/ring-version';
 import type { KeyListDependencies } from './key-lists';
 
-const DROP_NEXT_BATCH: TimerKind = { name: 'dropLeftovers', layer: 'store' };
 const KEYS_PER_BATCH = 1_000;
 
 export class Leftovers {
@@ -48,17 +48,14 @@ export class Leftovers {
     this.remaining = [];
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== DROP_NEXT_BATCH) return false;
+  private readonly batchDue = new Timer('dropLeftovers', () => {
     this.timer = undefined;
     if (this.state.replica.removalCount < KEYS_PER_BATCH) this.dropNextBatch();
     this.advance();
-    return true;
-  }
+  });
 
   private advance(): void {
-    if (this.remaining.length > 0) this.timer ??= this.host.setTimer(1, DROP_NEXT_BATCH);
+    if (this.remaining.length > 0) this.timer ??= this.host.setTimer(1, this.batchDue);
     else for (const then of this.waiting.splice(0)) then();
   }
 

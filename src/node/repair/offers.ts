@@ -6,14 +6,12 @@
 
 import type { Address } from '../base/address';
 import { HashTrie } from '../base/hash-trie';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import type { RecordExchange } from './record-exchange';
 import type { Replica } from '../replica/replica';
 import type { KeyVersion } from '../messages/store-messages';
 
-const OFFER: TimerKind = { name: 'offer', layer: 'store' };
-/** Timer that advertises the next batch of keys to the replicas that may lack them. */
-const OFFER_NEXT_BATCH: TimerKind = { name: 'offerOn', layer: 'store' };
 /** The number of keys advertised per batch: a few milliseconds of work. */
 const KEYS_PER_BATCH = 1_000;
 /**
@@ -116,19 +114,18 @@ export class Offers {
     if (this.unacknowledged.size > 0) this.retryLater();
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind === OFFER_NEXT_BATCH) {
-      this.next = undefined;
-      this.offerNextBatch();
-    } else if (kind === OFFER) {
-      this.retry = undefined;
-      this.unanswered = 0;
-      this.offering ??= this.unacknowledged.keys();
-      this.offerNextBatch();
-    } else return false;
-    return true;
-  }
+  private readonly retryDue = new Timer('offer', () => {
+    this.retry = undefined;
+    this.unanswered = 0;
+    this.offering ??= this.unacknowledged.keys();
+    this.offerNextBatch();
+  });
+
+  /** Timer that advertises the next batch of keys to the replicas that may lack them. */
+  private readonly batchDue = new Timer('offerOn', () => {
+    this.next = undefined;
+    this.offerNextBatch();
+  });
 
   inspect(): unknown {
     return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));
@@ -147,10 +144,10 @@ export class Offers {
 
   private scheduleNextBatch(): void {
     if (this.offering === undefined || this.unanswered > UNANSWERED_MAX) return;
-    this.next ??= this.host.setTimer(0, OFFER_NEXT_BATCH);
+    this.next ??= this.host.setTimer(0, this.batchDue);
   }
 
   private retryLater(): void {
-    this.retry ??= this.host.setTimer(this.retryTicks, OFFER);
+    this.retry ??= this.host.setTimer(this.retryTicks, this.retryDue);
   }
 }

@@ -6,7 +6,8 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { type TokenRange, subtractRange, mergeRanges } from '../ring/placement/token-range';
 import { NO_RING, type Owner, type RingVersion } from '../ring/ring-version';
 import type { ExchangeOptions } from './record-exchange';
@@ -50,8 +51,6 @@ export interface StabilizerRules {
   readonly isStreamed: boolean;
 }
 
-/** Timer that checks the next batch of keys for re-replication. */
-const REVIEW: TimerKind = { name: 'review', layer: 'store' };
 /** The number of keys checked for re-replication per batch: a few milliseconds of work. */
 const KEYS_PER_BATCH = 1_000;
 /**
@@ -188,13 +187,11 @@ export class Stabilizer {
     this.acknowledged.delete(key);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== REVIEW) return this.leftovers.onTimer(kind);
+  /** Timer that checks the next batch of keys for re-replication. */
+  private readonly reviewDue = new Timer('review', () => {
     this.next = undefined;
     this.reviewNextBatch();
-    return true;
-  }
+  });
 
   /**
    * Schedules re-replication of the keys whose owners differ from those in the ring version
@@ -240,7 +237,7 @@ export class Stabilizer {
     const { index, offers, replica } = this.state;
     const isWindowed = replica.table !== undefined;
     if (isWindowed && offers.size + replica.removalCount >= WINDOW_KEYS) {
-      this.next ??= this.host.setTimer(WINDOW_TICKS, REVIEW);
+      this.next ??= this.host.setTimer(WINDOW_TICKS, this.reviewDue);
       return;
     }
     const { first, rest } = index.splitRanges(this.changed, KEYS_PER_BATCH);
@@ -250,7 +247,7 @@ export class Stabilizer {
     this.dropAcknowledged();
     if (isWindowed) offers.offer(keys);
     else if (rest.length === 0) offers.offerAll();
-    if (rest.length > 0) this.next ??= this.host.setTimer(0, REVIEW);
+    if (rest.length > 0) this.next ??= this.host.setTimer(0, this.reviewDue);
   }
 
   /**

@@ -7,7 +7,8 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { bytesOfEntry, type RecordExchange } from './record-exchange';
 import { coversTombstone, isSameVersion, type StoredRecord, tombstone } from '../data/record';
 import type { Replica } from '../replica/replica';
@@ -40,10 +41,6 @@ const BATCH_TICKS = 100;
  * those whose removal is in flight, which pile up if the disk is slow or full.
  */
 const WINDOW_KEYS = 10_000;
-
-const NEXT_BATCH: TimerKind = { name: 'forget', layer: 'store' };
-/** Timer that sends the other replicas the tombstones whose grace period has just ended. */
-const SEND_ELIGIBLE: TimerKind = { name: 'tellOfTombstones', layer: 'store' };
 
 export class TombstoneGc {
   /** The keys of all local tombstones, unless a table counts them. */
@@ -91,7 +88,7 @@ export class TombstoneGc {
     if (this.eligible.has(key) || this.canWaitOnDisk(key)) return;
     this.eligible.add(key);
     this.startPhase(key, 'tombstones');
-    if (this.unsent.size === 0) this.host.setTimer(0, SEND_ELIGIBLE);
+    if (this.unsent.size === 0) this.host.setTimer(0, this.sendDue);
     this.unsent.add(key);
   }
 
@@ -169,14 +166,13 @@ export class TombstoneGc {
     for (const { key } of entries) this.onAcknowledged(from, key, 'forget');
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind === SEND_ELIGIBLE) {
-      this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));
-      this.unsent.clear();
-      return true;
-    }
-    if (kind !== NEXT_BATCH) return false;
+  /** Timer that sends the other replicas the tombstones whose grace period has just ended. */
+  private readonly sendDue = new Timer('tellOfTombstones', () => {
+    this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));
+    this.unsent.clear();
+  });
+
+  private readonly batchDue = new Timer('forget', () => {
     this.timer = undefined;
     const due = this.host.monotonicNow() - this.retryTicks;
     let left = KEYS_PER_BATCH;
@@ -187,8 +183,7 @@ export class TombstoneGc {
       this.startPhase(key, 'forget');
     }
     this.sendBatches();
-    return true;
-  }
+  });
 
   /** Whether another node collects this tombstone, and a table lists it again if that changes. */
   private canWaitOnDisk(key: string): boolean {
@@ -241,7 +236,7 @@ export class TombstoneGc {
     if (this.timer !== undefined || (this.outstanding.size === 0 && this.replicatedAt.size === 0))
       return;
     const pause = this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity;
-    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), NEXT_BATCH);
+    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), this.batchDue);
     this.progress = 0;
   }
 

@@ -6,7 +6,8 @@
  */
 
 import { HashTrie } from '../base/hash-trie';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { isExpired, type StoredRecord, type Version } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
 
@@ -30,10 +31,6 @@ export interface ExpiryListener {
   /** Called when the grace period of a tombstone or expired value has ended. */
   graceEnded(key: string): void;
 }
-
-const SLOT_DUE: TimerKind = { name: 'lifetime', layer: 'store' };
-/** Timer that processes the next batch of expired keys and tombstones. */
-const SWEEP: TimerKind = { name: 'sweep', layer: 'store' };
 
 /**
  * The maximum number of keys that get their own expiry timer. Additional keys are grouped under
@@ -122,18 +119,19 @@ export class ExpiryScheduler {
     return isPastGrace(version, this.options, this.clock.now());
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, number: number): boolean {
-    if (kind === SWEEP) this.sweepTimer = undefined;
-    else if (kind === SLOT_DUE) {
-      const slot = this.pending.get(number);
-      if (slot === undefined) return true;
-      this.closeSlot(slot);
-      this.due.add(slot);
-    } else return false;
+  private readonly slotDue = new Timer('lifetime', (number) => {
+    const slot = this.pending.get(number);
+    if (slot === undefined) return;
+    this.closeSlot(slot);
+    this.due.add(slot);
     if (this.sweepTimer === undefined && this.clock.isTrusted()) this.sweep();
-    return true;
-  }
+  });
+
+  /** Timer that processes the next batch of expired keys and tombstones. */
+  private readonly sweepDue = new Timer('sweep', () => {
+    this.sweepTimer = undefined;
+    if (this.clock.isTrusted()) this.sweep();
+  });
 
   private sweep(): void {
     let left = SWEEP_KEYS - this.listener.backlog();
@@ -149,7 +147,7 @@ export class ExpiryScheduler {
   }
 
   private sweepLater(): void {
-    if (this.due.size > 0) this.sweepTimer ??= this.host.setTimer(1, SWEEP);
+    if (this.due.size > 0) this.sweepTimer ??= this.host.setTimer(1, this.sweepDue);
   }
 
   private onDue(key: string): void {
@@ -192,7 +190,7 @@ export class ExpiryScheduler {
   }
 
   private setTimer(end: number, number: number): TimerId {
-    return this.host.setTimer(Math.max(0, end - this.clock.now()), SLOT_DUE, number);
+    return this.host.setTimer(Math.max(0, end - this.clock.now()), this.slotDue, number);
   }
 
   /**

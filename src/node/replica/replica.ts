@@ -9,7 +9,7 @@
 
 import { InFlightMap } from '../base/in-flight-map';
 import type { Address } from '../base/address';
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
 import { HashTrie } from '../base/hash-trie';
 import { invariant } from '../base/invariant';
 import type { DiskRecords, Storage, StorageToken } from '../storage/storage';
@@ -413,11 +413,6 @@ export class Replica {
       this.finishRemoval(removed);
     }
     return write !== undefined || removed !== undefined;
-  }
-
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, data: number): boolean {
-    return this.deadlines.onTimer(kind, data);
   }
 
   inspect(): unknown {

@@ -3,7 +3,8 @@
  * The table lists both kinds of deadline in time order, so each needs only a cursor and one timer.
  */
 
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import type { DeadlineKind, DiskRecords } from '../storage/storage';
 import type { StoredRecord } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
@@ -15,8 +16,6 @@ export interface TableExpiryListener extends ExpiryListener {
 }
 
 const KINDS = ['expiry', 'tombstone'] as const;
-/** Timer that handles the deadlines of one kind. Its data is an index into `KINDS`. */
-const SWEEP: TimerKind = { name: 'sweepTable', layer: 'store' };
 const SWEEP_KEYS = 250;
 /** The pause after a sweep that has caught up. It limits the number of table scans. */
 const PAUSE_TICKS = 10;
@@ -69,15 +68,13 @@ export class TableExpiry {
     for (const kind of KINDS) this.wake(kind, 0);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(timer: TimerKind, data: number): boolean {
-    if (timer !== SWEEP) return false;
+  /** Timer that handles the deadlines of one kind. Its data is an index into `KINDS`. */
+  private readonly sweepDue = new Timer('sweepTable', (data) => {
     const kind = KINDS[data]!;
     this.sweeps[kind].timer = undefined;
     this.sweeps[kind].firesAt = Infinity;
     if (this.clock.isTrusted()) this.sweep(kind);
-    return true;
-  }
+  });
 
   private sweep(kind: DeadlineKind): void {
     const { listener, table } = this;
@@ -120,7 +117,7 @@ export class TableExpiry {
     const firesAt = this.host.monotonicNow() + delay;
     if (firesAt >= sweep.firesAt) return;
     if (sweep.timer !== undefined) this.host.cancel(sweep.timer);
-    sweep.timer = this.host.setTimer(delay, SWEEP, KINDS.indexOf(kind));
+    sweep.timer = this.host.setTimer(delay, this.sweepDue, KINDS.indexOf(kind));
     sweep.firesAt = firesAt;
   }
 

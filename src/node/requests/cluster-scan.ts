@@ -11,7 +11,8 @@
 import type { Address } from '../base/address';
 import { firstRequestOf } from '../messages/request-numbers';
 import { counter, listOf, oneOf, optional, struct, text, unsigned } from '../base/fields';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { Catalog } from '../base/message';
 import type { RingGuard } from '../store/ring-guard';
 import type { TokenRing } from '../ring/placement/token-ring';
@@ -59,12 +60,10 @@ export interface KeyPage {
  */
 export const PAGE_KEYS_MAX = 1_000;
 const TIMEOUT_TICKS = 1_000;
-const TIMEOUT: TimerKind = { name: 'scanTimeout', layer: 'store' };
 /** How often a page is requested again while the owners exchange ring versions. */
 const RETRIES_MAX = 7;
 /** The delay before the first retry. It doubles with each retry. */
 const BACKOFF_TICKS = 10;
-const RETRY: TimerKind = { name: 'scanRetry', layer: 'store' };
 
 const token = unsigned(0xffff_ffff);
 const storedKey = struct<ScannedKey>({
@@ -182,15 +181,14 @@ export class ClusterScan {
       this.onMessage(peer, { kind: 'scanDeclined', request });
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, request: number): boolean {
-    if (kind === TIMEOUT) this.finish(request);
-    else if (kind === RETRY) {
-      this.send(this.delayed.get(request)!);
-      this.delayed.delete(request);
-    }
-    return kind === TIMEOUT || kind === RETRY;
-  }
+  private readonly timedOut = new Timer('scanTimeout', (request) => {
+    this.finish(request);
+  });
+
+  private readonly retryDue = new Timer('scanRetry', (request) => {
+    this.send(this.delayed.get(request)!);
+    this.delayed.delete(request);
+  });
 
   private send(query: Query): void {
     const { host, source } = this;
@@ -198,7 +196,7 @@ export class ClusterScan {
     const ring = source.ringVersion();
     const owners = this.ringsOf(ring).flatMap((each) => each.owners);
     const awaited = new Set(owners.map(({ address }) => address));
-    const timeout = host.setTimer(TIMEOUT_TICKS, TIMEOUT, request);
+    const timeout = host.setTimer(TIMEOUT_TICKS, this.timedOut, request);
     const responses = new Map<Address, ScanResponse>();
     this.pending.set(request, { query, ring, awaited, responses, timeout, hasRingMismatch: false });
     const { from, count } = query;
@@ -231,7 +229,7 @@ export class ClusterScan {
     if (this.isCovered(pending)) query.done(pending);
     else if (hasRingMismatch && query.retries < RETRIES_MAX) {
       this.delayed.set(request, { ...query, retries: query.retries + 1 });
-      this.host.setTimer(BACKOFF_TICKS << query.retries, RETRY, request);
+      this.host.setTimer(BACKOFF_TICKS << query.retries, this.retryDue, request);
     } else query.done(undefined);
   }
 

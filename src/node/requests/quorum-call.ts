@@ -10,7 +10,8 @@ import { invariant } from '../base/invariant';
 import type { VersionClock } from '../clock/hybrid-clock';
 import { covers, valuesLength } from '../data/record';
 import { recordBytes } from '../data/record-size';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { RequestMap } from '../messages/request-map';
 import type {
   Outcome,
@@ -91,9 +92,6 @@ export interface RequestContents extends Omit<ReplicaRequest, 'kind' | 'replicas
   readonly isBlind?: boolean | undefined;
 }
 
-const DEADLINE: TimerKind = { name: 'deadline', layer: 'store' };
-/** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
-const SPECULATIVE_RETRY: TimerKind = { name: 'askOthers', layer: 'store' };
 const SPECULATIVE_RETRY_TICKS = 20;
 const SPECULATIVE_BYTES_PER_TICK = 2_000;
 const READ_REFUSALS: readonly Reason[] = ['wrong epoch', 'contended', 'overloaded'];
@@ -157,7 +155,7 @@ export class QuorumCalls {
       outcome: undefined,
       policy,
       number,
-      deadline: this.host.setTimer(operationTimeoutTicks, DEADLINE, number),
+      deadline: this.host.setTimer(operationTimeoutTicks, this.timedOut, number),
       endsAt: this.host.monotonicNow() + operationTimeoutTicks,
       speculativeRetry: undefined,
       bytes: 0,
@@ -174,7 +172,7 @@ export class QuorumCalls {
     if (isRead(call) && first !== call.quorum.targets)
       call.speculativeRetry = this.host.setTimer(
         this.speculationTicks(call.request),
-        SPECULATIVE_RETRY,
+        this.retryDue,
         call.number,
       );
     call.contacted = first;
@@ -242,18 +240,18 @@ export class QuorumCalls {
     );
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, number: number): boolean {
-    if (kind !== DEADLINE && kind !== SPECULATIVE_RETRY) return false;
+  private readonly timedOut = new Timer('deadline', (number) => {
     const call = this.byNumber.get(number);
-    if (call === undefined) return true;
-    if (call.outcome === undefined) {
-      if (kind === DEADLINE) call.policy.onTimeout(call);
-      else this.sendToRemaining(call);
-    }
-    if (kind === DEADLINE) this.close(call);
-    return true;
-  }
+    if (call === undefined) return;
+    if (call.outcome === undefined) call.policy.onTimeout(call);
+    this.close(call);
+  });
+
+  /** Speculative retry: sends a read to the remaining replicas if the first ones are slow. */
+  private readonly retryDue = new Timer('askOthers', (number) => {
+    const call = this.byNumber.get(number);
+    if (call !== undefined && call.outcome === undefined) this.sendToRemaining(call);
+  });
 
   inspect(): unknown {
     return this.byNumber.values().map(({ request, replies }) => ({

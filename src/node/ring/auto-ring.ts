@@ -5,7 +5,8 @@
 
 import { type Address, nodeName } from '../base/address';
 import type { Host } from '../host/host';
-import { RING_CHANGE, type RingPolicy } from './ring-policy';
+import { Timer } from '../host/timer';
+import type { RingPolicy } from './ring-policy';
 import type { RingStatus } from './ring-status';
 import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './placement/token-ring';
@@ -63,7 +64,8 @@ export class AutoRing implements RingPolicy {
     return;
   }
 
-  onRingChange(): void {
+  /** Fires at the end of a tick, to publish all of its changes as one version. */
+  private readonly publishDue = new Timer('ringChange', () => {
     const joined: Owner[] = [];
     const left: Address[] = [];
     for (const [address, incarnation] of this.changes) {
@@ -74,7 +76,7 @@ export class AutoRing implements RingPolicy {
     const { epoch, current } = this.version;
     this.version = new RingVersion(epoch + 1, current.withChanges({ joined, left }));
     this.onVersion(this.version);
-  }
+  });
 
   /** Does nothing, because ring changes under this policy never wait for streaming. */
   onStreamingDone(): void {
@@ -89,16 +91,12 @@ export class AutoRing implements RingPolicy {
     return false;
   }
 
-  onTimer(): boolean {
-    return false;
-  }
-
   onCommand(): boolean {
     return false;
   }
 
   private change(member: Address, incarnation: number | undefined): void {
-    if (this.changes.size === 0) this.host.setTimer(0, RING_CHANGE);
+    if (this.changes.size === 0) this.host.setTimer(0, this.publishDue);
     this.changes.set(member, incarnation);
   }
 }

@@ -23,7 +23,8 @@
  */
 
 import { type Address, nodeName } from '../base/address';
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
+import { Timer } from '../host/timer';
 import { invariant } from '../base/invariant';
 import type { Message } from '../base/message';
 import type { RingFacts } from './diagnosis';
@@ -39,7 +40,7 @@ import {
   type RingMessage,
   ringMessages,
 } from './consensus/ring-messages';
-import { RING_CHANGE, type RingPolicy } from './ring-policy';
+import type { RingPolicy } from './ring-policy';
 import type { PendingRule } from './placement/ring-settings';
 import {
   addressesIn,
@@ -99,8 +100,6 @@ interface DiagnosedStore extends Pick<RingFacts, 'readQuorum' | 'writeQuorum'> {
   };
 }
 
-/** Periodic timer for retransmissions and gossip. */
-const RING_RETRY: TimerKind = { name: 'ringRetry', layer: 'store' };
 /**
  * Retry periods that a joining node may be down before its join is canceled. At 200 ms per period
  * this is 30 s, as in Cassandra.
@@ -277,10 +276,11 @@ export class OperatorRing implements RingPolicy {
     this.proposeNext();
   }
 
-  onRingChange(): void {
+  /** Fires at the end of a tick, to publish all of its changes as one version. */
+  private readonly publishDue = new Timer('ringChange', () => {
     this.hasChanged = false;
     this.publishVersion();
-  }
+  });
 
   onStreamingDone(name: string): void {
     if (name !== this.version.name || this.version.next === undefined) return;
@@ -324,9 +324,9 @@ export class OperatorRing implements RingPolicy {
     }
   }
 
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== RING_RETRY) return false;
-    this.host.setTimer(this.options.retryTicks, RING_RETRY);
+  /** Periodic timer for retransmissions and gossip. */
+  private readonly retryDue = new Timer('ringRetry', () => {
+    this.host.setTimer(this.options.retryTicks, this.retryDue);
     this.force.onRetry();
     // Send health reports first, because retrying a failed write clears `hasWriteFailed`.
     this.health?.onRetry();
@@ -335,8 +335,7 @@ export class OperatorRing implements RingPolicy {
     this.checkJoiningNode();
     this.proposeNext();
     this.gossipState();
-    return true;
-  }
+  });
 
   onCommand(received: Message): boolean {
     const command = received as RingCommand | ForceCommand;
@@ -539,7 +538,7 @@ export class OperatorRing implements RingPolicy {
   }
 
   private startRetryTimer(): void {
-    if (!this.isRetryTimerSet) this.host.setTimer(this.options.retryTicks, RING_RETRY);
+    if (!this.isRetryTimerSet) this.host.setTimer(this.options.retryTicks, this.retryDue);
     this.isRetryTimerSet = true;
   }
 
@@ -561,7 +560,7 @@ export class OperatorRing implements RingPolicy {
   }
 
   private schedulePublish(): void {
-    if (!this.hasChanged) this.host.setTimer(0, RING_CHANGE);
+    if (!this.hasChanged) this.host.setTimer(0, this.publishDue);
     this.hasChanged = true;
   }
 

@@ -5,7 +5,6 @@
  */
 
 import type { Address } from '../base/address';
-import type { TimerKind } from '../host/host';
 import type { Message } from '../base/message';
 import type { RingFacts } from './diagnosis';
 import type { RingSettings } from './placement/ring-settings';
@@ -13,11 +12,6 @@ import type { RingStatus } from './ring-status';
 import type { PersistedRing } from './consensus/persisted-ring';
 import type { RingVersion } from './ring-version';
 import type { TokenRing } from './placement/token-ring';
-
-/**
- * Timer that fires at the end of a tick, to publish all ring changes of that tick as one version.
- */
-export const RING_CHANGE: TimerKind = { name: 'ringChange', layer: 'store' };
 
 /** A node's ring configuration. */
 export interface RingOptions {
@@ -59,8 +53,6 @@ export interface RingPolicy {
    * @param hasLostState whether the storage may have lost data
    */
   recovered(persisted: PersistedRing | undefined, hasLostState: boolean): void;
-  /** Handles the `RING_CHANGE` timer. */
-  onRingChange(): void;
   /**
    * Called when this node has finished streaming the token ranges that it gains in the ring version
    * `name`, or immediately if it gains none. The call is repeated after a restart, and is ignored
@@ -71,8 +63,6 @@ export interface RingPolicy {
   syncWith(node: Address): void;
   /** Handles a message. Returns false if it does not belong to this ring policy. */
   onMessage(from: Address, message: Message): boolean;
-  /** Handles a timer. Returns false if it does not belong to this ring policy. */
-  onTimer(kind: TimerKind): boolean;
   /** Handles an operator's command. Returns false if it does not belong to this policy. */
   onCommand(command: Message): boolean;
 }

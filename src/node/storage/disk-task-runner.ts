@@ -6,14 +6,8 @@
  */
 
 import { InFlightMap } from '../base/in-flight-map';
-import type {
-  DiskOperation,
-  DiskResult,
-  DiskToken,
-  FileOperation,
-  Host,
-  TimerKind,
-} from '../host/host';
+import type { DiskOperation, DiskResult, DiskToken, FileOperation, Host } from '../host/host';
+import { Timer } from '../host/timer';
 import { type DiskTask, inOrder, RESUME } from './disk-task';
 import { recordEvent } from '../base/events';
 
@@ -22,8 +16,6 @@ interface InFlight {
   readonly resume: (result: DiskResult) => void;
 }
 
-const PAUSE: TimerKind = { name: 'readOn', layer: 'store' };
-const BACKOFF: TimerKind = { name: 'diskBackoff', layer: 'store' };
 const BACKOFF_TICKS = 200;
 
 export class DiskTaskRunner {
@@ -39,10 +31,10 @@ export class DiskTaskRunner {
       if (done === true) then(value);
       else if (value === 'pause') {
         this.paused.push(resume);
-        this.host.setTimer(0, PAUSE);
+        this.host.setTimer(0, this.pauseEnded);
       } else if (value === 'backoff') {
         this.backingOff.push(resume);
-        this.host.setTimer(BACKOFF_TICKS, BACKOFF);
+        this.host.setTimer(BACKOFF_TICKS, this.backoffEnded);
       } else this.inFlight.set(this.host.disk.submit(value), { operation: value, resume });
     };
     resume(RESUME);
@@ -64,12 +56,13 @@ export class DiskTaskRunner {
     step.resume(result);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== PAUSE && kind !== BACKOFF) return false;
-    (kind === PAUSE ? this.paused : this.backingOff).shift()!(RESUME);
-    return true;
-  }
+  private readonly pauseEnded = new Timer('readOn', () => {
+    this.paused.shift()!(RESUME);
+  });
+
+  private readonly backoffEnded = new Timer('diskBackoff', () => {
+    this.backingOff.shift()!(RESUME);
+  });
 
   private onError(failed: DiskOperation, { reason, code }: DiskResult & { ok: false }): void {
     const operation = failed.kind;

@@ -40,8 +40,4 @@ export class MemoryStorage implements Storage {
     if (result.ok) this.listener.loaded(result.entries);
     this.listener.recovered();
   }
-
-  onTimer(): boolean {
-    return false;
-  }
 }

@@ -1,6 +1,6 @@
 /** The interface between the store and its storage engine. */
 
-import type { DiskResult, DiskToken, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken } from '../host/host';
 import type { TokenIndex } from '../index/token-index';
 import type { StoredRecord, Version } from '../data/record';
 
@@ -35,8 +35,6 @@ export interface Storage {
   remove(key: string): StorageToken;
   /** Handles the result of a disk operation that this engine submitted. */
   onDisk(token: DiskToken, result: DiskResult): void;
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean;
 }
 
 /**

@@ -5,7 +5,8 @@
  * WAL and replaces the old one with a snapshot of all records.
  */
 
-import type { DiskResult, DiskToken, FileOperation, Host, TimerId, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken, FileOperation, Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { invariant } from '../base/invariant';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { COMMIT_BYTES } from './disk-budget';
@@ -38,11 +39,6 @@ interface Change {
   readonly bytes: number;
 }
 
-const BATCH: TimerKind = { name: 'batch', layer: 'store' };
-/** Retries removals that failed because the disk was full. */
-const RETRY_REMOVALS: TimerKind = { name: 'freed', layer: 'store' };
-/** Timer that passes the next batch of recovered records to the listener. */
-const LOAD_NEXT_BATCH: TimerKind = { name: 'recall', layer: 'store' };
 const BACKOFF_MAX_TICKS = 0x4000_0000;
 /**
  * The maximum number of changes in a group commit. All of them are acknowledged in one event, so a
@@ -137,23 +133,21 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     this.disk.onDisk(token, result);
   }
 
-  onTimer(kind: TimerKind): boolean {
-    switch (kind) {
-      case BATCH:
-        this.batch = undefined;
-        this.flush();
-        return true;
-      case RETRY_REMOVALS:
-        this.removalRetry = undefined;
-        this.flush();
-        return true;
-      case LOAD_NEXT_BATCH:
-        this.loadNextBatch();
-        return true;
-      default:
-        return this.watermark?.onTimer(kind) === true || this.disk.onTimer(kind);
-    }
-  }
+  private readonly flushDue = new Timer('batch', () => {
+    this.batch = undefined;
+    this.flush();
+  });
+
+  /** Retries removals that failed because the disk was full. */
+  private readonly removalsDue = new Timer('freed', () => {
+    this.removalRetry = undefined;
+    this.flush();
+  });
+
+  /** Timer that passes the next batch of recovered records to the listener. */
+  private readonly loadDue = new Timer('recall', () => {
+    this.loadNextBatch();
+  });
 
   private onOpened(files: StoredFiles): void {
     const newer = this.state.findNewerFormat(files);
@@ -224,7 +218,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     }
     this.listener.loaded(part);
     if (part.length === ENTRIES_PER_BATCH) {
-      this.host.setTimer(0, LOAD_NEXT_BATCH);
+      this.host.setTimer(0, this.loadDue);
       return;
     }
     this.unloaded = undefined;
@@ -237,7 +231,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     const token = ++this.tokens;
     this.waiting.push({ token, key, record, bytes: entrySize({ key, record }) });
     if (this.options.fsync === 'batch' && this.waiting.length === 1) {
-      this.batch = this.host.setTimer(this.options.batchTicks, BATCH);
+      this.batch = this.host.setTimer(this.options.batchTicks, this.flushDue);
     }
     this.flush();
     return token;
@@ -321,7 +315,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     this.run([this.truncateTo(this.logBytes), SYNC_WAL], () => {
       this.failedRemovals = changes.filter(({ record }) => record === undefined);
       if (this.failedRemovals.length > 0 && this.removalRetry === undefined) {
-        this.removalRetry = this.host.setTimer(this.backoffTicks, RETRY_REMOVALS);
+        this.removalRetry = this.host.setTimer(this.backoffTicks, this.removalsDue);
         this.backoffTicks = Math.min(2 * this.backoffTicks, BACKOFF_MAX_TICKS);
       }
       for (const { token, record } of changes) {

@@ -5,14 +5,14 @@
  * it is missing or corrupt.
  */
 
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
+import { Timer } from '../host/timer';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import type { DiskTaskRunner } from './disk-task-runner';
 import { WATERMARK } from './file-names';
 import { encodeTrailer, openSnapshot } from './snapshot-format';
 
-const UPDATE: TimerKind = { name: 'watermark', layer: 'store' };
 const UPDATE_TICKS = 1_000;
 
 /** Returns 0 if there is no valid watermark. */
@@ -38,17 +38,14 @@ export class WatermarkWriter {
     if (isNewFile) this.write();
     else if (!this.isScheduled) {
       this.isScheduled = true;
-      this.host.setTimer(UPDATE_TICKS, UPDATE);
+      this.host.setTimer(UPDATE_TICKS, this.updateDue);
     }
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== UPDATE) return false;
+  private readonly updateDue = new Timer('watermark', () => {
     this.isScheduled = false;
     this.write();
-    return true;
-  }
+  });
 
   private write(): void {
     const bytes = encodeTrailer({ number: this.durable, count: 0 }, true);

@@ -10,13 +10,11 @@
  * writes of the marker are retried.
  */
 
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
+import { Timer } from '../host/timer';
 import { NO_VERSION, type StoredRecord } from '../data/record';
 import type { SystemRecords } from '../storage/system-records';
 import { IDENTITY_KEY, MARKER_DATA_MISSING, MARKER_INTACT } from '../data/loss-marker';
-
-/** Timer to retry writing the data loss marker after the disk was full. */
-const RETRY_WRITE: TimerKind = { name: 'identify', layer: 'store' };
 
 export class IdentityRecord {
   /** The latest value of the data loss marker. It is durable only if `isStored` is true. */
@@ -87,12 +85,10 @@ export class IdentityRecord {
     return true;
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== RETRY_WRITE) return false;
+  /** Timer to retry writing the data loss marker after the disk was full. */
+  private readonly retryDue = new Timer('identify', () => {
     if (!this.isStored && this.storing === undefined) this.store();
-    return true;
-  }
+  });
 
   private setState(state: string): void {
     if (state === this.state) return;
@@ -116,7 +112,7 @@ export class IdentityRecord {
       this.storing = undefined;
       this.isStored = ok;
       if (ok) this.notifyInitialized();
-      else this.host.setTimer(this.retryTicks, RETRY_WRITE);
+      else this.host.setTimer(this.retryTicks, this.retryDue);
     });
   }
 }

@@ -1,6 +1,7 @@
 /** Takes a store from the end of its disk recovery to serving, and rebuilds it after a lost disk. */
 
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
+import { Timer } from '../host/timer';
 import type { TokenIndex } from '../index/token-index';
 import type { Replica } from '../replica/replica';
 import {
@@ -17,9 +18,6 @@ import { RingRecord } from './ring-record';
 import type { StoreDependencies } from './store-dependencies';
 import type { StoreOptions } from './store-options';
 import { recordEvent } from '../base/events';
-
-/** Starts the rebuild after a loss of storage. */
-const REBUILD: TimerKind = { name: 'rebuild', layer: 'store' };
 
 interface RecoveredParts {
   readonly replica: Replica;
@@ -83,12 +81,10 @@ export class Recovery {
     else this.identity.initialize(markUsed.bind(undefined, this.beginServing.bind(this)));
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== REBUILD) return this.identity.onTimer(kind);
+  /** Starts the rebuild after a loss of storage. */
+  private readonly rebuildDue = new Timer('rebuild', () => {
     this.rebuild.begin(this.dependencies.ring());
-    return true;
-  }
+  });
 
   /**
    * Records the `rebuilt` event once this node has restored its data and may vote on ring changes
@@ -136,7 +132,7 @@ export class Recovery {
     const version = this.dependencies.ring();
     this.isLost = true;
     this.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
-    this.host.setTimer(2 * this.options.operationTimeoutTicks, REBUILD);
+    this.host.setTimer(2 * this.options.operationTimeoutTicks, this.rebuildDue);
     // This node may know only the initial ring, so ask the other owners for a newer version.
     for (const { address } of version.owners) {
       if (address !== this.host.self) this.dependencies.onRingMismatch?.(address);

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
 import { RangeDigests } from '../index/range-digests';
 import type { KeyList } from '../messages/store-messages';
 import { AntiEntropy } from '../repair/anti-entropy';
@@ -161,17 +161,5 @@ export class Repairs {
       entries: guard.filterOwnedBy(list.entries, from),
     });
     this.antiEntropy?.onKeys(from, lists.map(owned));
-  }
-
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    return (
-      this.hints?.onTimer(kind) === true ||
-      this.streams.onTimer(kind) ||
-      this.tombstones.onTimer(kind) ||
-      this.antiEntropy?.onTimer(kind) === true ||
-      this.offers.onTimer(kind) ||
-      this.stabilizer.onTimer(kind)
-    );
   }
 }

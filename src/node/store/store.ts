@@ -3,7 +3,7 @@
 import type { Address } from '../base/address';
 import { VersionClock } from '../clock/hybrid-clock';
 import { isAlive, NO_VERSION, type StoredRecord, type Version } from '../data/record';
-import type { Host, TimerKind } from '../host/host';
+import type { Host } from '../host/host';
 import { KeyIndex } from '../index/key-index';
 import { TOKEN_COUNT } from '../index/merkle-tree';
 import type { TokenIndex } from '../index/token-index';
@@ -202,16 +202,6 @@ export class Store {
       const offer = this.guard.filterOwnedBy([{ key, version: record.version }], from);
       this.repairs.stabilizer.onOffer(from, offer);
     }
-  }
-
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, data: number): boolean {
-    return (
-      this.storage.onTimer(kind) ||
-      this.replica.onTimer(kind, data) ||
-      this.repairs.onTimer(kind) ||
-      this.recovery.onTimer(kind)
-    );
   }
 
   status(): Omit<StoreStatus, 'operations'> {

@@ -6,7 +6,8 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, TimerId, TimerKind } from '../host/host';
+import type { Host, TimerId } from '../host/host';
+import { Timer } from '../host/timer';
 import { counter } from '../base/fields';
 import { invariant } from '../base/invariant';
 import {
@@ -123,8 +124,6 @@ const DEFERRED_MAX = 100;
 
 /** Precedes the key of a tombstone in a key list. */
 const TOMBSTONE_MARK = `${INTERNAL_KEY_PREFIX}tombstone/`;
-
-const STREAM: TimerKind = { name: 'stream', layer: 'store' };
 
 export class StreamSessions {
   private readonly open = new Map<number, StreamSession>();
@@ -267,14 +266,11 @@ export class StreamSessions {
     this.advance();
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind): boolean {
-    if (kind !== STREAM) return false;
+  private readonly retryDue = new Timer('stream', () => {
     this.timer = undefined;
-    if (this.open.size > 0) this.timer = this.host.setTimer(this.retryTicks, STREAM);
+    if (this.open.size > 0) this.timer = this.host.setTimer(this.retryTicks, this.retryDue);
     for (const [number, stream] of [...this.open]) this.retryIfStalled(number, stream);
-    return true;
-  }
+  });
 
   private retryIfStalled(number: number, stream: StreamSession): void {
     const { hasProgressed } = stream;
@@ -290,7 +286,7 @@ export class StreamSessions {
   private requestRanges(number: number, stream: StreamSession): void {
     const { source, epoch, partial, remaining } = stream;
     stream.listedCount = 0;
-    this.timer ??= this.host.setTimer(this.retryTicks, STREAM);
+    this.timer ??= this.host.setTimer(this.retryTicks, this.retryDue);
     const bytesOf = () => STREAM_RANGE_BYTES;
     for (const ranges of this.state.exchange.splitIntoMessages(
       remaining,

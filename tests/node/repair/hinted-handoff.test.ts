@@ -13,6 +13,7 @@ import type {
 } from '../../../src/node/messages/store-messages';
 import { MemoryStorage } from '../../../src/node/storage/memory-storage';
 import { utf8Length } from '../../../src/node/base/utf8';
+import { fireTimer } from '../../../src/node/host/timer';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 
 const HOME = 9;
@@ -51,7 +52,7 @@ function setUp(host = new FakeHost(1), more: { readonly graceTicks?: number } = 
   };
   const passUntil = (tick: number) => {
     for (; host.now < tick; host.now++) {
-      for (const { kind } of host.dueTimers('store')) expect(hints.onTimer(kind)).toBe(true);
+      for (const { kind } of host.dueTimers('store')) fireTimer(kind, 0);
       settle();
     }
   };
@@ -252,9 +253,8 @@ describe('a hint', () => {
     expect(copies()).toEqual(['k of 5 to n9']);
   });
 
-  test('is not confused with unrelated timers or keys', () => {
+  test('is not confused with unrelated keys', () => {
     const { hints } = setUp();
-    expect(hints.onTimer({ name: 'offer', layer: 'store' })).toBe(false);
     expect(hints.onRecovered('hint 9 k', recordOf(1))).toBe(false);
   });
 });
@@ -299,7 +299,7 @@ describe('many hints', () => {
     hints.onRing();
     const given = [host.recorded('hintExpired').length];
     for (let due = host.dueTimers('store'); due.length > 0; due = host.dueTimers('store')) {
-      for (const { kind } of due) hints.onTimer(kind);
+      for (const { kind } of due) fireTimer(kind, 0);
       given.push(host.recorded('hintExpired').length);
     }
     expect(given).toEqual([1_000, 2_000, 2_500]);

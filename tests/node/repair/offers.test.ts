@@ -2,6 +2,7 @@ import type { KeyVersion } from '../../../src/node/messages/store-messages';
 import { RecordExchange } from '../../../src/node/repair/record-exchange';
 import { Offers } from '../../../src/node/repair/offers';
 import type { Replica } from '../../../src/node/replica/replica';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 
 const RETRY = 5;
@@ -29,7 +30,7 @@ function setUp() {
     /** Fires the timers that are due, and returns whether there were any. */
     fire: () => {
       const due = host.dueTimers('store');
-      for (const { kind } of due) expect(offers.onTimer(kind)).toBe(true);
+      for (const { kind } of due) fireTimer(kind, 0);
       return due.length > 0;
     },
   };

@@ -1,6 +1,7 @@
 import { ExpiryScheduler } from '../../../src/node/replica/expiry';
 import type { StoredRecord } from '../../../src/node/data/record';
 import { unguardedClock } from '../../../src/node/clock/wall-clock';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 
 function valueOf(timestamp: number, expiresAt?: number): StoredRecord {
@@ -42,7 +43,7 @@ function setUp(graceTicks?: number) {
   const runUntil = (tick: number) => {
     for (; host.now <= tick; host.now++) {
       for (let i = 0; i < 3; i++) {
-        for (const { kind, data } of host.dueTimers('store')) scheduler.onTimer(kind, data);
+        for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
       }
     }
     return told.splice(0);
@@ -114,11 +115,6 @@ test.each([
   host.now = 60;
   expect(scheduler.isPurgeable(record)).toBe(isOver);
   expect(setUp().scheduler.isPurgeable(record)).toBe(false);
-});
-
-test('unrelated timers are not handled', () => {
-  const { scheduler } = setUp();
-  expect(scheduler.onTimer({ name: 'offer', layer: 'store' }, 1)).toBe(false);
 });
 
 test('mass expiry shares timers, runs in batches and waits for storage', () => {

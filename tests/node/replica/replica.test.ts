@@ -19,6 +19,7 @@ import type {
   ReplicaReply,
   ReplicaRequest,
 } from '../../../src/node/messages/store-messages';
+import { fireTimer } from '../../../src/node/host/timer';
 import { closeVersion } from '../../support/protocol-arbitraries';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { scaledTrials } from '../../support/trials';
@@ -117,7 +118,7 @@ function setUp(
   /** Advances to `now` and fires the store timers that are due. */
   const passUntil = (now: number) => {
     host.now = now;
-    for (const { kind, data } of host.dueTimers('store')) replica.onTimer(kind, data);
+    for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     settle();
   };
   /** Runs a request to completion and returns its only reply. */
@@ -732,7 +733,7 @@ describe('a tombstone whose grace period has ended', () => {
   test('is returned to reads until storage has removed it', () => {
     const { host, replica, settle, ask } = started(DELETED, { graceTicks: 10 });
     host.now = 15;
-    for (const { kind, data } of host.dueTimers('store')) replica.onTimer(kind, data);
+    for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     expect(replica.get('k')).toBeUndefined();
     replica.onRequest(COORDINATOR, requestOf('read', 0));
     expect(host.take()).toMatchObject([{ message: { ok: false, found: [recordOf(5, true)] } }]);
@@ -744,7 +745,7 @@ describe('a tombstone whose grace period has ended', () => {
     const { host, replica, settle, passUntil } = started(DELETED, { graceTicks: 10 });
     host.now = 15;
     replica.onRequest(COORDINATOR, requestOf('create', 12));
-    for (const { kind, data } of host.dueTimers('store')) replica.onTimer(kind, data);
+    for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     settle();
     passUntil(100);
     expect(replica.get('k')).toEqual(recordOf(12));

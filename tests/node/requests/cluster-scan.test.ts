@@ -9,6 +9,7 @@ import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import type { ScannedKey } from '../../../src/node/store/store';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 
 type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding' | 'legacy'>>;
@@ -65,7 +66,7 @@ function scanOf(
     if (sent.length > 0) continue;
     const { kind, data } = hosts[0]!.timers[0]!;
     result.timeouts++;
-    first.onTimer(kind, data);
+    fireTimer(kind, data);
   }
   return result;
 }

@@ -9,6 +9,7 @@ import type {
   Operation,
   OperationName,
 } from '../../../src/node/messages/store-messages';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 import { commandOf } from '../../support/production-cluster';
 
@@ -52,7 +53,7 @@ function submit(operation: OperationName, clock = { isTrusted: true, isChecking:
   const wait = (ticks: number) => {
     for (let i = 0; i < ticks; i++) {
       host.now++;
-      for (const { kind, data } of host.dueTimers('store')) node.onTimer(kind, data);
+      for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     }
   };
   const answer = (...ends: End[]) => {

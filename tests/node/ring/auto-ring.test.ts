@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 
 import { AutoRing } from '../../../src/node/ring/auto-ring';
-import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
 import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
@@ -31,8 +31,8 @@ class Follower {
 
   endTick(): this {
     for (const { kind } of this.host.dueTimers('store')) {
-      expect(kind).toBe(RING_CHANGE);
-      this.ring.onRingChange();
+      expect(kind.name).toBe('ringChange');
+      fireTimer(kind, 0);
     }
     this.host.now++;
     return this;
@@ -91,7 +91,8 @@ describe('a ring that follows the membership view', () => {
   });
 
   test('runs in the store layer, after the membership timers of the same tick', () => {
-    expect(RING_CHANGE.layer).toBe('store');
+    const { host } = new Follower().change([[7, 0]]);
+    expect(host.timers.map(({ kind }) => kind.layer)).toEqual(['store']);
   });
 
   test('lists the current members by address after each tick, however changes are batched', () => {

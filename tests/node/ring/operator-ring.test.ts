@@ -1,9 +1,9 @@
 import type { Message } from '../../../src/node/base/message';
 import { type OperatorOptions, OperatorRing } from '../../../src/node/ring/operator-ring';
-import { RING_CHANGE } from '../../../src/node/ring/ring-policy';
 import { firstState, type RingState } from '../../../src/node/ring/consensus/ring-state';
 import type { PersistedRing } from '../../../src/node/ring/consensus/persisted-ring';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
+import { fireTimer } from '../../../src/node/host/timer';
 import { courseRing } from '../../support/course-plan';
 import { FakeHost } from '../../support/fake-host';
 
@@ -45,8 +45,8 @@ class Node {
   endTick(): this {
     this.store();
     for (const { kind } of this.host.dueTimers('store')) {
-      expect(kind).toBe(RING_CHANGE);
-      this.ring.onRingChange();
+      expect(kind.name).toBe('ringChange');
+      fireTimer(kind, 0);
     }
     this.host.now++;
     return this;
@@ -178,11 +178,10 @@ test('a node with a full disk can still complete a movement in which it gains no
   expect(asked.map(({ to }) => to)).toEqual([2, 3]);
 });
 
-test('unrelated messages, commands and timers are not handled', () => {
+test('unrelated messages and commands are not handled', () => {
   const { ring } = new Node();
   expect(ring.onMessage(2, { kind: 'want' })).toBe(false);
   expect(ring.onCommand({ kind: 'operation' })).toBe(false);
-  expect(ring.onTimer({ name: 'offer', layer: 'store' })).toBe(false);
 });
 
 test('a received state takes effect only after it is persisted', () => {
@@ -195,8 +194,8 @@ test('a received state takes effect only after it is persisted', () => {
 });
 
 /** Fires the retry timer. */
-function retry({ ring, host }: Node): void {
-  ring.onTimer(host.timers.find(({ kind }) => kind.name === 'ringRetry')!.kind);
+function retry({ host }: Node): void {
+  fireTimer(host.timers.find(({ kind }) => kind.name === 'ringRetry')!.kind, 0);
 }
 
 test('a state that a full disk rejects is not used, and the write is retried', () => {

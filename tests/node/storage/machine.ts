@@ -12,6 +12,7 @@ import type { StoredRecord } from '../../../src/node/data/record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
+import { fireTimer } from '../../../src/node/host/timer';
 import { Aborted, FakeHost } from '../../support/fake-host';
 
 /** A ring with few positions, so that many keys share each one. */
@@ -108,7 +109,7 @@ export class StorageMachine {
   private letTimePass(): boolean {
     this.host.now += 100;
     const due = this.host.dueTimers('store');
-    for (const { kind } of due) this.storage.onTimer(kind);
+    for (const { kind } of due) fireTimer(kind, 0);
     return due.length > 0;
   }
 }

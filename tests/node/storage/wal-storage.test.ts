@@ -1,5 +1,6 @@
 import type { StorageEvent } from '../../../src/node/storage/storage-events';
 import { LOG_DEFAULTS, type LogOptions } from '../../../src/node/storage/storage-options';
+import { fireTimer } from '../../../src/node/host/timer';
 import { recordOf, StorageMachine } from './machine';
 
 const LOG: LogOptions = { ...LOG_DEFAULTS, snapshotEvery: 1000 };
@@ -114,14 +115,10 @@ describe('a batch', () => {
     for (const key of ['a', 'b', 'c', 'd']) machine.storage.put(key, recordOf(1));
     const [timer] = machine.host.timers;
     machine.host.cancel(timer!.id);
-    machine.storage.onTimer(timer!.kind);
+    fireTimer(timer!.kind, 0);
     const asked = diskOperationsOf(machine, () => undefined);
     expect(asked).toEqual(['append', 'fsync', 'fsyncNames', 'append', 'fsync']);
   });
-});
-
-test('unrelated timers are not handled', () => {
-  expect(started().storage.onTimer({ name: 'batch', layer: 'store' })).toBe(false);
 });
 
 describe('a snapshot', () => {

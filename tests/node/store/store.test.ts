@@ -4,6 +4,7 @@ import { RingVersion } from '../../../src/node/ring/ring-version';
 import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
 import type { Operation } from '../../../src/node/messages/store-messages';
+import { fireTimer } from '../../../src/node/host/timer';
 import { placedVersion } from '../../support/placed-ring';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { StoreClients } from '../../support/store-clients';
@@ -80,7 +81,7 @@ describe('a store of one node', () => {
     operate('update', 1, 'a');
     host.take();
     host.now += 20;
-    for (const { kind, data } of host.dueTimers('store')) store.onTimer(kind, data);
+    for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     expect(host.recorded('completed')).toHaveLength(1);
     expect(store.inspect()).toMatchObject({ operations: [] });
   });

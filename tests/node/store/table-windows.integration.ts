@@ -11,6 +11,7 @@ import { type StoredRecord, tombstone } from '../../../src/node/data/record';
 import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
 import type { StoreOptions } from '../../../src/node/store/store-options';
+import { fireTimer } from '../../../src/node/host/timer';
 import { completeDisk, FakeHost } from '../../support/fake-host';
 import { placedRing } from '../../support/placed-ring';
 
@@ -75,7 +76,7 @@ class TestNode {
     const { host, store } = this;
     for (let left = ticks; left > 0; left -= STEP_TICKS) {
       host.now += STEP_TICKS;
-      for (const { kind, data } of host.dueTimers('store')) store.onTimer(kind, data);
+      for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
       completeDisk(host, store);
       for (const { to, message } of host.take()) {
         const { kind, entries = [] } = message as Message & { entries?: KeyVersion[] };
@@ -90,10 +91,10 @@ class TestNode {
 
   /** Lets time pass while the disk completes nothing. */
   stall(ticks: number): void {
-    const { host, store } = this;
+    const { host } = this;
     for (let left = ticks; left > 0; left -= STEP_TICKS) {
       host.now += STEP_TICKS;
-      for (const { kind, data } of host.dueTimers('store')) store.onTimer(kind, data);
+      for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
     }
   }
 

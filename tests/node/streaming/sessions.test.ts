@@ -19,6 +19,7 @@ import {
 } from '../../../src/node/messages/store-messages';
 import { StreamSessions } from '../../../src/node/streaming/sessions';
 import { RandomRoot } from '../../../src/simulation/random';
+import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
@@ -121,7 +122,7 @@ function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, b
     /** Advances time by one retry interval. */
     wait: () => {
       node.host.now += RETRY;
-      for (const { kind } of node.host.dueTimers('store')) node.streams.onTimer(kind);
+      for (const { kind } of node.host.dueTimers('store')) fireTimer(kind, 0);
     },
   };
 }

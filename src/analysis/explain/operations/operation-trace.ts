@@ -166,7 +166,7 @@ export class OperationTrace {
     switch (event.kind) {
       case 'timer':
         // The client's retry timer fired.
-        if (event.data === CLIENT_RETRY.name && event.argument === this.of.request)
+        if (event.data === CLIENT_RETRY && event.argument === this.of.request)
           this.onClientRetry(event);
         return;
       case 'sent':

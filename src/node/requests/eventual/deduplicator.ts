@@ -8,7 +8,8 @@
  */
 
 import type { Address } from '../../base/address';
-import type { Host, TimerId, TimerKind } from '../../host/host';
+import type { Host, TimerId } from '../../host/host';
+import { Timer } from '../../host/timer';
 import {
   afterAccept,
   afterPrepare,
@@ -41,7 +42,6 @@ interface Round {
   isRejected: boolean;
 }
 
-const RETRY: TimerKind = { name: 'dedupeRetry', layer: 'store' };
 const FIRST_RETRY_TICKS = 100;
 /** A large plan gets more time before it is resent, so that resending does not overload a link. */
 const CHARACTERS_PER_TICK = 1_000;
@@ -83,9 +83,7 @@ export class Deduplicator {
     } else this.onResponse(from, message);
   }
 
-  /** Handles a timer event. Returns false if the timer belongs to another component. */
-  onTimer(kind: TimerKind, number: number): boolean {
-    if (kind !== RETRY) return false;
+  private readonly retryDue = new Timer('dedupeRetry', (number) => {
     const round = this.rounds.get(number)!;
     const { attempt, isRejected } = round;
     const isExpired = this.host.monotonicNow() >= attempt.endsAt;
@@ -94,8 +92,7 @@ export class Deduplicator {
     if (isExpired) attempt.done(undefined);
     else if (isRejected) this.begin(attempt);
     else this.sendWithRetry(round);
-    return true;
-  }
+  });
 
   /**
    * Stores this node's vote and returns true. If there is no vote, because a higher ballot was
@@ -143,7 +140,11 @@ export class Deduplicator {
   private sendWithRetry(round: Round): void {
     const { delay, endsAt } = round.attempt;
     const ticks = Math.min(delay, endsAt - this.host.monotonicNow());
-    round.timer = this.host.setTimer(Math.max(0, ticks), RETRY, round.proposer.ballot.round);
+    round.timer = this.host.setTimer(
+      Math.max(0, ticks),
+      this.retryDue,
+      round.proposer.ballot.round,
+    );
     this.sendToAwaited(round);
   }
 

@@ -3,7 +3,7 @@
  * from the table instead of keeping its own copy of them.
  */
 
-import type { DiskResult, DiskToken, Host, TimerKind } from '../../host/host';
+import type { DiskResult, DiskToken, Host } from '../../host/host';
 import { INTERNAL_KEY_PREFIX, type StoredRecord, type Version } from '../../data/record';
 import { collectionOf } from '../system-records';
 import type {
@@ -77,10 +77,6 @@ export class LsmStorage implements Storage, DiskRecords {
 
   onDisk(token: DiskToken, result: DiskResult): void {
     this.wal.onDisk(token, result);
-  }
-
-  onTimer(kind: TimerKind): boolean {
-    return this.wal.onTimer(kind);
   }
 
   get(key: string): StoredRecord | undefined {

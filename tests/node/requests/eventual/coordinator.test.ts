@@ -14,6 +14,7 @@ import type {
   ReplicaReply,
   ReplicaRequest,
 } from '../../../../src/node/messages/store-messages';
+import { fireTimer } from '../../../../src/node/host/timer';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
 import { FakeHost, type Timer } from '../../../support/fake-host';
@@ -154,7 +155,7 @@ function problemOf(operation: OperationName, answers: Answers, sequence: readonl
   for (const [at, step] of sequence.entries()) {
     // A node that was not contacted keeps sending acknowledgments.
     coordinator.onReply(NON_REPLICA, replyOf(true, recordOf(9)));
-    if (step === 'deadline') coordinator.onTimer(timer.kind, timer.data);
+    if (step === 'deadline') fireTimer(timer.kind, timer.data);
     else if (answers[step] !== undefined) coordinator.onReply(REPLICAS[step], answers[step]);
     const ended = completed().length;
     if (ended !== (at < ending.at ? 0 : 1)) return `${ended} completions after step ${at}`;
@@ -312,7 +313,7 @@ describe('a coordinator', () => {
     for (const [i, each] of said.entries()) {
       coordinator.onReply(REPLICAS[i]!, { ...replyOf(each === ''), reason: each });
     }
-    for (const { kind, data } of [...host.timers]) coordinator.onTimer(kind, data);
+    for (const { kind, data } of [...host.timers]) fireTimer(kind, data);
     expect(completed().map((end) => end.reason)).toEqual([reason]);
   });
 
@@ -322,7 +323,7 @@ describe('a coordinator', () => {
     host.take();
     coordinator.onReply(11, replyOf(true, recordOf(1)));
     const [timer] = host.timers as [Timer];
-    coordinator.onTimer(timer.kind, timer.data);
+    fireTimer(timer.kind, timer.data);
     expect(host.take()).toEqual([]);
   });
 
@@ -338,7 +339,7 @@ describe('a coordinator', () => {
     const requests = [1, 2, 3, 4, 5];
     for (const request of requests) coordinator.onOperation(operationOf('update', request));
     const [, , third] = host.timers;
-    coordinator.onTimer(third!.kind, third!.data);
+    fireTimer(third!.kind, third!.data);
     for (const replica of REPLICAS) {
       for (const request of [5, 4, 2, 1]) {
         coordinator.onReply(replica, replyOf(request !== 4, undefined, request));
@@ -395,12 +396,11 @@ describe('a coordinator', () => {
     expect(host.recorded('completed')).toHaveLength(1);
   });
 
-  test('ignores unrelated timers and unknown deadlines', () => {
+  test('ignores unknown deadlines', () => {
     const { host, coordinator } = coordinate();
     coordinator.onOperation(operationOf('read'));
     const [timer] = host.timers as [Timer];
-    expect(coordinator.onTimer({ name: 'offer', layer: 'store' }, 1)).toBe(false);
-    expect(coordinator.onTimer(timer.kind, 999)).toBe(true);
+    fireTimer(timer.kind, 999);
     expect(host.recorded('completed')).toEqual([]);
   });
 });
@@ -520,7 +520,7 @@ describe('operation options', () => {
     coordinator.onOperation(operationOf('put'));
     coordinator.onReply(11, { ...madeAt(9), replaced: [recordOf(3)] });
     const [timer] = host.timers as [Timer];
-    coordinator.onTimer(timer.kind, timer.data);
+    fireTimer(timer.kind, timer.data);
     expect(completed()[0]!.replaced).toBeUndefined();
   });
 });
@@ -583,7 +583,7 @@ describe('coordinator hints', () => {
       coordinator.onReply(asked[i]!, reply);
     }
     const before = kept.length;
-    for (const { kind, data } of host.timers.splice(0)) coordinator.onTimer(kind, data);
+    for (const { kind, data } of host.timers.splice(0)) fireTimer(kind, data);
     expect(coordinator.inspect()).toEqual([]);
     // A replica counts as unresponsive only after the deadline.
     if (said.includes(undefined)) expect(before).toBe(0);
@@ -657,7 +657,7 @@ describe('a sloppy quorum', () => {
     coordinator.onOperation(operationOf('put'));
     coordinator.onReply(11, madeAt(1));
     coordinator.onReply(NON_REPLICA, madeAt(1));
-    for (const { kind, data } of [...host.timers]) coordinator.onTimer(kind, data);
+    for (const { kind, data } of [...host.timers]) fireTimer(kind, data);
     expect(completed()).toMatchObject([{ outcome }]);
   });
 });

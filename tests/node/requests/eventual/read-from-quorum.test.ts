@@ -3,6 +3,7 @@
 import type { Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
 import { RingVersion } from '../../../../src/node/ring/ring-version';
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
+import { fireTimer } from '../../../../src/node/host/timer';
 import { coordinatorOn } from '../../../support/coordinators';
 import { placedRing } from '../../../support/placed-ring';
 import { FakeHost } from '../../../support/fake-host';
@@ -45,7 +46,7 @@ function read(self: number, { down = [] as number[], next = false } = {}) {
   const pass = () => {
     const [first] = [...host.timers].sort((a, b) => a.due - b.due);
     host.timers = host.timers.filter((timer) => timer !== first);
-    coordinator.onTimer(first!.kind, first!.data);
+    fireTimer(first!.kind, first!.data);
   };
   const ends = () => host.recorded<StoreCompletedEvent>('completed').map(({ value }) => value);
   return { host, coordinator, asked, answer, pass, ends };

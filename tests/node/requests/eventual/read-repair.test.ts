@@ -2,6 +2,7 @@ import type { CoordinatorOptions } from '../../../../src/node/store/store-option
 import { NO_VERSION, type StoredRecord } from '../../../../src/node/data/record';
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import type { Operation, Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
+import { fireTimer } from '../../../../src/node/host/timer';
 import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
 import { placedVersion } from '../../../support/placed-ring';
 import { FakeHost } from '../../../support/fake-host';
@@ -69,7 +70,7 @@ function reading(
     return sent.map(({ to }) => to);
   };
   const expire = () => {
-    for (const { kind, data } of host.timers.splice(0)) coordinator.onTimer(kind, data);
+    for (const { kind, data } of host.timers.splice(0)) fireTimer(kind, data);
   };
   const held = (from: number, timestamp: number, key = 'abcde') => {
     coordinator.onHeld(from, [{ key, version: recordOf(timestamp).version }]);

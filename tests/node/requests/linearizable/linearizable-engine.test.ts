@@ -193,7 +193,7 @@ test('a finished round leaves no promise on disk and no timer', () => {
   const sim = start();
   change(sim, 1, INCREMENT);
   sim.wait(20);
-  const timers = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.store, 'onTimer'));
+  const timers = [1, 2, 3].map((node) => jest.spyOn(sim.active(node)!.node, 'onTimer'));
   sim.wait(1);
   const names = timers.flatMap(({ mock }) => mock.calls.map(([{ name }]) => name));
   expect(names).not.toContain('requestTimer');
