@@ -143,7 +143,7 @@ export class Node implements Program {
           : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
       this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
-      const store = new ReplicatedStore(host, options.store, {
+      const dependencies: StoreDependencies = {
         ring: () => ring.current,
         ringNamed: (name) => ring.versionNamed(name),
         isUp,
@@ -171,7 +171,8 @@ export class Node implements Program {
         onRingMismatch: (node) => {
           ring.syncWith(node);
         },
-      });
+      };
+      const store = new ReplicatedStore(host, options.store, dependencies, ring, this.clockGuard);
       this.store = store;
       listener = createMembershipListener(
         ring,
@@ -195,10 +196,9 @@ export class Node implements Program {
   }
 
   onMessage(from: Address, message: Message): boolean {
-    if (this.membership.onMessage(from, message)) return true;
-    if (this.store?.onMessage(from, message) === true) return true;
-    if (this.ring?.onMessage(from, message) === true) return true;
-    return this.clockGuard?.onMessage(from, message) ?? false;
+    return (
+      this.membership.onMessage(from, message) || this.store?.onMessage(from, message) === true
+    );
   }
 
   onTimer(kind: TimerKind, data: number): void {

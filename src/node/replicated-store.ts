@@ -3,6 +3,8 @@
 import type { Address } from './base/address';
 import { dispatchTable } from './base/handlers';
 import type { Message } from './base/message';
+import type { ClockGuard } from './clock/clock-guard';
+import type { ClockMessage } from './clock/clock-messages';
 import { conflictResolutionOf } from './conflicts/make-resolution';
 import { delayedActions } from './host/timer';
 import { FIRST_ROUTER_ID, firstRequestOf } from './messages/request-numbers';
@@ -18,6 +20,8 @@ import type { AcceptorReply, AtomicMessage } from './requests/linearizable/messa
 import { QuorumCalls } from './requests/quorum-call';
 import type { RequestContext } from './requests/request-context';
 import { WriteBack } from './requests/write-back';
+import type { ForceCommand, RingCommand, RingMessage } from './ring/consensus/ring-messages';
+import type { RingPolicy } from './ring/ring-policy';
 import type { RingVersion } from './ring/ring-version';
 import { Store, type StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
@@ -40,6 +44,8 @@ export class ReplicatedStore {
     host: Host,
     options: StoreOptions & ReplicaRuntimeOptions,
     dependencies: StoreDependencies,
+    readonly ring?: RingPolicy,
+    readonly clockGuard?: ClockGuard,
   ) {
     const store = new Store(host, options, dependencies);
     const {
@@ -108,7 +114,7 @@ export class ReplicatedStore {
     this.linearizable?.coordinator.onRing();
   }
 
-  /** Returns false if the message is not one of the store's. */
+  /** Returns false if the message has no handler. */
   onMessage(from: Address, message: Message): boolean {
     return dispatch(this, from, message);
   }
@@ -132,7 +138,15 @@ export class ReplicatedStore {
   }
 }
 
-const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | DedupeMessage>({
+/** Every message of a node, except those of its membership protocol, which is a plug-in. */
+type NodeMessage =
+  | StoreMessage
+  | AtomicMessage
+  | DedupeMessage
+  | Exclude<RingMessage, RingCommand | ForceCommand>
+  | ClockMessage;
+
+const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   // Per-key consensus.
   keyCommand: ({ linearizable }, from, command) =>
     linearizable?.coordinator.onCommand(from, command),
@@ -192,7 +206,26 @@ const dispatch = dispatchTable<ReplicatedStore, StoreMessage | AtomicMessage | D
   syncKeys: ({ store }, from, { lists }) => store.repairs.onSyncKeys(from, lists),
   streamRequest: ({ store }, from, request) => store.repairs.streams.onRequest(from, request),
   streamKeys: ({ store }, from, keys) => store.repairs.streams.onKeys(from, keys),
+
+  // Ring changes and clock checks.
+  ringState: onRingMessage,
+  ringPrepare: onRingMessage,
+  ringPromise: onRingMessage,
+  ringAccept: onRingMessage,
+  ringAccepted: onRingMessage,
+  ringRejected: onRingMessage,
+  ringForgotten: onRingMessage,
+  ringStreamed: onRingMessage,
+  ringHealth: onRingMessage,
+  ringForcePrepare: onRingMessage,
+  ringForceVeto: onRingMessage,
+  clockProbe: ({ clockGuard }, from, probe) => clockGuard?.onProbe(from, probe),
+  clockReply: ({ clockGuard }, from, reply) => clockGuard?.onReply(from, reply),
 });
+
+function onRingMessage({ ring }: ReplicatedStore, from: Address, message: RingMessage) {
+  ring?.onMessage?.(from, message);
+}
 
 function onAcceptorReply({ linearizable }: ReplicatedStore, from: Address, reply: AcceptorReply) {
   linearizable?.coordinator.onReply(from, reply);

@@ -11,9 +11,8 @@
 import type { Address } from '../base/address';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
-import type { Message } from '../base/message';
 import type { StoreClock } from './wall-clock';
-import type { ClockMessage, ClockReply, ClockState } from './clock-messages';
+import type { ClockMessage, ClockProbe, ClockReply, ClockState } from './clock-messages';
 import { recordEvent } from '../base/events';
 
 export interface ClockGuardOptions {
@@ -137,23 +136,11 @@ export class ClockGuard implements StoreClock {
     if (this.state !== 'ok') this.probe();
   }
 
-  /** Handles a clock probe or its reply. Returns false for any other message. */
-  onMessage(from: Address, received: Message): boolean {
-    const message = received as ClockMessage;
-    switch (message.kind) {
-      case 'clockProbe': {
-        const wall = this.host.wallNow();
-        const state = this.currentState();
-        // Do not reply if the wall clock is negative, because the message cannot encode that.
-        if (wall >= 0) this.send(from, { ...message, kind: 'clockReply', wall, state });
-        return true;
-      }
-      case 'clockReply':
-        this.onReply(from, message);
-        return true;
-      default:
-        return false;
-    }
+  onProbe(from: Address, probe: ClockProbe): void {
+    const wall = this.host.wallNow();
+    const state = this.currentState();
+    // Do not reply if the wall clock is negative, because the message cannot encode that.
+    if (wall >= 0) this.send(from, { ...probe, kind: 'clockReply', wall, state });
   }
 
   private readonly nextRound = new Timer('clockProbe', () => {
@@ -166,7 +153,7 @@ export class ClockGuard implements StoreClock {
     this.schedule(Math.ceil(this.options.maxOffsetTicks / rounds));
   });
 
-  private onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
+  onReply(from: Address, { sentAt, boot, wall, state }: ClockReply): void {
     const roundTrip = this.host.monotonicNow() - sentAt;
     const isCurrent = boot === this.host.boot && sentAt >= this.skewedAt;
     // Discard slow replies, because the measured offset can be wrong by half the round-trip time.

@@ -87,10 +87,6 @@ export class AutoRing implements RingPolicy {
     return;
   }
 
-  onMessage(): boolean {
-    return false;
-  }
-
   onCommand(): boolean {
     return false;
   }

@@ -61,8 +61,8 @@ export interface RingPolicy {
   onStreamingDone(name: string): void;
   /** Exchanges ring states with another node, so that the one that is behind catches up. */
   syncWith(node: Address): void;
-  /** Handles a message. Returns false if it does not belong to this ring policy. */
-  onMessage(from: Address, message: Message): boolean;
+  /** Omitted by a policy that sends no messages. */
+  onMessage?(from: Address, message: Message): void;
   /** Handles an operator's command. Returns false if it does not belong to this policy. */
   onCommand(command: Message): boolean;
 }

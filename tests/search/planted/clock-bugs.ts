@@ -13,9 +13,9 @@ export const CLOCK_BUGS: readonly PlantedBug[] = [
     effect: 'A node stores writes stamped by its fast clock, which no other replica accepts.',
     scenario,
     file: 'node.ts',
-    right: 'const store = new ReplicatedStore(host, options.store, {',
+    right: 'const store = new ReplicatedStore(host, options.store,',
     wrong: `this.clockGuard = undefined;
-      const store = new ReplicatedStore(host, { ...options.store, clockGuard: false }, {`,
+      const store = new ReplicatedStore(host, { ...options.store, clockGuard: false },`,
   },
   {
     name: 'expiry by a fast clock',
