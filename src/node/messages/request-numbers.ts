@@ -9,7 +9,7 @@
  * that choose their own.
  */
 export const FIRST_ROUTER_ID = 0x100_0000;
-/** Plus a node's number, the client ID of the quorum calls that its fast path makes. */
+/** Plus a node's number, the client ID of the quorum calls that have no client. */
 export const FIRST_INTERNAL_CLIENT = 0x8000_0000;
 
 const REQUESTS_PER_BOOT = 0x1_0000_0000;

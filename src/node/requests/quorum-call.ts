@@ -13,6 +13,7 @@ import { recordBytes } from '../data/record-size';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
 import { RequestMap } from '../messages/request-map';
+import { FIRST_INTERNAL_CLIENT, firstRequestOf } from '../messages/request-numbers';
 import type {
   Outcome,
   Reason,
@@ -86,8 +87,10 @@ export interface QuorumCall {
   bytes: number;
 }
 
-/** The contents of a request. An expiry time of 0 means that the value never expires. */
-export interface RequestContents extends Omit<ReplicaRequest, 'kind' | 'replicas' | 'options'> {
+export interface RequestContents extends Pick<
+  ReplicaRequest,
+  'operation' | 'key' | 'value' | 'version'
+> {
   readonly expiresAt: number;
   readonly isBlind?: boolean | undefined;
 }
@@ -107,6 +110,7 @@ export class QuorumCalls {
   /** Estimated memory use of all calls, in bytes. */
   private bytes = 0;
   private started = 0;
+  private nextRequest: number;
 
   constructor(
     private readonly host: Host,
@@ -119,6 +123,7 @@ export class QuorumCalls {
     // that the unavailable replicas missed.
     this.readRules = { ...rules, countHints: true };
     this.fullReplicas = new FullReplicas(host, options.operationTimeoutTicks);
+    this.nextRequest = firstRequestOf(host.boot);
   }
 
   get size(): number {
@@ -143,11 +148,11 @@ export class QuorumCalls {
   }
 
   /** Starts the deadline of a call, but sends nothing yet. */
-  open(contents: RequestContents, quorum: Quorum, policy: CallPolicy): QuorumCall {
+  open(id: RequestId, contents: RequestContents, quorum: Quorum, policy: CallPolicy): QuorumCall {
     const { operationTimeoutTicks } = this.options;
     const number = ++this.started;
     const call: QuorumCall = {
-      request: this.requestOf(contents, quorum.targets),
+      request: this.requestOf(id, contents, quorum.targets),
       quorum,
       contacted: [],
       replies: [],
@@ -160,10 +165,15 @@ export class QuorumCalls {
       speculativeRetry: undefined,
       bytes: 0,
     };
-    this.byId.set(contents, call);
+    this.byId.set(id, call);
     this.byNumber.set(number, call);
     this.retain(call, CALL_OVERHEAD_BYTES + recordBytes(contents.key, { value: contents.value }));
     return call;
+  }
+
+  /** Allocates an ID under which replicas answer a call that has no client. */
+  nextId(): RequestId {
+    return { client: FIRST_INTERNAL_CLIENT + this.host.self, request: this.nextRequest++ };
   }
 
   /** Sends the request to the nodes that should get it first. */
@@ -295,8 +305,12 @@ export class QuorumCalls {
     return [...targets].sort((a, b) => rank(a) - rank(b)).slice(0, required);
   }
 
-  private requestOf(contents: RequestContents, targets: readonly QuorumTarget[]): ReplicaRequest {
-    const { client, request, operation, key, value, version, expiresAt, isBlind } = contents;
+  private requestOf(
+    { client, request }: RequestId,
+    contents: RequestContents,
+    targets: readonly QuorumTarget[],
+  ): ReplicaRequest {
+    const { operation, key, value, version, expiresAt, isBlind } = contents;
     const replicas = targets.every(isReplica)
       ? targets
       : targets.map((target) => target.home ?? target);

@@ -133,7 +133,7 @@ export class Coordinator {
       this.complete(job, { value, outcome, reason: 'no quorum', version: NO_VERSION });
       return;
     }
-    const call = calls.open(this.contentsOf(operation), quorum, {
+    const call = calls.open(operation, this.contentsOf(operation), quorum, {
       onReply: () => {
         this.decide(job, call);
       },
@@ -275,7 +275,7 @@ export class Coordinator {
 
   private contentsOf(of: Operation): RequestContents {
     const { clock } = this.context;
-    const { client, request, operation, key, options } = of;
+    const { operation, key, options } = of;
     if (options !== undefined) clock.observe(seenTime(options));
     const version = isStamped(of) ? options!.version : clock.stamp();
     const storesValue = operation !== 'read' && operation !== 'delete';
@@ -283,16 +283,7 @@ export class Coordinator {
     const ttlTicks = storesValue ? (options?.ttlTicks ?? 0) : 0;
     const expiresAt =
       ttlTicks === 0 ? 0 : (options?.expiresAt ?? 0) || version.timestamp + ttlTicks;
-    return {
-      client,
-      request,
-      operation,
-      key,
-      value,
-      version,
-      expiresAt,
-      isBlind: options?.isBlind,
-    };
+    return { operation, key, value, version, expiresAt, isBlind: options?.isBlind };
   }
 }
 

@@ -1,7 +1,6 @@
 /** Reads and puts that need one round trip to a quorum, as long as no other write interferes. */
 
 import { isExpired, NO_VERSION, type Version } from '../../data/record';
-import { FIRST_INTERNAL_CLIENT, firstRequestOf } from '../../messages/request-numbers';
 import type { Outcome, Reason } from '../../messages/store-messages';
 import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
 import {
@@ -16,7 +15,7 @@ import type { AtomicContext } from './context';
 import type { KeyCommand } from './messages';
 import { isBallot } from './ballot';
 
-type Contents = Omit<RequestContents, 'client' | 'request' | 'version'>;
+type Contents = Omit<RequestContents, 'version'>;
 
 /** Whether a round of consensus can complete an attempt that failed for this reason. */
 export function needsRound(reason: Reason): boolean {
@@ -30,17 +29,10 @@ export function needsRound(reason: Reason): boolean {
 
 /** Each method calls `done` exactly once, and never synchronously. */
 export class FastPath {
-  private nextRequest: number;
-
   constructor(
-    private readonly context: Pick<
-      AtomicContext,
-      'host' | 'clock' | 'calls' | 'writeBack' | 'after'
-    >,
+    private readonly context: Pick<AtomicContext, 'clock' | 'calls' | 'writeBack' | 'after'>,
     private readonly isRecent: (version: Version) => boolean,
-  ) {
-    this.nextRequest = firstRequestOf(context.host.boot);
-  }
+  ) {}
 
   read(key: string, done: Done, storedBytesMax?: number): void {
     const value = String(storedBytesMax ?? '');
@@ -80,7 +72,7 @@ export class FastPath {
   ): void {
     const { context } = this;
     const { calls, writeBack } = context;
-    const request = this.nextRequest++;
+    const id = calls.nextId();
     const quorum = calls.quorumFor(key, stamp === undefined);
     if (quorum.targets.length < quorum.required) {
       const outcome = stamp === undefined ? 'unknown' : 'fail';
@@ -91,10 +83,8 @@ export class FastPath {
       done(response);
       calls.settle(call, response.outcome);
     };
-    const client = FIRST_INTERNAL_CLIENT + context.host.self;
     const version = stamp ?? context.clock.stamp();
-    const contents = { client, request, operation, key, value, version, expiresAt };
-    const call = calls.open(contents, quorum, {
+    const call = calls.open(id, { operation, key, value, version, expiresAt }, quorum, {
       onReply: () => {
         const { reason, storedBytes } = call.replies.at(-1)!.reply;
         if (quorum.isMetBy(call.acknowledged)) end(onQuorum(call));
