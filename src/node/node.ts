@@ -174,12 +174,7 @@ export class Node implements Program {
       };
       const store = new ReplicatedStore(host, options.store, dependencies, ring, this.clockGuard);
       this.store = store;
-      listener = createMembershipListener(
-        ring,
-        this.believedUp,
-        store.store.repairs,
-        this.clockGuard,
-      );
+      listener = createMembershipListener(ring, this.believedUp, store.repairs, this.clockGuard);
     }
     const { membership } = options;
     this.membership = protocolOf(membership).create(host, membership, listener, views);
@@ -229,11 +224,6 @@ export class Node implements Program {
     };
   }
 
-  /** The nodes from which this node is waiting in vain for the keys that it gains. */
-  stalledSources(): Address[] {
-    return this.store?.store.repairs.streaming.stalledSources() ?? [];
-  }
-
   /**
    * Returns the information needed to diagnose ring problems, or undefined if `reportsHealth` is
    * off.
@@ -249,7 +239,7 @@ export class Node implements Program {
 
   /** Returns a key's record on this node, which may be a tombstone or an expired value. */
   recordOf(key: string): StoredRecord | undefined {
-    return this.store!.store.replica.get(key);
+    return this.store!.replica.get(key);
   }
 
   /** Returns the first `count` replicas of a key in the current ring. */
@@ -280,7 +270,7 @@ export class Node implements Program {
       peers: () => this.otherOwners(),
       isUp: (peer) => this.isUp(peer),
       isLegacy,
-      trusted: () => this.store?.store.replica.onClockTrusted(),
+      trusted: () => this.store?.replica.onClockTrusted(),
     });
   }
 

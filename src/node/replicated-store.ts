@@ -10,7 +10,7 @@ import { delayedActions } from './host/timer';
 import { FIRST_ROUTER_ID, firstRequestOf } from './messages/request-numbers';
 import type { DiskResult, DiskToken, Host } from './host/host';
 import type { StoreMessage } from './messages/store-messages';
-import type { ReplicaRuntimeOptions } from './replica/replica';
+import type { Replica, ReplicaRuntimeOptions } from './replica/replica';
 import { Dispatcher } from './requests/dispatcher';
 import type { DedupeMessage } from './requests/eventual/dedupe-messages';
 import { EventualEngine } from './requests/eventual/eventual-engine';
@@ -23,6 +23,7 @@ import { WriteBack } from './requests/write-back';
 import type { ForceCommand, RingCommand, RingMessage } from './ring/consensus/ring-messages';
 import type { RingPolicy } from './ring/ring-policy';
 import type { RingVersion } from './ring/ring-version';
+import type { Repairs } from './store/repairs';
 import { Store, type StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
@@ -32,6 +33,8 @@ const SWEEPS_PER_TIMEOUT = 20;
 
 export class ReplicatedStore {
   readonly store: Store;
+  readonly replica: Replica;
+  readonly repairs: Repairs;
   readonly context: RequestContext;
   readonly calls: QuorumCalls;
   readonly dispatcher: Dispatcher;
@@ -48,11 +51,8 @@ export class ReplicatedStore {
     readonly clockGuard?: ClockGuard,
   ) {
     const store = new Store(host, options, dependencies);
-    const {
-      clock,
-      replica,
-      repairs: { hints },
-    } = store;
+    const { clock, replica, repairs } = store;
+    const { hints } = repairs;
     const { pending = 'none', epochCheck = false } = dependencies.rules ?? {};
     const rules = { pending, epochCheck, countHints: options.hints?.countTowardW ?? false };
     const view = {
@@ -70,6 +70,8 @@ export class ReplicatedStore {
     const isReachable = (node: Address) =>
       node === host.self || (view.isUp(node) && (dependencies.isConnected?.(node) ?? true));
     this.store = store;
+    this.replica = replica;
+    this.repairs = repairs;
     this.calls = calls;
     let nextRequest = firstRequestOf(host.boot);
     const context: RequestContext = {
@@ -128,7 +130,7 @@ export class ReplicatedStore {
   }
 
   inspect(): unknown {
-    const { replica, repairs } = this.store;
+    const { replica, repairs } = this;
     return {
       records: replica.inspect(),
       operations: this.calls.inspect(),
@@ -184,10 +186,10 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   // Repair and streaming.
   offer: ({ store: { repairs, guard } }, from, { entries }) =>
     repairs.stabilizer.onOffer(from, guard.filterOwnedBy(entries, from)),
-  want: ({ store }, from, { keys, generation }) =>
-    store.repairs.exchange.sendCopies(from, keys, generation),
+  want: ({ repairs }, from, { keys, generation }) =>
+    repairs.exchange.sendCopies(from, keys, generation),
   copy: ({ store }, from, copy) => store.onCopy(from, copy),
-  held: ({ store: { repairs }, eventual }, from, { entries, mayHavePromised }) => {
+  held: ({ repairs, eventual }, from, { entries, mayHavePromised }) => {
     repairs.stabilizer.onHeld(from, entries);
     eventual.coordinator.repairs.onHeld(from, entries, mayHavePromised);
     repairs.hints?.onHeld(from, entries);
@@ -199,13 +201,13 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   forget: ({ store: { repairs, recovery } }, from, { entries }) => {
     if (recovery.acceptsCopies) repairs.tombstones.onForget(from, entries);
   },
-  forgotten: ({ store }, from, { entries }) => store.repairs.tombstones.onForgotten(from, entries),
+  forgotten: ({ repairs }, from, { entries }) => repairs.tombstones.onForgotten(from, entries),
   syncDigests: ({ store: { repairs, guard } }, from, { ranges }) => {
     if (guard.acceptsSyncFrom(from)) repairs.antiEntropy?.onDigests(from, ranges);
   },
-  syncKeys: ({ store }, from, { lists }) => store.repairs.onSyncKeys(from, lists),
-  streamRequest: ({ store }, from, request) => store.repairs.streams.onRequest(from, request),
-  streamKeys: ({ store }, from, keys) => store.repairs.streams.onKeys(from, keys),
+  syncKeys: ({ repairs }, from, { lists }) => repairs.onSyncKeys(from, lists),
+  streamRequest: ({ repairs }, from, request) => repairs.streams.onRequest(from, request),
+  streamKeys: ({ repairs }, from, keys) => repairs.streams.onKeys(from, keys),
 
   // Ring changes and clock checks.
   ringState: onRingMessage,

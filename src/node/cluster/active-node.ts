@@ -105,7 +105,7 @@ export class ActiveNode {
     this.host = host;
     this.node = node;
     this.store = node.store!;
-    const { context, store } = this.store;
+    const { context, store, repairs } = this.store;
     this.drain = new Drain(context, {
       announce,
       connectedPeers: () => peers.present.map(({ number }) => number).filter(isConnected),
@@ -133,7 +133,7 @@ export class ActiveNode {
     );
     this.ringMonitor = new RingMonitor(session, identityStore, {
       facts: () => this.ringFacts(),
-      stalledSources: () => node.stalledSources(),
+      stalledSources: () => repairs.streaming.stalledSources(),
     });
     this.ownership = new Ownership(
       host,
@@ -165,7 +165,7 @@ export class ActiveNode {
     const conditions: NodeCondition[] = [];
     if (this.disk.isStalled) conditions.push('diskStalled');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
-    if (this.node.stalledSources().length > 0) conditions.push('streamStalled');
+    if (this.store.repairs.streaming.stalledSources().length > 0) conditions.push('streamStalled');
     if (this.drain.hasBegun) conditions.push('stopping');
     return conditions;
   }

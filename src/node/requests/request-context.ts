@@ -15,7 +15,10 @@ import type { RoundTime } from './round-time';
 export interface RequestContext extends ClusterView {
   readonly host: Host;
   readonly options: StoreOptions;
-  readonly store: Store;
+  readonly store: Pick<
+    Store,
+    'isAtomic' | 'guard' | 'recovery' | 'promises' | 'purgeMark' | 'observer'
+  >;
   readonly replica: Replica;
   readonly clock: VersionClock;
   readonly calls: QuorumCalls;
