@@ -34,7 +34,7 @@ import {
   withUncertainty,
 } from '../requests/command';
 import { isProgram } from '../data/program';
-import { isSameVersion, type Version } from '../data/record';
+import { isSameVersion, NO_EXPIRY, type Version } from '../data/record';
 import { SMALL_BYTES } from '../data/record-size';
 import {
   cancellationOf,
@@ -319,9 +319,10 @@ export class ClusterClient {
       const operation =
         call.operation === 'put' || call.operation === 'delete' ? call.operation : 'change';
       const { expiry, time } = change;
-      const expiresAt = operation === 'put' && expiry === 'at' ? time : 0;
+      const expiresAt = operation === 'put' && expiry === 'at' ? time : NO_EXPIRY;
       const duration = operation === 'put' && expiry === 'after' ? time : 0;
-      const ttlTicks = expiresAt === 0 ? duration : Math.max(1, expiresAt - this.host.wallNow());
+      const ttlTicks =
+        expiresAt === NO_EXPIRY ? duration : Math.max(1, expiresAt - this.host.wallNow());
       const kind = 'clientPrepare';
       this.begin(state, {
         kind,

@@ -14,6 +14,7 @@ import {
   isExpired,
   laterVersion,
   type Receipt,
+  storedExpiry,
   type StoredRecord,
   VALUE_BYTES_MAX,
   visibleSiblings,
@@ -105,7 +106,7 @@ export function applyWrite(
     hasSibling: true,
   }));
   const own: Receipt = { stamp, isRetry };
-  const expiresAt = write.expiresAt === 0 ? undefined : write.expiresAt;
+  const expiresAt = storedExpiry(write.expiresAt);
   const replaced = before.siblings.filter(
     (sibling) => !kept.some((each) => compareVersions(each.stamp, sibling.stamp) === 0),
   );

@@ -11,6 +11,7 @@ import {
   isExpired,
   isSameVersion,
   laterVersion,
+  NO_EXPIRY,
   NO_VERSION,
   type Receipt,
   RECORD_BYTES_MAX,
@@ -80,7 +81,7 @@ export class VectorClocks implements ConflictResolution {
     return {
       values: visibleSiblings(siblings, receipts)
         .filter((sibling) => !isExpired(sibling, now))
-        .map(({ value, expiresAt = 0 }) => ({ value, expiresAt })),
+        .map(({ value, expiresAt = NO_EXPIRY }) => ({ value, expiresAt })),
       context: siblingRecord(
         record?.version ?? NO_VERSION,
         [],

@@ -4,7 +4,7 @@
  * with NX.
  */
 
-import { type Change, changeOf, type ChangeResult } from './change';
+import { type Change, changeOf, type ChangeResult, expiryMode } from './change';
 
 /**
  * @param expected undefined requires that the key does not exist
@@ -19,7 +19,7 @@ export function compareAndSetChange(
     ...(expected === undefined ? { condition: 'absent' } : { condition: 'equal', expected }),
     action: 'set',
     operand: value,
-    expiry: ttlMs === 0 ? 'never' : 'after',
+    expiry: expiryMode('after', ttlMs),
     time: ttlMs,
   });
 }

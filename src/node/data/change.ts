@@ -1,7 +1,7 @@
 /** The description of an atomic read-modify-write of one key, its result, and their wire formats. */
 
 import { counter, Digest, type Field, flag, oneOf, struct, text } from '../base/fields';
-import { valueField } from './record';
+import { NO_EXPIRY, valueField } from './record';
 
 export const CONDITIONS = [
   'always',
@@ -96,6 +96,11 @@ const NO_CHANGE: Change = {
 /** Builds a change. By default, it has no condition and keeps both the value and its expiry time. */
 export function changeOf(fields: Partial<Change>): Change {
   return { ...NO_CHANGE, ...fields };
+}
+
+/** The `expiry` of a change that sets a TTL (`after`) or a time (`at`), which may be `NO_EXPIRY`. */
+export function expiryMode(mode: 'after' | 'at', time: number): Change['expiry'] {
+  return time === NO_EXPIRY ? 'never' : mode;
 }
 
 export const changeField: Field<Change> = struct<Change>({

@@ -185,6 +185,17 @@ export function isAlive(record: StoredRecord | undefined, now: number): record i
   return record !== undefined && !record.deleted && !isExpired(record, now);
 }
 
+/**
+ * The expiry time or TTL of a value that never expires, in requests, results and messages. A stored
+ * record omits the time instead, as its encoding does.
+ */
+export const NO_EXPIRY = 0;
+
+/** Converts the expiry time of a request or result to that of a stored record. */
+export function storedExpiry(time = NO_EXPIRY): number | undefined {
+  return time === NO_EXPIRY ? undefined : time;
+}
+
 /** Limits an expiry time to what records and messages can hold. A wall clock can be negative. */
 export function storableTime(time: number): number {
   return Math.max(1, Math.min(time, Number.MAX_SAFE_INTEGER));
@@ -249,16 +260,15 @@ export const versionField: Field<Version> = {
 
 export const valueField: Field<string> = byteText(VALUE_BYTES_MAX);
 
-/** An expiry time, encoded as 0 if there is none. */
 const expiryField: Field<number | undefined> = {
   size: () => counter.size(0),
   digest: (time, digest) => {
-    counter.digest(time ?? 0, digest);
+    counter.digest(time ?? NO_EXPIRY, digest);
   },
   write: (time, writer) => {
-    counter.write(time ?? 0, writer);
+    counter.write(time ?? NO_EXPIRY, writer);
   },
-  read: (reader) => counter.read(reader) || undefined,
+  read: (reader) => storedExpiry(counter.read(reader)),
 };
 const receiptFields = { stamp: versionField, isRetry: flag };
 const siblingFields = { actor: counter, counter, value: valueField, expiresAt: expiryField };

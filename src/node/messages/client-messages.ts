@@ -27,6 +27,7 @@ import {
 } from './store-messages';
 import {
   keyField,
+  NO_EXPIRY,
   NO_VERSION,
   recordField,
   type StoredRecord,
@@ -235,7 +236,7 @@ export function stepResult(
   {
     value = '',
     version = NO_VERSION,
-    expiresAt = 0,
+    expiresAt = NO_EXPIRY,
     keys = [],
     number = 0,
     changed,

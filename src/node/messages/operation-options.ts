@@ -1,6 +1,12 @@
 /** Builds the per-operation options that a client sends to its coordinator. */
 
-import { NO_VERSION, type HybridTime, type StoredRecord, type Version } from '../data/record';
+import {
+  type HybridTime,
+  NO_EXPIRY,
+  NO_VERSION,
+  type StoredRecord,
+  type Version,
+} from '../data/record';
 import type { Operation, OperationOptions } from './store-messages';
 
 interface OptionsInput {
@@ -73,6 +79,6 @@ export function blindWriteOptions(version: Version, expiresAt: number): Operatio
 /** Builds the options of a write with a fixed version and expiry time, or 0 for none. */
 export function stampedWriteOptions(version: Version, expiresAt: number): OperationOptions {
   // `expiresAt` is ignored if `ttlTicks` is 0.
-  const ttlTicks = expiresAt === 0 ? 0 : Math.max(1, expiresAt - version.timestamp);
+  const ttlTicks = expiresAt === NO_EXPIRY ? NO_EXPIRY : Math.max(1, expiresAt - version.timestamp);
   return { quorum: 0, ttlTicks, seen: 0, seenLogical: 0, version, expiresAt };
 }

@@ -26,6 +26,7 @@ import {
   covers,
   isAlive,
   NO_VERSION,
+  storedExpiry,
   type StoredRecord,
   tombstone,
   valuesLength,
@@ -738,6 +739,5 @@ function addOnce(addresses: Address[], address: Address): void {
 export function recordOf({ operation, version, value, options }: ReplicaRequest): StoredRecord {
   if (options?.record !== undefined) return options.record;
   if (operation === 'delete') return tombstone(version);
-  const expiresAt = options?.expiresAt ?? 0;
-  return { version, deleted: false, value, expiresAt: expiresAt === 0 ? undefined : expiresAt };
+  return { version, deleted: false, value, expiresAt: storedExpiry(options?.expiresAt) };
 }

@@ -3,8 +3,14 @@
  * clients all use these two types.
  */
 
-import { type Change, changeOf, type ChangeResult } from '../data/change';
-import { NO_VERSION, storableTime, type StoredRecord, type Version } from '../data/record';
+import { type Change, changeOf, type ChangeResult, expiryMode } from '../data/change';
+import {
+  NO_EXPIRY,
+  NO_VERSION,
+  storableTime,
+  type StoredRecord,
+  type Version,
+} from '../data/record';
 import type {
   OperationName,
   OperationOptions,
@@ -53,7 +59,7 @@ export interface Result extends ChangeResult {
   readonly reason: Reason;
   /** The version that was read or written. After `stale`, the version that a new stamp must exceed. */
   readonly version: Version;
-  /** The expiry time of the value that was read, on the wall clock; 0 if there is none. */
+  /** The expiry time of the value that was read, on the wall clock, or `NO_EXPIRY`. */
   readonly expiresAt: number;
   /** For a read under vector clocks, all of the key's values; `previous` is the newest. */
   readonly siblings: SiblingSet | undefined;
@@ -81,18 +87,18 @@ export function readCommand(key: string): Command {
   return { operation: 'read', key, change: READ };
 }
 
-/** @param time a TTL (`after`) or a wall-clock time (`at`); 0 if the value never expires */
+/** @param time a TTL (`after`) or a wall-clock time (`at`) */
 export function putCommand(
   key: string,
   value: string,
-  time = 0,
+  time = NO_EXPIRY,
   expiry: 'after' | 'at' = 'at',
   context?: StoredRecord,
 ): Command {
   const change = changeOf({
     action: 'set',
     operand: value,
-    expiry: time === 0 ? 'never' : expiry,
+    expiry: expiryMode(expiry, time),
     time,
   });
   return { operation: 'put', key, change, context };
@@ -111,16 +117,16 @@ export function isExternal({ stamp }: Command): boolean {
   return stamp?.storageId === NO_VERSION.storageId;
 }
 
-/** When the value that a change sets expires, on the wall clock; 0 if it never does. */
+/** When the value that a change sets expires, on the wall clock, or `NO_EXPIRY`. */
 export function expiryTimeOf({ expiry, time }: Change, now: number): number {
   if (expiry === 'after') return storableTime(now + time);
-  return expiry === 'at' ? time : 0;
+  return expiry === 'at' ? time : NO_EXPIRY;
 }
 
 export function success(
   { status, existed, previous, number }: ChangeResult,
   version: Version,
-  expiresAt = 0,
+  expiresAt = NO_EXPIRY,
   siblings?: SiblingSet,
 ): Result {
   return {

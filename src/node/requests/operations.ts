@@ -1,7 +1,7 @@
 /** Converts between commands and the named operations of messages and histories. */
 
-import { type Change, changeOf } from '../data/change';
-import { compareVersions, NO_VERSION } from '../data/record';
+import { type Change, changeOf, expiryMode } from '../data/change';
+import { compareVersions, NO_EXPIRY, NO_VERSION, storedExpiry } from '../data/record';
 import type {
   Operation,
   OperationName,
@@ -27,7 +27,7 @@ export const EFFECTS: Readonly<Record<OperationName, Partial<Change>>> = {
 export function commandOfOperation(of: Operation): Command {
   const { client, request, operation, key, value, options } = of;
   const { ttlTicks = 0, expected = '', version = NO_VERSION, context } = options ?? {};
-  const expiry = ttlTicks === 0 ? 'never' : 'after';
+  const expiry = expiryMode('after', ttlTicks);
   const change = changeOf({
     operand: value,
     expected,
@@ -81,7 +81,7 @@ export function answerTo(
     reason: end.reason,
     value: end.value,
     version,
-    expiresAt: siblings === undefined && expiresAt === 0 ? undefined : expiresAt,
+    expiresAt: siblings === undefined ? storedExpiry(expiresAt) : expiresAt,
     siblings,
   };
 }
@@ -105,6 +105,6 @@ export function resultOfAnswer(
   if (outcome === 'fail' && reason === 'exists')
     return success({ ...NOT_FOUND, existed: true }, version);
   if (outcome === 'fail' && reason === 'no such key')
-    return success(isRead ? APPLIED : NOT_FOUND, version, 0, siblings);
+    return success(isRead ? APPLIED : NOT_FOUND, version, NO_EXPIRY, siblings);
   return failure(outcome, reason, version);
 }

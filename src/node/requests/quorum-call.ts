@@ -8,7 +8,7 @@ import { InFlightMap } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import { invariant } from '../base/invariant';
 import type { VersionClock } from '../clock/hybrid-clock';
-import { covers, valuesLength } from '../data/record';
+import { covers, NO_EXPIRY, valuesLength } from '../data/record';
 import { recordBytes } from '../data/record-size';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
@@ -315,7 +315,7 @@ export class QuorumCalls {
       ? targets
       : targets.map((target) => target.home ?? target);
     const ring = this.rules.epochCheck ? this.view.ring().requestTag : 0;
-    const isPlain = expiresAt === 0 && ring === 0 && isBlind === undefined;
+    const isPlain = expiresAt === NO_EXPIRY && ring === 0 && isBlind === undefined;
     const options = isPlain ? undefined : { expiresAt, home: 0, ring, isBlind };
     return {
       kind: 'replicaRequest',
@@ -341,7 +341,7 @@ export function isRead({ request }: QuorumCall): boolean {
  */
 function requestTo({ home }: QuorumTarget, request: ReplicaRequest): ReplicaRequest {
   if (home === undefined) return request;
-  const { expiresAt = 0, ring = 0, isBlind, record } = request.options ?? {};
+  const { expiresAt = NO_EXPIRY, ring = 0, isBlind, record } = request.options ?? {};
   return { ...request, options: { expiresAt, ring, home: home.address, isBlind, record } };
 }
 

@@ -4,7 +4,7 @@
  * a read too, which is why prefetching cannot weaken a policy.
  */
 
-import { isSameVersion, NO_VERSION } from '../../data/record';
+import { isSameVersion, NO_EXPIRY, NO_VERSION } from '../../data/record';
 import type { StepResult } from '../../messages/client-messages';
 import type { CacheEvent } from './cache-events';
 import type { CacheQuery, CacheTerms } from '../../messages/cache-messages';
@@ -201,7 +201,7 @@ export class ReadCache {
     const from = terms.node;
     const isTracked = policy === 'invalidate';
     if (isTracked && terms.session === 0) return;
-    const lifetimeTicks = expiresAt === 0 ? Infinity : terms.lifetimeTicks;
+    const lifetimeTicks = expiresAt === NO_EXPIRY ? Infinity : terms.lifetimeTicks;
     const usableUntil =
       readAt + Math.min(lifetimeTicks, policy === 'validate' ? Infinity : ttlTicks);
     const subscription = isTracked

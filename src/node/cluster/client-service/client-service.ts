@@ -4,7 +4,7 @@ import type { Address } from '../../base/address';
 import type { Contact } from '../../base/contact';
 import { murmur3 } from '../../base/murmur3';
 import { changeOf } from '../../data/change';
-import { laterVersion, storableTime } from '../../data/record';
+import { laterVersion, NO_EXPIRY, storableTime } from '../../data/record';
 import { operationOptions } from '../../messages/operation-options';
 import type { ClusterScan } from '../../requests/cluster-scan';
 import {
@@ -178,10 +178,12 @@ export class ClientService {
   }
 
   private expiryOf({ ttlTicks, expiresAt }: ClientPrepare): number {
-    if (ttlTicks === 0) return 0;
+    if (ttlTicks === NO_EXPIRY) return NO_EXPIRY;
     const own = storableTime(this.context.host.wallNow() + ttlTicks);
     const { maxClockOffsetTicks = Infinity } = this.context.options;
-    return expiresAt !== 0 && Math.abs(expiresAt - own) <= maxClockOffsetTicks ? expiresAt : own;
+    return expiresAt !== NO_EXPIRY && Math.abs(expiresAt - own) <= maxClockOffsetTicks
+      ? expiresAt
+      : own;
   }
 
   private commit(step: ClientCommit, done: Done): void {

@@ -1,6 +1,7 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
 import { CURSOR_MAX } from './command-store';
+import { NO_EXPIRY } from '../../data/record';
 import {
   type CommandCall,
   type RespCommand,
@@ -72,7 +73,7 @@ function expiryCommand(
 /** As in Redis, returns -2 if the key does not exist and -1 if it has no expiry. */
 function expiryNumber(found: Result, ms: number, unitMs: number): number {
   if (!found.existed) return -2;
-  if (found.expiresAt === 0) return -1;
+  if (found.expiresAt === NO_EXPIRY) return -1;
   return Math.round(Math.max(ms, 0) / unitMs);
 }
 

@@ -10,6 +10,7 @@ import {
   isAlive,
   isExpired,
   newest,
+  NO_EXPIRY,
   NO_VERSION,
   type StoredRecord,
   valuesLength,
@@ -165,7 +166,7 @@ export class Coordinator {
     }
     recordEvent(this.context.host, { kind: 'prepared', client, request, key });
     const { ring = 0 } = call.request.options ?? {};
-    const options = { expiresAt: 0, home: 0, ring, isBlind: false, record: result };
+    const options = { expiresAt: NO_EXPIRY, home: 0, ring, isBlind: false, record: result };
     call.request = { ...call.request, value: '', options };
     calls.retain(call, valuesLength(result));
     calls.sendToRemaining(call);
@@ -266,7 +267,7 @@ export class Coordinator {
       reason,
       value,
       version: end.conflict ?? version,
-      expiresAt: siblings === undefined ? expiresAt : (expiresAt ?? 0),
+      expiresAt: siblings === undefined ? expiresAt : (expiresAt ?? NO_EXPIRY),
       siblings,
     };
     if (isFinal(answer)) this.responses.add(answer);
@@ -282,7 +283,7 @@ export class Coordinator {
     const value = storesValue ? of.value : '';
     const ttlTicks = storesValue ? (options?.ttlTicks ?? 0) : 0;
     const expiresAt =
-      ttlTicks === 0 ? 0 : (options?.expiresAt ?? 0) || version.timestamp + ttlTicks;
+      ttlTicks === 0 ? NO_EXPIRY : (options?.expiresAt ?? 0) || version.timestamp + ttlTicks;
     return { operation, key, value, version, expiresAt, isBlind: options?.isBlind };
   }
 }

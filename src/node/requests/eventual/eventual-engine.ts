@@ -5,7 +5,7 @@
 
 import type { Address } from '../../base/address';
 import { isTooFarAhead } from '../../clock/hybrid-clock';
-import type { Version } from '../../data/record';
+import { NO_EXPIRY, type Version } from '../../data/record';
 import {
   asRetry,
   blindWriteOptions,
@@ -139,7 +139,7 @@ export class EventualEngine implements Engine {
     const expiresAt = expiryTimeOf(change, now);
     if (stamp !== undefined) return blindWriteOptions(stamp, expiresAt);
     const version = stampFor(this.context, key, above);
-    if (expiresAt === 0) return operationOptions({ version });
+    if (expiresAt === NO_EXPIRY) return operationOptions({ version });
     const options = operationOptions({
       version,
       ttlTicks: Math.max(1, expiresAt - version.timestamp),

@@ -4,6 +4,7 @@
  */
 
 import { Digest } from '../../base/fields';
+import { expiryMode } from '../../data/change';
 import {
   compareVersions,
   type HybridTime,
@@ -65,7 +66,7 @@ export class PlannedWrites {
         stamp,
       );
       const isRetry = compareVersions(stamp, own.version) !== 0;
-      const fixed = { ...change, expiry: time === 0 ? 'never' : 'at', time } as const;
+      const fixed = { ...change, expiry: expiryMode('at', time), time } as const;
       if (operation === 'delete' && !result.existed) done(result);
       else
         write({ operation, key, change: fixed, context, stamp, isRetry }, (written) => {

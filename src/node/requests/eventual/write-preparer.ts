@@ -21,7 +21,7 @@ import type {
   RequestId,
   SiblingsRequest,
 } from '../../messages/store-messages';
-import type { StoredRecord, Version } from '../../data/record';
+import { NO_EXPIRY, type StoredRecord, type Version } from '../../data/record';
 import { ReplyCache } from '../../replica/reply-cache';
 import { RequestMap } from '../../messages/request-map';
 import { isReplica, type Quorum } from '../quorum';
@@ -80,7 +80,7 @@ export class WritePreparer {
       operation,
       value,
       stamp,
-      expiresAt: request.options?.expiresAt ?? 0,
+      expiresAt: request.options?.expiresAt ?? NO_EXPIRY,
       isRetry: isRetry || this.attempted.get(request) !== undefined,
       isBlind,
       context,

@@ -9,6 +9,7 @@ import {
   covers,
   isAlive,
   laterVersion,
+  NO_EXPIRY,
   NO_VERSION,
   type StoredRecord,
   tombstone,
@@ -149,7 +150,7 @@ class Batch {
       isApplied: result.status === 'applied',
       before: this.entry?.value,
       after: entry?.value,
-      expiresAt: entry?.expiresAt ?? 0,
+      expiresAt: entry?.expiresAt ?? NO_EXPIRY,
     });
     this.entry = entry;
     if (result.status === 'applied') this.changes++;

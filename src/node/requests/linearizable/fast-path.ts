@@ -1,6 +1,6 @@
 /** Reads and puts that need one round trip to a quorum, as long as no other write interferes. */
 
-import { isExpired, NO_VERSION, type Version } from '../../data/record';
+import { isExpired, NO_EXPIRY, NO_VERSION, type Version } from '../../data/record';
 import type { Outcome, Reason } from '../../messages/store-messages';
 import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
 import {
@@ -36,13 +36,13 @@ export class FastPath {
 
   read(key: string, done: Done, storedBytesMax?: number): void {
     const value = String(storedBytesMax ?? '');
-    const read = { operation: 'read', key, value, expiresAt: 0 } as const;
+    const read = { operation: 'read', key, value, expiresAt: NO_EXPIRY } as const;
     this.call(read, undefined, (call) => this.resultOfRead(call), done);
   }
 
   /** Stores a put with its stamp as the version: an accept that needs no prepare. */
   put({ key, stamp, change }: KeyCommand, done: Done): void {
-    const expiresAt = change.expiry === 'at' ? change.time : 0;
+    const expiresAt = change.expiry === 'at' ? change.time : NO_EXPIRY;
     const put = { operation: 'put', key, value: change.operand, expiresAt } as const;
     this.call(put, stamp, () => success(APPLIED, stamp), done);
   }

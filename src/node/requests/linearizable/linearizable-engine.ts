@@ -7,7 +7,7 @@ import type { Address } from '../../base/address';
 import { applyChange, type Entry } from '../../data/apply-change';
 import { type Change, digestOfChange } from '../../data/change';
 import { isProgram } from '../../data/program';
-import { covers, isAlive, NO_VERSION, type Version } from '../../data/record';
+import { covers, isAlive, NO_VERSION, storedExpiry, type Version } from '../../data/record';
 import {
   blindWriteOptions,
   operationOptions,
@@ -81,7 +81,7 @@ export class LinearizableEngine implements Engine {
     const { operation, key, change, storedBytesMax } = command;
     const onFound: Done = (found) => {
       const { outcome, reason, existed, previous, version, expiresAt } = found;
-      const entry = existed ? { value: previous, expiresAt: expiresAt || undefined } : undefined;
+      const entry = existed ? { value: previous, expiresAt: storedExpiry(expiresAt) } : undefined;
       const now = this.context.clock.wall.now();
       if (outcome !== 'ok' && !needsRound(reason))
         done(operation === 'read' || isDeferred(found) ? found : failure('fail', reason));

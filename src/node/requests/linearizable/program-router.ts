@@ -5,6 +5,7 @@
  */
 
 import { RecentMap } from '../../base/recent-map';
+import { storedExpiry } from '../../data/record';
 import {
   type Command,
   type Done,
@@ -48,7 +49,7 @@ export class ProgramRouter {
     const read = { ...readCommand(command.key), storedBytesMax: command.storedBytesMax };
     this.engine.read(read, endsAt, (found) => {
       const { outcome, reason, existed, previous: value, version } = found;
-      const expiresAt = found.expiresAt || undefined;
+      const expiresAt = storedExpiry(found.expiresAt);
       // The key may have expired since it was read.
       const now = Math.min(context.clock.wall.now(), (expiresAt ?? Infinity) - 1);
       const horizon = purgeHorizon(now, context.options.graceTicks);
