@@ -16,7 +16,6 @@ import { createTokenSpace } from '../ring/placement/token-space';
 import { ClusterScan, type ScanMessage } from '../requests/cluster-scan';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
-import { withoutSizeLimit } from './older-peers';
 import { Ownership } from './ownership';
 import { type ProgressMessage, progressOf, withProgress } from './ring-progress';
 import type { NodeSession } from './session';
@@ -27,6 +26,7 @@ import { dispatchTable } from '../base/handlers';
 import type { ReplicatedStore } from '../replicated-store';
 import type { NodeCondition, RingFacts } from '../ring/diagnosis';
 import type { Cancel, Command, Done } from '../requests/command';
+import type { KeyCommand } from '../requests/linearizable/messages';
 import { Drain } from './drain';
 
 /**
@@ -299,3 +299,10 @@ const dispatch = dispatchTable<ActiveNode, OwnMessage>({
   ringProgress: (active, _, progress) => (active.progress = progress),
   addOwner: ({ node }, _, command) => node.onCommand(command),
 });
+
+/** A coordinator of a release before 0.5 executes a command whatever the size of the value. */
+function withoutSizeLimit(message: Message): Message {
+  if (message.kind !== 'keyCommand') return message;
+  const unlimited: KeyCommand = { ...(message as KeyCommand), storedBytesMax: undefined };
+  return unlimited;
+}

@@ -4,7 +4,6 @@
  */
 
 import type { ClientRequestMessage, NodeReplyMessage } from '../messages/client-messages';
-import type { RequirePlain } from '../base/plain-data';
 import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
 import type { KeyPage } from '../requests/cluster-scan';
 import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
@@ -86,3 +85,13 @@ export function executeCommand(
 ): void {
   COMMANDS[name](node, argument as never, reply, id);
 }
+
+/** A value that can be recorded: no functions, and therefore no maps, sets or class instances. */
+type PlainData<T> = T extends string | number | boolean | null | undefined | Uint8Array
+  ? T
+  : T extends bigint | symbol | ((...parameters: never) => unknown)
+    ? never
+    : { readonly [K in keyof T]: PlainData<T[K]> };
+
+/** Intersect a parameter's type with this to reject the argument unless `T` is plain data. */
+type RequirePlain<T> = [T] extends [PlainData<T>] ? unknown : 'must be plain data';

@@ -22,8 +22,7 @@ import { CONTACT, JoinManager, missingIntroducers } from './join-manager';
 import { MemberColumns } from './table/member-columns';
 import { MemberStates } from './member-states';
 import { MemberView } from './table/member-view';
-import { isInView, LEFT, type Members, stateOf } from './table/members';
-import { handlePing } from './ping-handler';
+import { DEAD, isInView, LEFT, type Members, stateOf, UNKNOWN } from './table/members';
 import { PROBE_TIMEOUT, PROBE, Prober } from './prober';
 import { PUSH_PULL, PushPull, SYNC_RETRY } from './push-pull';
 import { RESEND } from './reliable-ping';
@@ -219,4 +218,14 @@ export class Swim implements Membership, SwimNode {
     if (this.prober.onAck(sequence) || this.indirectPings.onAck(sequence)) return;
     if (!isInView(stateOf(this.members, from))) this.onNonMemberSeen(from);
   }
+}
+
+/** Responds to a ping with an ack that carries piggybacked updates. */
+function handlePing(node: SwimNode, gossip: Gossip, from: Address, sequence: number): void {
+  const { members } = node;
+  const state = stateOf(members, from);
+  // If the sender is marked dead, tell it so that it can refute.
+  const updates = state === DEAD ? gossip.takeWith(members.find(from)) : gossip.take();
+  node.send(from, { kind: 'ack', sequence, updates });
+  if (state === UNKNOWN || state === LEFT) node.onNonMemberSeen(from);
 }

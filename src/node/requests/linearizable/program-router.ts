@@ -4,7 +4,6 @@
  * coordinator.
  */
 
-import { RecentMap } from '../../base/recent-map';
 import { storedExpiry } from '../../data/record';
 import {
   type Command,
@@ -76,5 +75,18 @@ export class ProgramRouter {
       if (result.status === 'unmet' && result.previous !== '') this.polled.set(command.key, true);
       done(result);
     });
+  }
+}
+
+/** A map for hints, which keeps only the entries that were set last. */
+class RecentMap<K, V> extends Map<K, V> {
+  constructor(private readonly sizeMax: number) {
+    super();
+  }
+
+  override set(key: K, value: V): this {
+    this.delete(key);
+    if (this.size >= this.sizeMax) this.delete(this.keys().next().value!);
+    return super.set(key, value);
   }
 }
