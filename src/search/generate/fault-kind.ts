@@ -12,6 +12,8 @@ import { oneOf, someOf } from './random-choice';
 export interface FaultTargets {
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
+  /** Whether the first client runs the client library. */
+  readonly hasLibraryClient: boolean;
   /** The machines that run programs without `mustFinish`. */
   readonly apps: readonly Address[];
   /** The nodes whose fault never ends. `nodes` omits them, so that no other fault ends it. */
@@ -53,6 +55,8 @@ export interface FaultTargets {
   /** Whether the nodes use `lsm` storage. */
   readonly hasTable: boolean;
   readonly isProduction: boolean;
+  /** Whether the nodes have no memory limit yet, and keep only one value per key. */
+  readonly mayLimitMemory: boolean;
   readonly hasOperatorRing: boolean;
   /**
    * The first tick at which a fault may start. Without the production preset, a node that

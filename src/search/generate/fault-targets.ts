@@ -78,6 +78,7 @@ export function faultTargetsOf(
   return {
     nodes,
     clients: clientsOf('node', clients).slice(0, TARGETS_MAX),
+    hasLibraryClient: (clients?.libraryCount ?? 0) > 0,
     apps: appMachines(scenario)
       .flatMap(({ address, app }) => (app.mustFinish ? [] : address))
       .slice(0, TARGETS_MAX),
@@ -108,6 +109,7 @@ export function faultTargetsOf(
     hasLog: hasWal(cluster.storage) || custom?.records !== undefined,
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
+    mayLimitMemory: store?.maxMemoryBytes === undefined && store?.clock !== 'vector',
     hasOperatorRing,
     firstFaultTick:
       hasOperatorRing && hasWal(cluster.storage) && cluster.preset === undefined

@@ -22,6 +22,7 @@ import { type GeneratedFaults, generateFaults, mainFaultsOf } from './fault-sche
 import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './fault-targets';
 import { withEpisodes } from './episodes';
 import { maxClockSkew } from './clock-skew';
+import { withMemoryLimit } from './memory-pressure';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
 import {
@@ -88,11 +89,14 @@ export function generate(
     shape,
     tolerance,
   });
+  const has = (kind: string) => (kinds.get(kind)?.length ?? 0) > 0;
+  const filled = has('memory pressure') ? withMemoryLimit(limited, steps) : limited;
   // Frequent snapshots of large values would take minutes to simulate.
-  const stored = kinds.get('large values')?.length
-    ? { ...limited, cluster: { ...limited.cluster, storage: scenario.cluster.storage } }
-    : limited;
-  const joined = kinds.get('late join')?.length ? withNewcomer(stored) : stored;
+  const stored =
+    has('large values') || has('memory pressure')
+      ? { ...filled, cluster: { ...filled.cluster, storage: scenario.cluster.storage } }
+      : filled;
+  const joined = has('late join') ? withNewcomer(stored) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const generated: Scenario = {
     ...joined,

@@ -12,6 +12,7 @@ import {
   someNodes,
   type Span,
 } from './fault-kind';
+import { memoryPressure } from './memory-pressure';
 import { logUniform, oneOf, someOf } from './random-choice';
 
 /** A cluster accepts a step of most clocks as the new time. Steps above 10 s trip the clock guard. */
@@ -141,6 +142,15 @@ export const SERVING_KINDS: FaultKinds = {
   'clock step on most nodes': clockStepOnMost,
   'early purge': earlyPurge,
   'client disconnect': clientDisconnect,
+  'memory pressure': memoryPressure,
+  scan: {
+    needs: ['load'],
+    focuses: ['ranges'],
+    appliesTo: ({ hasLibraryClient }) => hasLibraryClient,
+    steps: (_, { id, at }, { clients }) => [
+      { id, at, burst: clients.slice(0, 1), operations: ['read'], scan: true },
+    ],
+  },
 };
 
 /** A single-fault run has one of these kinds. */
