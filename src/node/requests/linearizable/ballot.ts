@@ -16,7 +16,6 @@ export function nextBallot(clock: VersionClock, above: Version): Version {
 }
 
 export function asBallot(version: Version): Version {
-  if (isBallot(version)) return version;
   return versionAt(version, version.storageId, version.counter + BALLOT_MARK);
 }
 

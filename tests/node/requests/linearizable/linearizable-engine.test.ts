@@ -1,6 +1,6 @@
 import { cluster } from '../../../../src/io/cluster';
 import type { Address } from '../../../../src/node/base/address';
-import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
+import { asBallot, isBallot } from '../../../../src/node/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/node/data/change';
 import type { Accept } from '../../../../src/node/requests/linearizable/messages';
 import { Promises } from '../../../../src/node/replica/promises';
@@ -221,7 +221,11 @@ describe('a delayed message', () => {
       kind: 'keyAccept',
       key: 'k',
       ring: node.ringVersion().requestTag + ringOffset,
-      record: { version: asBallot(version), deleted: false, value: 'late' },
+      record: {
+        version: isBallot(version) ? version : asBallot(version),
+        deleted: false,
+        value: 'late',
+      },
       receipts: { since: version, list: [] },
       isIncremental: false,
     };
