@@ -43,7 +43,9 @@ export function coverageByFile(
   const files = new Map<string, FileCoverage>();
   const listed = new Set<Profiler.CoverageRange>();
   eachMapping(new TraceMap(sourceMap), (mapping) => {
-    const offset = lineStarts[mapping.generatedLine - 1]! + mapping.generatedColumn;
+    let offset = lineStarts[mapping.generatedLine - 1]! + mapping.generatedColumn;
+    // esbuild maps a statement from the spaces before it, which V8 counts to the enclosing block.
+    while (bundle[offset] === ' ') offset++;
     const block = blocks[innermost[offset]!];
     // The space after a `return` is a block too, but it has no code.
     if (mapping.source === null || block === undefined || /[\s{}]/.test(bundle[offset]!)) return;

@@ -1,6 +1,6 @@
 import { cluster } from '../../../../src/io/cluster';
 import type { Address } from '../../../../src/node/base/address';
-import { asBallot, isBallot } from '../../../../src/node/requests/linearizable/ballot';
+import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import { type Change, changeOf } from '../../../../src/node/data/change';
 import type { Accept } from '../../../../src/node/requests/linearizable/messages';
 import { Promises } from '../../../../src/node/replica/promises';
@@ -221,11 +221,7 @@ describe('a delayed message', () => {
       kind: 'keyAccept',
       key: 'k',
       ring: node.ringVersion().requestTag + ringOffset,
-      record: {
-        version: isBallot(version) ? version : asBallot(version),
-        deleted: false,
-        value: 'late',
-      },
+      record: { version: asBallot(version), deleted: false, value: 'late' },
       receipts: { since: version, list: [] },
       isIncremental: false,
     };
@@ -238,7 +234,7 @@ describe('a delayed message', () => {
 
   test('of a round is refused if the ring version has changed', () => {
     const { sim, deleted } = withDeletedKey();
-    const later = { ...deleted, timestamp: deleted.timestamp + 1 };
+    const later = versionAt({ timestamp: deleted.timestamp + 1 }, 1, 1);
     expect([isAccepted(sim, later, 1), isAccepted(sim, later)]).toEqual([false, true]);
   });
 
