@@ -10,7 +10,7 @@ import { logUniform, oneOf } from './random-choice';
 /** In a larger cluster, several nodes share their link faults, which bounds the number of steps. */
 const GROUPS_MAX = 6;
 /** The fractions of the message kinds that the links of a wave may affect. */
-const SHARES = [0.1, 0.2, 0.35];
+const SHARES = [0.15, 0.3, 0.5];
 
 /** An episode run needs at least one of these. */
 export const LINK_KINDS: FaultKinds = {

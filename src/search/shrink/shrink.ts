@@ -20,6 +20,8 @@ import { withNodes } from './remove-nodes';
 
 /** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
 export const SEARCH_EFFORT = 4_000_000;
+/** The number of keys with scripted writes from which a run is shrunk like an episode run. */
+const MANY_KEYS = 20;
 
 /**
  * Shrinks a scenario that fails with the given seed. After each trial run, yields the smallest
@@ -65,6 +67,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
   const { durationTicks } = trials.smallest;
   yield* withoutAudits(trials);
+  yield* oneEpisode(trials);
   yield* shorter(trials);
   const { run } = trials;
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
@@ -93,11 +96,39 @@ const PASSES = [
   fewerClients,
   smallerBursts,
   fewerOperations,
+  fewerMessageKinds,
   fewerNodes,
   fewerSettings,
   rounderTimes,
   shorter,
 ];
+
+/**
+ * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure
+ * usually needs only a key that its check names, and the steps that affect that key.
+ */
+function* oneEpisode(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { workload } = whole;
+  if ('course' in workload) return;
+  const writes = workload.operations.filter(({ operation }) => operation !== 'read');
+  const keys = [...new Set(writes.map(({ key }) => key))];
+  if (keys.length < MANY_KEYS) return;
+  const withKeys = (kept: readonly string[]) => {
+    const operations = workload.operations.filter(({ key }) => kept.includes(key));
+    return { ...whole, workload: { ...workload, operations } };
+  };
+  const named = keys.filter((key) => trials.hints?.reason.includes(JSON.stringify(key)));
+  const isEnough = yield* trials.attempt(() => withKeys(named));
+  if (isEnough) yield* trials.search(minimize(named), withKeys);
+  yield* shorter(trials);
+  const { clients: _clients, ...script } = trials.smallest.workload as Script;
+  yield* trials.attempt(() => ({ ...trials.smallest, workload: script }));
+  if (!isEnough) yield* fewerOperations(trials);
+  const faults = trials.smallest.faults.filter(({ id }) => trials.hints?.idle.has(id) !== true);
+  yield* trials.attempt(() => ({ ...trials.smallest, faults }));
+  yield* trials.attempt(() => withDefaultMembership(trials.smallest));
+}
 
 /** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
 function* shorter(trials: Trials): ShrinkStep<void> {
@@ -220,6 +251,16 @@ function* smallerBursts(trials: Trials): ShrinkStep<void> {
       yield* trials.search(minimize(step.keys), (keys) => changed({ keys }));
     if (step.count !== undefined)
       yield* trials.search(bisect(0, step.count), (count) => changed({ count }));
+  }
+}
+
+function* fewerMessageKinds(trials: Trials): ShrinkStep<void> {
+  for (const [i, step] of trials.smallest.faults.entries()) {
+    if (!('link' in step) || step.messages === undefined) continue;
+    const whole = trials.smallest;
+    yield* trials.search(minimize(step.messages), (messages) => {
+      return { ...whole, faults: whole.faults.with(i, { ...step, messages }) };
+    });
   }
 }
 

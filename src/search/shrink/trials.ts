@@ -23,6 +23,13 @@ const PRESET_COST = 3;
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
 
+interface Hints {
+  /** The message of the failed check. */
+  readonly reason: string;
+  /** The IDs of the fault steps that had no effect. */
+  readonly idle: ReadonlySet<string>;
+}
+
 export class Trials {
   /** Whether the initial scenario reproduces the failure. */
   readonly isReproduced: boolean;
@@ -34,6 +41,8 @@ export class Trials {
   run: RunRecord | undefined;
   /** When that run threw, or when the last operation that its check cites ended. */
   violationTick: number | undefined;
+  /** What that run suggests about the parts that the failure needs. */
+  hints: Hints | undefined;
   private runs = 0;
   /** The work of the runs so far, in events. */
   private effort = 0;
@@ -50,6 +59,7 @@ export class Trials {
     const first = runAndCheck(scenario, seed);
     this.run = first.run;
     this.violationTick = first.tick;
+    this.hints = first.hints;
     this.isReproduced = isSame(first.failure, failure);
   }
 
@@ -70,12 +80,13 @@ export class Trials {
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const { run, failure, events, tick } = runCandidate(scenario, this.seed);
+    const { run, failure, events, tick, hints } = runCandidate(scenario, this.seed);
     this.effort +=
       (events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
     const reproduces =
       isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
-    if (reproduces) [this.smallest, this.run, this.violationTick] = [scenario, run, tick];
+    if (reproduces)
+      [this.smallest, this.run, this.violationTick, this.hints] = [scenario, run, tick, hints];
     else this.rejected.add(digest);
     yield this.smallest;
     return reproduces;
@@ -105,6 +116,7 @@ export function runAndCheck(
   sinks: readonly EventSink[] = [],
 ): {
   readonly run?: RunRecord;
+  readonly hints?: Hints;
   readonly events: number;
   readonly tick?: number | undefined;
   readonly failure: FailureSignature | undefined;
@@ -123,7 +135,9 @@ export function runAndCheck(
     const run = application.run();
     const evaluation = evaluator.finish(run);
     const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
-    return { run, events: run.counts.events, tick, failure: failureSignature(evaluation) };
+    const idle = new Set(application.idleSteps().map(({ id }) => id));
+    const hints = { reason: evaluation.unmet[0]?.reason ?? '', idle };
+    return { run, hints, events: run.counts.events, tick, failure: failureSignature(evaluation) };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
     const events = application?.simulation.log.count ?? 0;
