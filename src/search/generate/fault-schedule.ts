@@ -111,7 +111,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     if (!isPossible(kind, tolerance, targets)) continue;
     const draw = random.stream(`search: ${name}`);
     const isMain = kind.timing === 'waves' || focuses.some((each) => each === focus);
-    const role = isMain ? 'main' : focus === undefined ? 'equal' : 'minor';
+    const role = isMain ? 'main' : focus === undefined && shape !== 'episodes' ? 'equal' : 'minor';
     const isChosen =
       draw.between(0, 1) < Math.max(PROBABILITIES[role], leastProbability) ||
       required.includes(name);
@@ -161,22 +161,20 @@ function kindsFor(
   draw: Stream,
   { shape, required, tolerance, targets }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
+  const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
   if (shape === 'recovery') {
     const rebuild = 'rebuild with a stale source';
     if (draw.below(RUNS_PER_REBUILD) > 0 || !isPossible(KINDS[rebuild]!, tolerance, targets))
       return { table: KINDS, required };
-    const names = [rebuild, ...required];
-    return {
-      table: Object.fromEntries(names.map((name) => [name, KINDS[name]!])),
-      required: names,
-    };
+    return { table: { [rebuild]: KINDS[rebuild]!, ...needed }, required: [rebuild, ...required] };
   }
   const isSingle = shape === 'single fault';
   const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));
-  if (shape === 'episodes') {
-    const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
-    return { table: { ...EPISODE_KINDS, ...needed }, required: [name, ...required] };
-  }
+  if (shape === 'episodes')
+    return {
+      table: { ...EPISODE_KINDS, ...AIMED_KINDS, ...needed },
+      required: [name, ...required],
+    };
   // A distant node and a join matter most in combination with other load and faults.
   const partner =
     name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];

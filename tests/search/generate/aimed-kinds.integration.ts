@@ -51,8 +51,9 @@ test('a store that accepts replies to an earlier boot fails', () => {
   expect(failuresOf('reused request IDs', ['restart', 'delay']).length).toBeGreaterThan(1);
 });
 
-test('the built-in store gets every aimed kind, and the steps are valid', () => {
-  const runs = Array.from({ length: 100 }, (_, i) => generate(SAFE, String(i)));
+test.each(['recovery', 'episodes'])('%s runs get valid faults of every aimed kind', (wanted) => {
+  const all = Array.from({ length: 150 }, (_, i) => generate(SAFE, String(i)));
+  const runs = all.filter(({ shape }) => shape === wanted);
   for (const { scenario } of runs) validateScenario(scenario);
   const isMissing = (name: string) => !runs.some(({ kinds }) => kinds.get(name)?.length);
   expect(Object.keys(AIMED_KINDS).filter(isMissing)).toEqual([]);
