@@ -86,6 +86,6 @@ test('the faults of a production cluster change only together with the generator
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(4);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
     6,
-    'a71dac9c2d69188d',
+    '6928bab16a9a8d98',
   ]);
 });

@@ -11,7 +11,7 @@ test("faults aimed at a store's events are generated, are valid, and end in time
     const { scenario, kinds } = generate(raft, `${seed}`);
     validateScenario(scenario);
     for (const name of Object.keys(STORE_EVENT_KINDS)) {
-      const step = scenario.faults.find(({ id }) => id === kinds.get(name)![0]);
+      const step = scenario.faults.find(({ id }) => id === kinds.get(name)?.[0]);
       if (step === undefined || !('when' in step)) continue;
       reached.add(name);
       const ticks = 'restartAfter' in step ? step.restartAfter : 'for' in step ? step.for : NaN;
