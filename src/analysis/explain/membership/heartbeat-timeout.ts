@@ -209,7 +209,7 @@ function marksOfLiveness(
   return [
     ...marksOf(others, { arrived: 1, failed: 2 }),
     ...marksOf(direct, { arrived: 2, failed: 3 }),
-    ...faultMarksOf(direct, context).filter(({ text }) => text === 'CUT'),
+    ...faultMarksOf(direct, context).filter(({ sign }) => sign === 'cut'),
   ];
 }
 
